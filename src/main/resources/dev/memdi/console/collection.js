@@ -1,16 +1,16 @@
-// The card beside the list for a hash or a set: a page of its elements, and a form for one of them.
+// The card beside the list for a collection: a page of its elements, and a form for one of them.
 
 import { confirmed } from './dialog.js';
 import { byId, element, list, say } from './dom.js';
 import {
+  INPUTS,
   WORDS,
-  addMember,
   deleteAll,
   expire,
   namedElement,
   readElements,
   removeElement,
-  writeField,
+  writeElement,
 } from './elements.js';
 import { encode, label } from './names.js';
 import { mayWrite } from './rights.js';
@@ -33,6 +33,7 @@ let edited; // the field in the form, with its `form` of text; undefined for a n
 let reads = 0;
 
 const draftOf = ({ keyspace, key }) => `${keyspace}/${key}`;
+const isEntry = () => open.type === 'stream' && Boolean(edited); // which can't be changed
 const isTyped = () => (edited ? value.value !== edited.text : Boolean(name.value || value.value));
 
 /** Shows the key, or reads it again if it is open. */
@@ -44,6 +45,7 @@ export async function showCollection({ keyspace, key, back }) {
     say(byId('collection-facts'), 'Reading…');
     say(news, '');
     showRows([]);
+    showGroups([]);
     ttl.value = '';
     byId('element').hidden = byId('element-pages').hidden = true;
     byId('collection-tools').hidden = !mayWrite(keyspace, key);
@@ -83,6 +85,17 @@ function fill({ field, nameText = '', text = '' } = {}) {
   byId('element-cancel').hidden = !field;
   say(byId('element-save'), field ? 'Save' : 'Add');
   say(byId('element-note'), FORMS[field?.form] ?? '');
+  showInputs();
+}
+
+function showInputs() {
+  const inputs = INPUTS[open.type] ?? {};
+  const shown = edited && { list: 'Index', stream: 'ID' }[open.type];
+  say(byId('element-label'), shown ?? inputs.name ?? '');
+  say(byId('element-value-label'), isEntry() ? 'Fields' : (inputs.value ?? ''));
+  byId('element-name-field').hidden = !(shown ?? inputs.name);
+  byId('element-value-field').hidden = !inputs.value;
+  byId('element-save').hidden = value.readOnly = !mayWrite(open.keyspace, open.key) || isEntry();
 }
 
 async function read() {
@@ -100,6 +113,7 @@ async function read() {
       show(found);
     } else {
       showRows([]);
+      showGroups([]);
       say(byId('collection-facts'), 'This key has no elements any more.');
     }
   } catch (problem) {
@@ -109,20 +123,26 @@ async function read() {
   }
 }
 
-function show({ type, ttlMillis, count, elements, next }) {
+function show({ type, ttlMillis, count, elements, next, groups = [] }) {
   Object.assign(open, { type, next });
   const lives = ttlMillis === undefined ? 'never expires' : `expires in ${remaining(ttlMillis)}`;
-  say(byId('collection-facts'), [type, counted(count, WORDS[type]), lives].join(' · '));
+  say(byId('collection-facts'), [type, counted(count, WORDS[type]).replace('entrys', 'entries'), lives].join(' · '));
   showRows(elements, (each) => `${type} ${each.name}`);
-  say(byId('element-label'), type === 'hash' ? 'Field' : 'Member');
-  byId('element-value-field').hidden = type !== 'hash';
-  const mine = mayWrite(open.keyspace, open.key);
-  byId('element').hidden = !mine && !edited;
-  byId('element-save').hidden = value.readOnly = !mine;
+  showGroups(groups, (each) => each.name);
+  showInputs();
+  byId('element').hidden = !mayWrite(open.keyspace, open.key) && !edited;
   byId('element-previous').disabled = open.starts.length === 1;
   byId('element-next').disabled = next === undefined;
   byId('element-pages').hidden = open.starts.length === 1 && next === undefined;
 }
+
+const showGroups = list(byId('groups'), (first) => {
+  const facts = element('span');
+  return {
+    root: element('li', {}, 'Group ', element('strong', {}, label(first.name)), ': ', facts),
+    update: (now) => say(facts, now.facts),
+  };
+});
 
 const showRows = list(byId('elements'), (first) => {
   let shown = first;
@@ -132,7 +152,7 @@ const showRows = list(byId('elements'), (first) => {
   const button = (word, click) =>
     element('button', { type: 'button', 'aria-label': `${word} ${text}`, click }, word);
   const buttons = [
-    ...(first.value ? [button(mine ? 'Edit' : 'Show', () => edit(shown))] : []),
+    ...(first.value ? [button(mine && open.type !== 'stream' ? 'Edit' : 'Show', () => edit(shown))] : []),
     ...(mine ? [button('Remove', () => remove(shown))] : []),
   ];
   const heading = element('th', { scope: 'row', title: text, colspan: first.value ? 1 : 2 }, text);
@@ -158,7 +178,7 @@ async function edit(field) {
     return;
   }
   const content = textOf(field.value);
-  fill({ field: { ...field, ...content }, nameText: label(field.name), text: content.text });
+  fill({ field: { ...field, ...content, type: asked.type }, nameText: label(field.name), text: content.text });
   say(news, '');
   byId('element').hidden = false;
   value.focus();
@@ -166,9 +186,10 @@ async function edit(field) {
 
 async function remove(one) {
   const asked = open;
-  const text = `Remove the ${WORDS[asked.type]} ${label(one.name)}? This can't be undone.`;
+  const { type } = asked; // the page reads on behind the dialog
+  const text = `Remove the ${WORDS[type]} ${label(one.name)}? This can't be undone.`;
   if ((await confirmed({ title: 'Remove', text, action: 'Remove' })) && asked === open) {
-    change('Removed.', () => removeElement(asked, asked.type, one));
+    change('Removed.', () => removeElement(asked, type, one));
   }
 }
 
@@ -177,15 +198,20 @@ byId('element').addEventListener('submit', (event) => {
   const asked = open;
   const one = edited ?? namedElement(name.value);
   const sent = { nameText: name.value, text: value.value };
-  if (!edited && !name.value) {
-    say(news, `Type the ${WORDS[asked.type]} first.`);
+  if (isEntry()) {
+    return;
+  }
+  if (edited?.type && edited.type !== asked.type) {
+    say(news, `This key is a ${asked.type} now. Yours is not saved.`);
+    return;
+  }
+  if (!edited && !name.value && INPUTS[asked.type].name) {
+    say(news, `Type the ${INPUTS[asked.type].name.toLowerCase()} first.`);
     return;
   }
   change('Saved.', async () => {
     try {
-      await (asked.type === 'set'
-        ? addMember(asked, one)
-        : writeField(asked, one, contentOf(sent.text, one.form)));
+      await writeElement(asked, asked.type, one, contentOf(sent.text, one.form));
     } catch (problem) {
       if (problem.status !== 412) {
         throw problem;
@@ -255,5 +281,5 @@ async function change(success, action) {
   if (asked === open) {
     say(news, outcome);
   }
-  card.dispatchEvent(new Event('keychange')); // a watch does not report hashes and sets
+  card.dispatchEvent(new Event('keychange')); // a watch does not report collections
 }

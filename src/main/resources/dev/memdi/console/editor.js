@@ -4,7 +4,7 @@ import { address } from './api.js';
 import { hideCollection, showCollection } from './collection.js';
 import { confirmed } from './dialog.js';
 import { byId, say } from './dom.js';
-import { WORDS, createCollection } from './elements.js';
+import { INPUTS, createCollection } from './elements.js';
 import { encode, label } from './names.js';
 import { mayWrite } from './rights.js';
 import { FORMS, deleteKey, newsOf, readKey, writeKey } from './store.js';
@@ -16,7 +16,7 @@ const form = byId('editor');
 const value = byId('value');
 const ttl = byId('ttl');
 const type = byId('type');
-const first = byId('first'); // the first field or member of a new hash or set
+const first = byId('first'); // the first field or member of a new collection
 
 /** Unsaved drafts, by key; it is there again when the key is opened again. */
 const drafts = new Map();
@@ -193,11 +193,13 @@ function showButtons() {
 }
 
 function showType() {
-  const word = WORDS[type.value];
+  const inputs = INPUTS[type.value];
+  const word = inputs?.name?.toLowerCase();
   byId('first-field').hidden = !word;
   say(byId('first-label'), word ? `First ${word}` : '');
+  value.placeholder = inputs?.value ?? '';
   value.hidden = type.value === 'set' || isTooLong(stored);
-  byId('ttl-field').hidden = Boolean(word); // the card of a hash or a set has its own
+  byId('ttl-field').hidden = Boolean(inputs); // the card of a collection has its own
 }
 
 form.addEventListener('input', () => {

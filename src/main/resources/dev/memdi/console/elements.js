@@ -1,9 +1,19 @@
-// Reads and changes hashes and sets. An element is a field of a hash, or a member of a set.
+// Reads and changes the elements of collections: hashes and sets here, the others in ordered.js.
 
 import { Problem, ask, json } from './api.js';
 import { base64Of, bytesOf, nameOf } from './names.js';
+import { READERS, REMOVERS, WRITERS } from './ordered.js';
 
-export const WORDS = { hash: 'field', set: 'member' };
+export const WORDS = { hash: 'field', set: 'member', list: 'element', zset: 'member', stream: 'entry' };
+
+/** The two inputs for a new element; a type may lack one. */
+export const INPUTS = {
+  hash: { name: 'Field', value: 'Value' },
+  set: { name: 'Member' },
+  list: { value: 'Value' },
+  zset: { name: 'Member', value: 'Score' },
+  stream: { name: 'Field', value: 'Value' },
+};
 
 const ROWS = 50;
 const ROUTES = { hash: 'fields', set: 'members' };
@@ -33,6 +43,9 @@ const readType = ({ keyspace, key }) =>
 export async function readElements(place, after) {
   const { keyspace } = place;
   const { type, ttlMillis } = await readType(place);
+  if (READERS[type]) {
+    return { type, ttlMillis, ...(await READERS[type](place, ROWS, after)) };
+  }
   if (!ROUTES[type]) {
     return undefined;
   }
@@ -64,17 +77,22 @@ const change = (place, type, body) =>
     body: JSON.stringify(body),
   });
 
-export const addMember = (place, { nameBytes }) =>
-  change(place, 'set', { addBase64: [base64Of(nameBytes)] });
+/** Adds an element, or changes one that has a `value`. `content` is the new value. */
+export function writeElement(place, type, one, content) {
+  if (type === 'set') {
+    return change(place, type, { addBase64: [base64Of(one.nameBytes)] });
+  }
+  return (WRITERS[type] ?? writeField)(place, one, content);
+}
 
-export const removeElement = (place, type, { nameBytes }) =>
-  change(place, type, { removeBase64: [base64Of(nameBytes)] });
+export const removeElement = (place, type, one) =>
+  REMOVERS[type]?.(place, one) ?? change(place, type, { removeBase64: [base64Of(one.nameBytes)] });
 
 /**
  * Fails with 412 unless the field still has `field.value`, which is undefined for a new one. Fields
  * have no revisions, so this may miss a change at the same moment.
  */
-export async function writeField(place, field, value) {
+async function writeField(place, field, value) {
   if (!/^\.{0,2}$/.test(field.name)) { // these names fit into no address
     const now = await readField(place, field.name);
     if (now && field.value ? compare(now, field.value) !== 0 : now !== field.value) {
@@ -97,16 +115,15 @@ async function readField(place, name) {
   }
 }
 
-/** Creates a hash or a set with one element. Fails with 412 if it finds a key of this name. */
+/** Creates a collection with one element. Fails with 412 if it finds a key of this name. */
 export async function createCollection(place, type, name, value) {
-  if (!name) {
-    throw new Error(`Type the first ${WORDS[type]}: an empty ${type} does not exist.`);
+  if (!name && INPUTS[type].name) {
+    throw new Error(`Type the first ${INPUTS[type].name.toLowerCase()}: a new ${type} can't be empty.`);
   }
   if ((await readType(place)).type) {
     throw new Problem(412, {});
   }
-  const first = namedElement(name);
-  await (type === 'set' ? addMember(place, first) : writeField(place, first, utf8(value)));
+  await writeElement(place, type, namedElement(name), utf8(value));
 }
 
 export const expire = ({ keyspace, key }, ttl) =>

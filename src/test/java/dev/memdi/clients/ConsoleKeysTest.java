@@ -3,10 +3,13 @@ package dev.memdi.clients;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.KeyValues;
+import dev.memdi.Lists;
 import dev.memdi.Texts;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
+import dev.memdi.api.ReplyValue;
 import dev.memdi.testing.SharedClusters;
+import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -302,6 +305,102 @@ class ConsoleKeysTest {
     browser.click("#save");
     browser.text("#collection-facts", "set · 1 member · never expires"::equals);
     assertThat(store.sets().contains("new:set", "red")).isTrue();
+  }
+
+  private static ReplyValue call(String... words) {
+    return cluster.node(0).keyValues().call(words).toCompletableFuture().join();
+  }
+
+  @Test
+  void editOfAListNeverHitsAnotherElement() {
+    Lists lists = cluster.node(0).keyValues().lists();
+    Key key = Key.utf8("queue:ä");
+    Bytes binary = Bytes.wrap(new byte[] {0, -1});
+    List<Bytes> values = List.of(Bytes.utf8("a"), Bytes.utf8("<b>b</b>"), Bytes.utf8("a"), binary);
+    lists.addAll(key, values).toCompletableFuture().join();
+    browser.openTab(keys("queue%3A/queue%3A%C3%A4"));
+    browser.text("#collection-facts", "list · 4 elements · never expires"::equals);
+    assertThat(browser.all("#collection b")).isEmpty();
+
+    browser.click("[aria-label='Edit 1']");
+    browser.awaitValue("#element-value", "<b>b</b>");
+    browser.type("#element-value", "mine");
+    lists.addFirst(key, Bytes.utf8("new")).toCompletableFuture().join();
+    browser.click("#element-save");
+    browser.text("#collection-news", text -> text.startsWith("Somebody else"));
+    browser.text("#collection-facts", text -> text.contains("5 elements"));
+    browser.click("#element-cancel");
+
+    browser.click("[aria-label='Edit 4']");
+    browser.awaitValue("#element-value", "AP8=");
+    browser.type("#element-value", "AP8B");
+    browser.click("#element-save");
+    browser.text("#collection-news", "Saved."::equals);
+    browser.click("[aria-label='Remove 3']");
+    browser.click("#dialog-yes");
+    browser.text("#collection-facts", text -> text.contains("4 elements"));
+    browser.type("#element-value", "last");
+    browser.click("#element-save");
+    browser.text("#elements tr:last-child .preview", "last"::equals);
+    assertThat(lists.range(key, 0, -1).toCompletableFuture().join())
+        .containsExactly(
+            Bytes.utf8("new"),
+            values.get(0),
+            values.get(1),
+            Bytes.wrap(new byte[] {0, -1, 1}),
+            Bytes.utf8("last"));
+  }
+
+  @Test
+  void sortedSetIsCreatedAndChanged() {
+    browser.openTab(keys("ranks%3A/+"));
+    browser.type("#name", "ranks:1");
+    browser.click("#type option[value=zset]");
+    browser.type("#first", "ann");
+    browser.type("#value", "1.5");
+    browser.click("#save");
+    browser.text("#collection-facts", "zset · 1 member · never expires"::equals);
+    IntStream.range(100, 160).forEach(i -> call("ZADD", "ranks:1", "" + i, "m" + i));
+
+    browser.type("#element-name", "ann");
+    browser.type("#element-value", "999");
+    browser.click("#element-save");
+    browser.text("#collection-news", text -> text.startsWith("There is a member"));
+    browser.click("[aria-label='Edit ann']");
+    browser.click("#dialog-yes");
+    browser.awaitValue("#element-value", "1.5");
+    browser.type("#element-value", "999");
+    browser.click("#element-save");
+    browser.text("#elements th", "m100"::equals);
+    browser.click("#element-next");
+    browser.text("[data-element=ann] .preview", "999"::equals);
+    browser.click("[aria-label='Remove ann']");
+    browser.click("#dialog-yes");
+    browser.text("#collection-facts", text -> text.contains("60 members"));
+    assertThat(call("ZSCORE", "ranks:1", "ann")).isEqualTo(ReplyValue.NULL);
+  }
+
+  @Test
+  void streamIsShownWithItsGroups() {
+    IntStream.rangeClosed(1, 51).forEach(i -> call("XADD", "events", i + "-0", "n", "" + i));
+    call("XGROUP", "CREATE", "events", "<b>g</b>", "0");
+    call("XREADGROUP", "GROUP", "<b>g</b>", "c", "COUNT", "2", "STREAMS", "events", ">");
+    browser.openTab(keys("/events"));
+    browser.text("#collection-facts", "stream · 51 entries · never expires"::equals);
+    browser.text(
+        "#groups li",
+        "Group <b>g</b>: 1 consumer · 2 pending · 49 unread · last delivered 2-0"::equals);
+
+    browser.click("#element-next");
+    browser.text("#elements .preview", "n: 51"::equals);
+    browser.type("#element-name", "color");
+    browser.type("#element-value", "red");
+    browser.click("#element-save");
+    browser.text("#elements tr:last-child .preview", "color: red"::equals);
+    browser.click("[aria-label='Remove 51-0']");
+    browser.click("#dialog-yes");
+    browser.text("#elements .preview", "color: red"::equals);
+    assertThat(call("XLEN", "events")).isEqualTo(ReplyValue.integer(51));
   }
 
   @Test

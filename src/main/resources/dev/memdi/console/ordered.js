@@ -1,0 +1,96 @@
+// Reads and changes lists, sorted sets and streams with Redis commands. The name of an element is its
+// index, its member or its ID. Its value is the value, the score, or a text with all fields.
+
+import { json } from './api.js';
+import { base64Of, bytesOf, label, nameOf } from './names.js';
+import { counted } from './units.js';
+
+const utf8 = (text) => new TextEncoder().encode(text);
+const bytesIn = (reply) => (typeof reply === 'string' ? utf8(reply) : bytesOf(reply.valueBase64));
+const nameIn = (reply) => nameOf({ keyBase64: base64Of(bytesIn(reply)) });
+const wordOf = (word) => (word instanceof Uint8Array ? { valueBase64: base64Of(word) } : String(word));
+
+/** The bytes of a percent-encoded key. */
+const keyOf = ({ key }) =>
+  Uint8Array.from(key.match(/%[0-9a-f]{2}|[^]/gi), (part) =>
+    part.length > 1 ? parseInt(part.slice(1), 16) : part.charCodeAt(0));
+
+/** Runs a command on the key; `name` may have a subcommand. */
+async function call(place, name, ...rest) {
+  const words = [...name.split(' '), keyOf(place), ...rest].map(wordOf);
+  const query = { keyspace: place.keyspace };
+  return (await json('command', { method: 'POST', query, body: JSON.stringify({ words }) })).reply;
+}
+
+/** Each resolves with `{count, elements, next}`. It reads one more, to learn if a page follows. */
+export const READERS = {
+  async list(place, rows, first = 0) {
+    const [count, values] = await Promise.all([
+      call(place, 'LLEN'),
+      call(place, 'LRANGE', first, first + rows),
+    ]);
+    const elements = values.slice(0, rows).map((each, at) => ({ name: `${first + at}`, value: bytesIn(each) }));
+    return { count, elements, next: values.length > rows ? first + rows : undefined };
+  },
+
+  async zset(place, rows, first = 0) {
+    const [count, pairs] = await Promise.all([
+      call(place, 'ZCARD'),
+      call(place, 'ZRANGE', first, first + rows, 'WITHSCORES'),
+    ]);
+    const elements = pairs
+      .slice(0, rows)
+      .map(([member, score]) => ({ name: nameIn(member), nameBytes: bytesIn(member), value: utf8(score) }));
+    return { count, elements, next: pairs.length > rows ? first + rows : undefined };
+  },
+
+  async stream(place, rows, first = '-') {
+    const [count, entries, groups] = await Promise.all([
+      call(place, 'XLEN'),
+      call(place, 'XRANGE', first, '+', 'COUNT', rows + 1),
+      call(place, 'XINFO GROUPS'),
+    ]);
+    const elements = entries.slice(0, rows).map(([id, fields]) => ({ name: id, value: fieldsOf(fields) }));
+    return { count, elements, next: entries[rows]?.[0], groups: groups.map(groupOf) };
+  },
+};
+
+function fieldsOf(halves) {
+  const shown = halves.map((half, at) => label(nameIn(half)) + (at % 2 ? '\n' : ': '));
+  return utf8(shown.join('').slice(0, -1).replaceAll('\r', '\\x0D'));
+}
+
+function groupOf(pairs) {
+  const { name, consumers, pending, lag, 'last-delivered-id': last } = Object.fromEntries(pairs);
+  const facts = [counted(consumers, 'consumer'), `${pending} pending`, `${lag ?? 'some'} unread`];
+  return { name: nameIn(name), facts: [...facts, `last delivered ${last}`].join(' · ') };
+}
+
+/** An index may have another element by now, so the node compares it first. */
+async function changeAt(place, { name, value }, ...replacement) {
+  if (!(await call(place, replacement.length ? 'LCAS' : 'LDELIFEQ', name, value, ...replacement))) {
+    throw new Error(`Somebody else has changed the list at index ${name}. Nothing is changed: choose the element again.`);
+  }
+}
+
+/** Each adds an element with this `content`, or changes one that has a `value`. */
+export const WRITERS = {
+  list: (place, one, content) => (one.value ? changeAt(place, one, content) : call(place, 'RPUSH', content)),
+
+  async zset(place, { nameBytes, value }, content) {
+    const score = new TextDecoder().decode(content).trim();
+    if (value) {
+      await call(place, 'ZADD', score, nameBytes);
+    } else if (!(await call(place, 'ZADD', 'NX', score, nameBytes))) {
+      throw new Error('There is a member of this name already. Edit it to change its score.');
+    }
+  },
+
+  stream: (place, { nameBytes }, content) => call(place, 'XADD', '*', nameBytes, content),
+};
+
+export const REMOVERS = {
+  list: changeAt,
+  zset: (place, { nameBytes }) => call(place, 'ZREM', nameBytes),
+  stream: (place, { name }) => call(place, 'XDEL', name),
+};
