@@ -7,8 +7,8 @@ import dev.memdi.api.Refusal;
 import dev.memdi.client.protocol.ChangesQuestion;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.Routers;
+import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
@@ -19,7 +19,7 @@ import java.util.function.Consumer;
 public final class PendingWatchPolls {
   private final Routers routers;
   private final Set<Question> open = ConcurrentHashMap.newKeySet();
-  private final Set<CompletableFuture<Outcome>> calls = ConcurrentHashMap.newKeySet();
+  private final Map<Object, Consumer<Outcome>> calls = new ConcurrentHashMap<>();
   private volatile boolean over;
 
   public PendingWatchPolls(Routers routers) {
@@ -73,17 +73,19 @@ public final class PendingWatchPolls {
 
   /** Returns the receiver of a command's outcome, which gets an unknown one if the node stops. */
   Consumer<Outcome> untilStopped(Consumer<Outcome> whenDone) {
-    CompletableFuture<Outcome> call = new CompletableFuture<>();
-    calls.add(call);
-    var _ =
-        call.thenAccept(outcome -> {
-          calls.remove(call);
-          whenDone.accept(outcome);
-        });
+    Object call = new Object();
+    calls.put(call, whenDone);
     if (over) {
       refuseAll();
     }
-    return call::complete;
+    return outcome -> answer(call, outcome);
+  }
+
+  private void answer(Object call, Outcome outcome) {
+    Consumer<Outcome> whenDone = calls.remove(call);
+    if (whenDone != null) {
+      whenDone.accept(outcome);
+    }
   }
 
   /** The node has stopped. */
@@ -94,6 +96,6 @@ public final class PendingWatchPolls {
 
   private void refuseAll() {
     open.forEach(question -> question.refuse(new Refusal.Unavailable("the node has stopped")));
-    calls.forEach(call -> call.complete(new Outcome.Unknown("the node has stopped")));
+    calls.keySet().forEach(call -> answer(call, new Outcome.Unknown("the node has stopped")));
   }
 }
