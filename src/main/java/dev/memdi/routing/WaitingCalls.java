@@ -174,11 +174,22 @@ final class WaitingCalls {
    * it.
    */
   void follow(Operation operation) {
-    follow(operation, List.of(), MOST_MOVES);
+    if (queues.isEmpty()) {
+      return;
+    }
+    List<BlockingCall> started = new ArrayList<>();
+    follow(operation, List.of(), started);
+    // A move's destination may have waiters too. As in Redis, they come after those of the write.
+    for (int moves = 0, next = 0; moves < MOST_MOVES; moves++) {
+      for (int end = started.size(); next < end; next++) {
+        BlockingCall call = started.get(next);
+        follow(call.request().operation(), call.keys(), started);
+      }
+    }
   }
 
-  private void follow(Operation operation, List<Key> except, int moves) {
-    if (queues.isEmpty() || !(operation instanceof Operation.Steps write)) {
+  private void follow(Operation operation, List<Key> except, List<BlockingCall> started) {
+    if (!(operation instanceof Operation.Steps write)) {
       return;
     }
     for (Step step : write.steps()) {
@@ -186,7 +197,7 @@ final class WaitingCalls {
         for (Key key : step.keys()) {
           Map<Object, Queue> ofKey = queues.get(key);
           if (ofKey != null && !except.contains(key) && adds(step)) {
-            List.copyOf(ofKey.values()).forEach(queue -> followWith(queue, moves));
+            List.copyOf(ofKey.values()).forEach(queue -> followWith(queue, started));
           }
         }
       }
@@ -198,14 +209,14 @@ final class WaitingCalls {
         || DataCommands.of(call.call().words()).has(DataCommand.Trait.DENYOOM);
   }
 
-  private void followWith(Queue queue, int moves) {
+  private void followWith(Queue queue, List<BlockingCall> started) {
     Waiter first = queue.waiters.isEmpty() ? null : queue.waiters.getFirst();
     if (first != null
         && !first.busy
-        && first.call.request().operation() instanceof Operation.Write write) {
+        && first.call.request().operation() instanceof Operation.Write) {
       attempt(first);
-      if (first.sequence != 0 && moves > 0) {
-        follow(write, first.call.keys(), moves - 1); // its destination may have waiters
+      if (first.sequence != 0) {
+        started.add(first.call);
       }
     }
   }

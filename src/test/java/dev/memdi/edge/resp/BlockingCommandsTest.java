@@ -116,6 +116,21 @@ class BlockingCommandsTest {
   }
 
   @Test
+  void waitersOfATransactionComeBeforeThoseThatAMoveFeeds() {
+    String moved = "{b}moved";
+    RawRespClient mover = blocked("BLMOVE " + Q + " " + moved + " LEFT LEFT 0");
+    RawRespClient earlier = blocked("BLPOP " + OTHER + " 0");
+    RawRespClient later = blocked("BLPOP " + OTHER + " " + moved + " 0");
+    admin.call("MULTI");
+    admin.call("RPUSH", Q, "first");
+    admin.call("RPUSH", OTHER, "second");
+    admin.call("EXEC");
+    assertThat(mover.read()).contains("first");
+    assertThat(later.read()).contains("first");
+    assertThat(earlier.read()).contains("second");
+  }
+
+  @Test
   void moveFeedsTheNextWaiterAndFailsAtADestinationOfAnotherType() {
     RawRespClient last = blocked("BLPOP " + OTHER + " 0");
     RawRespClient mover = blocked("BLMOVE " + Q + " " + OTHER + " LEFT LEFT 0");
