@@ -14,7 +14,6 @@ import dev.memdi.api.ReplyValue;
 import dev.memdi.command.CollectionCall;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
-import dev.memdi.command.Numbers;
 import dev.memdi.command.Planner;
 import dev.memdi.command.StepAnswers;
 import dev.memdi.command.StepPlan;
@@ -168,7 +167,7 @@ public final class HashCommands {
   }
 
   private static StepPlan increaseDecimal(CollectionCall hash) {
-    BigDecimal delta = Numbers.decimal(hash.in().word(3)).orElseThrow(NumberCommands::notAFloat);
+    BigDecimal delta = NumberCommands.increment(hash.in().word(3), "ERR value is NaN or Infinity");
     return hash.edit(
         new ElementEdit.IncreaseDecimal(hash.in().word(2), delta),
         answers ->

@@ -9,6 +9,7 @@ import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Step;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
+import dev.memdi.command.Doubles;
 import dev.memdi.command.Numbers;
 import dev.memdi.command.StepAnswers;
 import dev.memdi.command.StepPlan;
@@ -20,6 +21,7 @@ import java.util.function.Supplier;
 
 /** Commands that add to or subtract from numbers, such as {@code INCR}. */
 public final class NumberCommands {
+  private static final String NOT_FINITE = "ERR increment would produce NaN or Infinity";
 
   private NumberCommands() {}
 
@@ -60,10 +62,19 @@ public final class NumberCommands {
   }
 
   private static StepPlan incrbyfloat(Words in) {
-    BigDecimal delta = Numbers.decimal(in.word(2)).orElseThrow(NumberCommands::notAFloat);
+    BigDecimal delta = increment(in.word(2), NOT_FINITE);
     return StepPlan.one(
         new Step.AddDecimal(in.key(1), delta),
         answers -> ReplyValue.bulk(decimalSum(answers, NumberCommands::notAFloat)));
+  }
+
+  /** Parses a decimal increment. Redis has an error of its own for an infinite one. */
+  public static BigDecimal increment(Bytes word, String ifInfinite) {
+    return Numbers.decimal(word)
+        .orElseThrow(() ->
+            Double.isInfinite(Doubles.parse(word))
+                ? new CommandException(ifInfinite)
+                : notAFloat());
   }
 
   /** The sum of decimal numbers, or the error of Redis if there is none. */
@@ -76,7 +87,7 @@ public final class NumberCommands {
       throw notAFloat.get();
     }
     if (refusal.filter(Refusal.Overflow.class::isInstance).isPresent()) {
-      throw new CommandException("ERR increment would produce NaN or Infinity");
+      throw new CommandException(NOT_FINITE);
     }
     return answers.updated(0);
   }

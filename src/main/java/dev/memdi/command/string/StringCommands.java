@@ -9,6 +9,7 @@ import dev.memdi.api.Condition;
 import dev.memdi.api.Expiry;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
+import dev.memdi.api.Refusal;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
@@ -201,9 +202,17 @@ public final class StringCommands {
   }
 
   private static StepPlan splice(Words in, long offset, Bytes bytes) {
-    return StepPlan.one(
-        new Step.Splice(in.key(1), offset, bytes),
-        answers -> ReplyValue.integer(answers.counted(0)));
+    return StepPlan.one(new Step.Splice(in.key(1), offset, bytes), StringCommands::splicedLength);
+  }
+
+  private static ReplyValue splicedLength(StepAnswers answers) {
+    if (answers.refusal(0).orElse(null) instanceof Refusal.TooLarge large
+        && large.what().startsWith("the value")) {
+      throw new CommandException(
+          "ERR string exceeds maximum allowed size (proto-max-bulk-len): %d bytes are over the limit of %d"
+              .formatted(large.size(), large.limit()));
+    }
+    return ReplyValue.integer(answers.counted(0));
   }
 
   private static StepPlan setrange(Words in) {

@@ -218,7 +218,9 @@ class RespEdgeTest {
     try (RawRespClient client = nodes.raw(0)) {
       assertThat(client.call("SET", "k".repeat(1025), "v"))
           .isEqualTo("-ERR the key of 1025 bytes is over the limit of 1024");
-      assertThat(client.call("SETRANGE", "k", "1048576", "x")).contains("over the limit");
+      assertThat(client.call("SETRANGE", "k", "1048576", "x"))
+          .startsWith("-ERR string exceeds maximum allowed size")
+          .endsWith("1048577 bytes are over the limit of 1048576");
       client.write("*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$1048577\r\n");
       assertThat(client.read()).isEqualTo("-ERR Protocol error: invalid bulk length");
       assertThat(client.read()).isEqualTo("closed");
