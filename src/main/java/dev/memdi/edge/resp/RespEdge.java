@@ -16,6 +16,7 @@ import dev.memdi.edge.resp.cluster.Topology;
 import dev.memdi.edge.resp.dispatch.Cursors;
 import dev.memdi.edge.resp.dispatch.DenialLog;
 import dev.memdi.edge.resp.dispatch.RespBackend;
+import dev.memdi.edge.resp.dispatch.TuningParameters;
 import dev.memdi.edge.resp.protocol.ReplyWriter;
 import dev.memdi.edge.resp.pubsub.EventClasses;
 import dev.memdi.edge.resp.pubsub.KeyspaceEvents;
@@ -134,6 +135,7 @@ public final class RespEdge {
             new Clients(resp.maxClients()),
             subscriptions,
             new KeyspaceEvents(routers.home(resp.keyspace()), subscriptions),
+            new TuningParameters(),
             new Cursors(CURSOR_BYTES, self.incarnation()),
             new SessionNumbers(new SecureRandom(), clock.nanos()));
     FunctionCounter.builder("memdi.resp.requests", backend.clients(), Clients::requests)

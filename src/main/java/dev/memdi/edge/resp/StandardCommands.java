@@ -12,6 +12,7 @@ import dev.memdi.edge.resp.command.server.ClusterCommands;
 import dev.memdi.edge.resp.command.server.CommandCommands;
 import dev.memdi.edge.resp.command.server.ConfigCommands;
 import dev.memdi.edge.resp.command.server.ConnectionCommands;
+import dev.memdi.edge.resp.command.server.FunctionCommands;
 import dev.memdi.edge.resp.command.server.PubSubCommands;
 import dev.memdi.edge.resp.command.server.ServerCommands;
 import dev.memdi.edge.resp.command.server.SignInCommands;
@@ -48,6 +49,7 @@ public final class StandardCommands {
     add(KeyspaceCommands.rows(), "generic", Category.KEYSPACE);
     add(TransactionCommands.rows(), "transactions", Category.TRANSACTION);
     add(PubSubCommands.rows(), "pubsub");
+    add(FunctionCommands.rows(), "scripting", Category.SCRIPTING);
     add(ClusterCommands.rows(), "cluster");
     add(MemdiCommands.rows(), "memdi");
   }

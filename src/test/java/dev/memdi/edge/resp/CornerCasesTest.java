@@ -119,6 +119,15 @@ class CornerCasesTest {
   }
 
   @Test
+  void parameterThatHasAMeaningAcceptsOnlyItsValue() {
+    assertThat(client.call("CONFIG", "SET", "save", "")).isEqualTo("+OK");
+    assertThat(client.call("CONFIG", "SET", "list-compress-depth", "7", "appendonly", "yes"))
+        .contains("'appendonly'", "can't set immutable config");
+    assertThat(client.call("CONFIG", "GET", "list-compress-depth"))
+        .isEqualTo("[list-compress-depth, 0]");
+  }
+
+  @Test
   void transactionRunsServerCommandsInOrder() {
     String get = "CONFIG GET maxclients";
     String before = client.call(get.split(" "));

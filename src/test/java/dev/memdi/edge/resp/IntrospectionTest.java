@@ -49,7 +49,7 @@ class IntrospectionTest {
       assertThat(client.call("ACL", "CAT", "dangerous"))
           .contains("client|kill", "config|set", "flushall", "info", "keys")
           .doesNotContain("[get,", " get,");
-      assertThat(client.call("ACL", "CAT", "scripting")).isEqualTo("[]");
+      assertThat(client.call("ACL", "CAT", "scripting")).isEqualTo("[function|flush]");
       assertThat(client.call("ACL", "WHOAMI")).isEqualTo("default");
       assertThat(client.call("ACL", "SETUSER", "bob", "on"))
           .isEqualTo("-ERR this node has no file of users: name one in memdi.access.file");

@@ -66,7 +66,7 @@ class RedisProgramsTest {
 
   @Test
   void stat() throws IOException {
-    Process endless = begin("redis-cli", "--stat", "-i", "0.01");
+    Process endless = begin(node, "redis-cli", "--stat", "-i", "0.01");
     try (BufferedReader lines = endless.inputReader()) {
       assertThat(lines.readLine()).startsWith("------- data ------");
       assertThat(lines.readLine()).startsWith("keys       mem      clients blocked requests");
@@ -82,23 +82,32 @@ class RedisProgramsTest {
     }
   }
 
+  /** The default run has lists, sets, hashes and sorted sets, and an MSET. */
   @Test
-  void benchmark() {
-    assertThat(run("redis-benchmark", "-t", "set,get,mset,incr", "-n", "200", "-q"))
-        .contains("SET: ", "GET: ", "MSET (10 keys): ", "INCR: ")
-        .doesNotContain("rror", "WARN");
+  void benchmarkRunsAllItsTestsOnTheDefaultShards() throws IOException, InterruptedException {
+    try (RespNode fresh = RespNode.start(1, "memdi.cluster.shards = 8")) {
+      Process benchmark = begin(fresh, "redis-benchmark", "-n", "200", "-q");
+      assertThat(output(benchmark))
+          .contains("SET: ", "LPOP: ", "SPOP: ", "ZPOPMIN: ", "LRANGE_600", "MSET (10 keys): ")
+          .doesNotContain("rror", "ERR", "WARN");
+      assertThat(benchmark.waitFor()).isZero();
+    }
   }
 
-  private static Process begin(String program, String... options) throws IOException {
-    List<String> words = new ArrayList<>(List.of(program, "-p", "" + node.port(0)));
+  private static Process begin(RespNode server, String program, String... options)
+      throws IOException {
+    List<String> words = new ArrayList<>(List.of(program, "-p", "" + server.port(0)));
     words.addAll(Arrays.asList(options));
     return new ProcessBuilder(words).redirectErrorStream(true).start();
   }
 
+  private static String output(Process process) throws IOException {
+    return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+  }
+
   private static String run(String program, String... options) {
     try {
-      Process process = begin(program, options);
-      return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+      return output(begin(node, program, options));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -79,16 +79,16 @@ public final class CommandTable {
    */
   CommandException unknown(WireRequest request, boolean maySecretsBeIn) {
     List<Bytes> words = request.words();
+    if (SCRIPTING.contains(request.name())) {
+      return new CommandException(
+          "ERR scripts and functions are not supported: '%s' did nothing"
+              .formatted(request.name()));
+    }
     if (commands.containsKey(request.name())) {
       return new CommandException(
           "ERR unknown subcommand '%s'. Try %s HELP."
               .formatted(
                   WireRequest.shortened(words.get(1)), request.name().toUpperCase(Locale.ROOT)));
-    }
-    if (SCRIPTING.contains(request.name())) {
-      return new CommandException(
-          "ERR scripts and functions are not supported: '%s' did nothing"
-              .formatted(request.name()));
     }
     StringBuilder line =
         new StringBuilder("ERR unknown command '")

@@ -29,6 +29,7 @@ public record RespBackend(
     Clients clients,
     Subscriptions subscriptions,
     KeyspaceEvents events,
+    TuningParameters tuning,
     Cursors cursors,
     SessionNumbers sessions) {
   /** The current settings. */

@@ -90,6 +90,7 @@ class CommandNeedsTest {
       EXEC
       FLUSHALL
       FLUSHDB
+      FUNCTION FLUSH
       HELLO 3 AUTH admin secret
       HSCAN h 0
       INFO

@@ -8,10 +8,10 @@ import dev.memdi.access.Need;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Database;
 import dev.memdi.command.CommandException;
-import dev.memdi.command.Numbers;
 import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.dispatch.Call;
 import dev.memdi.edge.resp.dispatch.RespBackend;
+import dev.memdi.edge.resp.dispatch.TuningParameters;
 import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Glob;
 import dev.memdi.edge.resp.protocol.Reply;
@@ -24,7 +24,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** {@code CONFIG}: the parameters of Redis that have a meaning in memdi. */
+/**
+ * {@code CONFIG}: the parameters of Redis that have a meaning in memdi, and {@link
+ * TuningParameters}.
+ */
 public final class ConfigCommands {
   private static final String EVENTS = "notify-keyspace-events";
   private static final String MAX_CLIENTS = "maxclients";
@@ -32,6 +35,17 @@ public final class ConfigCommands {
 
   /** The parameters that describe the node, and need the right {@code status}. */
   private static final Set<String> OF_THE_NODE = Set.of(MAX_CLIENTS, "maxmemory", "port");
+
+  /** Redis can change these. memdi can't, so it only accepts the value that they have. */
+  private static final Set<String> KEPT =
+      Set.of(
+          "appendonly",
+          "appendfsync",
+          "maxmemory",
+          "maxmemory-policy",
+          "proto-max-bulk-len",
+          "save",
+          "timeout");
 
   private ConfigCommands() {}
 
@@ -60,6 +74,7 @@ public final class ConfigCommands {
     all.put("proto-max-bulk-len", Integer.toString(backend.settings().limits().value()));
     all.put("save", "");
     all.put("timeout", "0");
+    backend.tuning().addTo(all);
     return all;
   }
 
@@ -100,34 +115,38 @@ public final class ConfigCommands {
         throw failed(name, "duplicate parameter");
       }
     }
-    wanted.keySet().stream()
-        .filter(name -> !name.equals(EVENTS) && !name.equals(MAX_CLIENTS))
-        .findFirst()
-        .ifPresent(name -> {
-          throw failed(name, "can't set immutable config");
-        });
-    long limit =
-        wanted.containsKey(MAX_CLIENTS)
-            ? maxClients(wanted.get(MAX_CLIENTS))
-            : call.backend().clients().limit();
+    List<Runnable> changes = new ArrayList<>();
+    wanted.forEach((name, text) -> {
+      if (!name.equals(EVENTS)
+          && !(KEPT.contains(name) && text.equalsIgnoreCase(known.get(name)))) {
+        changes.add(change(call.backend(), name, text));
+      }
+    });
     EventClasses classes =
         wanted.containsKey(EVENTS)
             ? classes(wanted.get(EVENTS))
             : call.backend().events().classes();
     return new Plan.Later(whenDone -> {
-      call.backend().clients().setLimit(limit);
+      changes.forEach(Runnable::run);
       call.backend().events().configure(classes, () -> whenDone.accept(Reply.OK));
     });
   }
 
-  private static long maxClients(String text) {
-    long limit =
-        Numbers.integer(Bytes.utf8(text))
-            .orElseThrow(() -> failed(MAX_CLIENTS, "argument couldn't be parsed into an integer"));
-    if (limit < 1 || limit > MOST) {
-      throw failed(MAX_CLIENTS, "argument must be between 1 and " + MOST + " inclusive");
+  /** Checks a new value, and returns the action that sets it. */
+  private static Runnable change(RespBackend backend, String name, String text) {
+    String current = TuningParameters.currentName(name);
+    try {
+      if (name.equals(MAX_CLIENTS)) {
+        long limit = Long.parseLong(TuningParameters.integer(text, 1, MOST));
+        return () -> backend.clients().setLimit(limit);
+      }
+      if (backend.tuning().has(current)) {
+        return backend.tuning().change(current, text);
+      }
+    } catch (IllegalArgumentException e) {
+      throw failed(name, String.valueOf(e.getMessage()));
     }
-    return limit;
+    throw failed(name, "can't set immutable config");
   }
 
   private static EventClasses classes(String text) {
