@@ -3,6 +3,7 @@ package dev.memdi.cli.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
+import dev.memdi.KeyValues;
 import dev.memdi.api.Ack;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.CollectionType;
@@ -124,8 +125,10 @@ class LeaderlessBackupTest {
     try (MemdiTestKit cluster = MemdiTestKit.start(1)) {
       String url = HttpOf.url(cluster.node(0));
       create(url, "carts", "--shards", "1");
-      submit(cluster, Operation.Set.of(HASH, Bytes.utf8("comes first")));
-      submit(cluster, new Operation.Steps(List.of(), List.of(RandomCalls.of("RPUSH l a"))));
+      KeyValues carts = cluster.node(0).keyspace("carts");
+      carts.texts().set("h", "comes first");
+      Operation push = new Operation.Steps(List.of(), List.of(RandomCalls.of("RPUSH l a")));
+      assertThat(carts.execute(push).toCompletableFuture().get()).isInstanceOf(Outcome.Done.class);
       assertThat(Ended.run(new BackupCommand(), "--from", url, file).code()).isZero();
       assertThat(Ended.run(new KeyspaceCommand.Drop(), "--at", url, "carts", "--yes").code())
           .isZero();

@@ -1,0 +1,79 @@
+package dev.memdi.store;
+
+import static dev.memdi.store.TestShard.bytes;
+import static dev.memdi.store.TestShard.key;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.memdi.api.CollectionType;
+import dev.memdi.api.CommandCall;
+import dev.memdi.api.Element;
+import dev.memdi.api.ElementEdit;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Result;
+import dev.memdi.api.Step;
+import dev.memdi.command.RandomCalls;
+import dev.memdi.table.layered.FlushRules;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Replays a log with calls of each type. Each line of its file has a call, after a digest of the
+ * call's bytes and of the state that it leaves. Replicas of all releases must agree on these, so a
+ * command may write something else only from a new level on. To add a call, append a line with any
+ * digest, and run this test with {@code -Dcalls.rewrite=true}. Released lines must never change.
+ */
+class CallLogTest {
+  private static final Path FILE = Path.of("src/test/resources/dev/memdi/store/calls.txt");
+
+  /** The level of these calls, whatever the latest one is. */
+  private static final int LEVEL = 5;
+
+  private final TwinShards twins = new TwinShards(new Random(1), FlushRules.SOUND);
+
+  @Test
+  void eachCallWritesWhatItAlwaysHas() throws IOException {
+    twins.stamp = 1000;
+    fill("h", CollectionType.HASH);
+    fill("s", CollectionType.SET);
+    List<String> lines = Files.readAllLines(FILE);
+    List<String> replayed = new ArrayList<>();
+    for (String line : lines) {
+      String words = line.substring(line.indexOf(' ') + 1);
+      replayed.add("%08x %s".formatted(apply(words), words));
+    }
+    if (Boolean.getBoolean("calls.rewrite")) {
+      Files.write(FILE, replayed);
+      return;
+    }
+    for (int i = 0; i < lines.size(); i++) {
+      assertThat(replayed.get(i)).as("line %d of %s", i + 1, FILE).isEqualTo(lines.get(i));
+    }
+    twins.restart(twins.flush());
+    twins.assertSameState();
+  }
+
+  private int apply(String words) {
+    CommandCall now = RandomCalls.of(words).call();
+    CommandCall call =
+        new CommandCall(now.words(), now.keyPositions(), 0, now.epochMillis(), now.seed(), LEVEL);
+    Operation.Write write = new Operation.Steps(List.of(), List.of(new Step.Call(call, true)));
+    Result.Many results = (Result.Many) ((Outcome.Done) twins.apply(write)).result();
+    assertThat(results.results().getFirst()).as(words).isInstanceOf(Result.Replied.class);
+    int inLog = Arrays.hashCode(TestShard.burst(1, 1, 1, write).bytes().array());
+    return inLog ^ Long.hashCode(StateMachines.digest(twins.memory.state));
+  }
+
+  private void fill(String name, CollectionType type) {
+    List<Element> elements = Stream.of("a", "b", "c").map(it -> Element.named(bytes(it))).toList();
+    Step put = new Step.Alter(key(name), type, new ElementEdit.Put(elements, true));
+    twins.apply(new Operation.Steps(List.of(), List.of(put)));
+  }
+}
