@@ -252,7 +252,7 @@ final class CommandKeys implements Keys {
   public void spend(long units) {
     if (units < 0 || units > workLeft) {
       throw new CommandException(
-          "ERR this command needs too much work at once, and changed nothing: use smaller ranges or counts, of at most 100000 elements");
+          "ERR this command needs too much work at once, and changed nothing: use smaller ranges or counts, of at most 50000 elements");
     }
     workLeft -= units;
   }

@@ -310,7 +310,8 @@ final class RocksStore implements EngineStore {
         rows.iterator().close();
         rows.reads().close();
         rows.end().close();
-        if (rows.start() instanceof Slice start) {
+        Slice start = rows.start();
+        if (start != null) {
           start.close();
         }
       }
