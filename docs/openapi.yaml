@@ -825,10 +825,10 @@ paths:
     post:
       operationId: restoreCollections
       tags: [many]
-      summary: Write hashes and sets from a backup
+      summary: Write collections from a backup
       description: >
         For memdi restore. A key is replaced by its first part; later parts add to it. Programs read and
-        write hashes and sets with Redis commands.
+        write collections with Redis commands.
       parameters:
         - $ref: '#/components/parameters/keyspace'
         - $ref: '#/components/parameters/ack'
