@@ -11,6 +11,7 @@ import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
+import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.registry.DataCommands;
 import java.time.Duration;
@@ -68,8 +69,8 @@ final class WaitingCalls {
     final Object kind;
     final SequencedSet<Waiter> waiters = new LinkedHashSet<>(2);
     final List<Waiter> untried = new ArrayList<>(); // they arrived while it was awake
-    long empty;
-    long changed;
+    long empty = -1; // until an attempt has found nothing; a new replica is at revision 0
+    long changed = -1;
     int served; // since it woke up; so many attempts may be in flight
 
     Queue(Key key, Object kind) {
@@ -205,8 +206,12 @@ final class WaitingCalls {
   }
 
   private static boolean adds(Step step) {
-    return !(step instanceof Step.Call call)
-        || DataCommands.of(call.call().words()).has(DataCommand.Trait.DENYOOM);
+    try {
+      return !(step instanceof Step.Call call)
+          || DataCommands.of(call.call().words()).has(DataCommand.Trait.DENYOOM);
+    } catch (CommandException unknown) {
+      return false; // an embedding program may submit any words, and the shard refuses them
+    }
   }
 
   private void followWith(Queue queue, List<BlockingCall> started) {
@@ -234,7 +239,7 @@ final class WaitingCalls {
       queue.served = 0;
       queue.untried.stream().filter(each -> each.blocked == null).toList().forEach(this::attempt);
       queue.untried.clear();
-      if (queue.empty > 0 && !queue.waiters.isEmpty()) {
+      if (queue.empty >= 0 && !queue.waiters.isEmpty()) {
         polls.add(queue.key, queue.empty + 1);
       }
     }

@@ -34,6 +34,9 @@ final class OneNode {
   /** What the replica itself is asked. */
   final TestProbe<ShardReplica.ReadChanges> watched = kit.createTestProbe();
 
+  /** The polls of waiting calls. */
+  final TestProbe<ShardReplica.AwaitKeys> polled = kit.createTestProbe();
+
   /** How often the replica was notified that a request waits for its leader. */
   final AtomicInteger awaited = new AtomicInteger();
 
@@ -62,6 +65,12 @@ final class OneNode {
               ShardReplica.ReadChanges.class,
               read -> {
                 watched.getRef().tell(read);
+                return Behaviors.same();
+              })
+          .onMessage(
+              ShardReplica.AwaitKeys.class,
+              poll -> {
+                polled.getRef().tell(poll);
                 return Behaviors.same();
               })
           .onMessage(

@@ -10,6 +10,7 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Changes;
 import dev.memdi.api.Clock;
 import dev.memdi.api.ClusterView;
+import dev.memdi.api.CommandCall;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Key;
 import dev.memdi.api.NodeId;
@@ -20,6 +21,7 @@ import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
+import dev.memdi.api.Step;
 import dev.memdi.cluster.transport.MessageSender;
 import dev.memdi.command.registry.DataCommands;
 import dev.memdi.config.Settings;
@@ -30,6 +32,7 @@ import dev.memdi.raft.ShardReplica;
 import dev.memdi.raft.core.log.Peer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
@@ -129,8 +132,8 @@ class ShardSessionTest {
     answer.join();
   }
 
-  @Test
-  void aWaitingCallIsRefusedWhenItsKeyspaceIsDropped() {
+  /** Starts a call that finds nothing at that revision of the replica here. */
+  private CompletableFuture<Outcome> waitAfter(long revision) {
     List<Bytes> words = Stream.of("XREAD BLOCK 0 STREAMS k 0".split(" ")).map(Bytes::utf8).toList();
     CompletableFuture<Outcome> outcome = new CompletableFuture<>();
     CompletableFuture<Boolean> waits = new CompletableFuture<>();
@@ -147,11 +150,36 @@ class ShardSessionTest {
     Replicator.ReadLocal asked = HERE.asked.expectMessageClass(Replicator.ReadLocal.class);
     Outcome nothing =
         new Outcome.Done(
-            new Result.Replied(new ReplyValue.Blocked(ReplyValue.NULL, 0, words, new Revision(1))),
+            new Result.Replied(
+                new ReplyValue.Blocked(ReplyValue.NULL, 0, words, new Revision(revision))),
             new Assurance.Acknowledged(Ack.QUORUM));
     long sequence = asked.reads().getFirst().sequence();
     asked.replyTo().tell(new Answers(0, List.of(new Answers.Answer(sequence, nothing))));
     waits.join();
+    return outcome;
+  }
+
+  @Test
+  void aCallThatHasReadAReplicaWithoutEntriesAsksForAllChanges() {
+    var _ = waitAfter(0);
+    leads(1, SELF);
+    assertThat(HERE.polled.receiveMessage().keys()).containsExactly(Map.entry(KEY, 1L));
+  }
+
+  @Test
+  void anUnknownCommandOnAWaitedKeyIsLeftToTheShard() {
+    var _ = waitAfter(1);
+    List<Bytes> words = List.of(Bytes.utf8("NOTHING"), KEY.bytes());
+    var call = new CommandCall(words, List.of(1), 0, 1, 1, ClusterView.Node.COMMANDS);
+    submit(DataCommands.operation(new Step.Call(call, true)), Consistency.LINEARIZABLE);
+    leads(1, SELF);
+    HERE.asked.expectMessageClass(Replicator.Write.class);
+    assertThat(HERE.polled.receiveMessage().keys()).containsExactly(Map.entry(KEY, 2L));
+  }
+
+  @Test
+  void aWaitingCallIsRefusedWhenItsKeyspaceIsDropped() {
+    CompletableFuture<Outcome> outcome = waitAfter(1);
     session.tell(new ShardSession.Dropped("jobs"));
     assertThat(outcome.join()).isEqualTo(new Outcome.Refused(Refusal.Invalid.noKeyspace("jobs")));
   }
