@@ -85,7 +85,10 @@ public final class Delta {
     if (stores.rules().syncsFlush()) {
       store.store().sync();
     }
-    stores.setFlushedRanges(cells(RowKind.REMOVED_RANGE));
+    // A store that a transfer fills has no ranges. It must not reset those of the store in use.
+    if (cells(RowKind.REMOVED_RANGE).count() > 0) {
+      stores.setFlushedRanges(cells(RowKind.REMOVED_RANGE));
+    }
   }
 
   /** Writes the changes, without markers and without a sync. */

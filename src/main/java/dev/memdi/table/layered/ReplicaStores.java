@@ -59,7 +59,7 @@ public final class ReplicaStores {
     return rules;
   }
 
-  /** The removed ranges of the latest flush that has ended. */
+  /** The removed ranges of the latest flush that had any, and has ended. */
   BPlusTree.View flushedRanges() {
     return flushedRanges;
   }
