@@ -88,7 +88,7 @@ public final class Database {
       case Operation.Scan scan -> of(new Key(scan.prefix())) != 0;
       case Operation.Names names -> of(new Key(names.prefix())) != 0;
       case Operation.Count count -> of(new Key(count.prefix())) != 0;
-      case Operation.Call _ -> false;
+      case Operation.Call call -> false;
       case Operation.ReadEach each -> each.reads().stream().anyMatch(Database::spells);
       case Operation.Steps(var checks, var steps)
           when checks.isEmpty() && steps.size() == 1 && steps.getFirst() instanceof Step.Call ->
