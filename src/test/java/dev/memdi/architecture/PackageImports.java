@@ -20,6 +20,7 @@ record PackageImports(String name, List<String> mayImport) {
       List.of(
           row("api"),
           row("compression"),
+          row("lua"),
           row("engine"),
           row("command", "api"),
           row("json", "api"),

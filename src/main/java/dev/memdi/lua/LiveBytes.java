@@ -1,0 +1,106 @@
+package dev.memdi.lua;
+
+import java.util.ArrayDeque;
+import java.util.IdentityHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Counts the memory that a run can still reach. It is needed only when the run has allocated as
+ * much as its limit, and lets a script go on whose allocations were mostly garbage.
+ */
+final class LiveBytes {
+  static final int STRING = 40;
+  static final int TABLE = 64;
+  static final int CLOSURE = 48;
+
+  /** A reference, and the box if it is a number. */
+  static final int VALUE = 24;
+
+  static final int ENTRY = 2 * VALUE + 8;
+  static final int UPVALUE = VALUE + 16;
+
+  /** The most that a byte of text takes as a syntax tree. */
+  static final int CODE = 64;
+
+  /** Shorter strings count at each reference, which is cheaper than to remember them. */
+  private static final int LONG_STRING = 64;
+
+  private final LuaState lua;
+  private final int mark;
+  private final ArrayDeque<Object> pending = new ArrayDeque<>();
+  private final IdentityHashMap<Object, Boolean> seen = new IdentityHashMap<>();
+  private long bytes;
+
+  private LiveBytes(LuaState lua, int mark) {
+    this.lua = lua;
+    this.mark = mark;
+  }
+
+  /** Each count needs a new mark. */
+  static long count(LuaState lua, int mark) {
+    LiveBytes live = new LiveBytes(lua, mark);
+    live.reach(lua.globals);
+    live.reach(lua.held);
+    for (Activation call = lua.running; call != null; call = call.caller) {
+      switch (call) {
+        case LuaFrame frame -> {
+          live.reach(frame.function);
+          live.reach(frame.slots);
+          live.reach(frame.varargs);
+        }
+        case LuaArgs builtin -> {
+          live.bytes += builtin.allocated;
+          live.reach(builtin.values);
+        }
+      }
+    }
+    while (!live.pending.isEmpty()) {
+      live.scan(live.pending.pop());
+    }
+    return live.bytes;
+  }
+
+  private void reach(@Nullable Object value) {
+    if (value instanceof String text) {
+      if (text.length() < LONG_STRING || isNew(text)) {
+        bytes += STRING + text.length();
+      }
+    } else if (value instanceof LuaObject object) {
+      if (!object.isShared() && object.mark != mark) {
+        object.mark = mark;
+        pending.push(object);
+      }
+    } else if (value instanceof LuaFrame.Upvalue upvalue) {
+      reach(upvalue.value);
+    } else if (value instanceof Object[] values) {
+      lua.step(1 + values.length);
+      bytes += (long) VALUE * values.length;
+      for (Object each : values) {
+        reach(each);
+      }
+    }
+  }
+
+  private void scan(Object object) {
+    lua.step(4);
+    if (object instanceof LuaTable table) {
+      bytes += TABLE + (long) (ENTRY - 2 * VALUE) * table.hashCapacity();
+      reach(table.array);
+      reach(table.entries);
+      reach(table.metatable());
+    } else if (object instanceof LuaClosure closure) {
+      bytes += CLOSURE + (long) (UPVALUE - VALUE) * closure.upvalues.length;
+      reach(closure.upvalues);
+      LuaClosure.Source source = closure.code.source();
+      if (isNew(source)) {
+        bytes += (long) CODE * source.length();
+        reach(source.name());
+      }
+    }
+  }
+
+  private boolean isNew(Object object) {
+    lua.step(16);
+    return seen.put(object, true) == null;
+  }
+}

@@ -1,0 +1,29 @@
+package dev.memdi.lua;
+
+/**
+ * What one run may use.
+ *
+ * @param steps its work; a step is one operator or variable, or 32 bytes that are copied
+ * @param bytes the memory that it can still reach; garbage costs only steps
+ * @param stackBytes the stack size of the thread that runs it, which limits the depth of calls
+ */
+public record LuaLimits(long steps, long bytes, int stackBytes) {
+  /** The longest text that is compiled. */
+  public static final int TEXT_BYTES = 4 << 20;
+
+  /** The most values that {@code unpack} and {@code string.byte} return, as in Redis. */
+  public static final int RESULTS = 8000;
+
+  public static final LuaLimits DEFAULT = new LuaLimits(30_000_000, 64 << 20, 8 << 20);
+
+  public LuaLimits {
+    if (steps < 1 || steps > 1L << 60 || bytes < 1 || bytes > 1 << 30 || stackBytes < 1 << 20) {
+      throw new IllegalArgumentException(
+          "a script needs 1 to 2^60 steps, 1 byte to 1 GiB of memory, and at least 1 MiB of stack");
+    }
+  }
+
+  public LuaLimits withStackBytes(int size) {
+    return new LuaLimits(steps, bytes, size);
+  }
+}
