@@ -20,7 +20,7 @@ final class LiveBytes {
   static final int UPVALUE = VALUE + 16;
 
   /** The most that a byte of text takes as a syntax tree. */
-  static final int CODE = 64;
+  static final int CODE = 48;
 
   /** Shorter strings count at each reference, which is cheaper than to remember them. */
   private static final int LONG_STRING = 64;
@@ -96,6 +96,9 @@ final class LiveBytes {
         bytes += (long) CODE * source.length();
         reach(source.name());
       }
+    } else if (object instanceof LuaBuiltin builtin) {
+      bytes += 2 * CLOSURE;
+      reach(builtin.kept);
     }
   }
 

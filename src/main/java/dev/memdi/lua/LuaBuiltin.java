@@ -13,8 +13,17 @@ public final class LuaBuiltin extends LuaFunction {
 
   final Body body;
 
-  public LuaBuiltin(String name, Body body) {
+  /** The Lua values that the body keeps. */
+  final @Nullable Object[] kept;
+
+  LuaBuiltin(Body body, @Nullable Object[] kept) {
     this.body = body;
+    this.kept = kept;
+  }
+
+  /** A function that all runs can share. */
+  public LuaBuiltin(String name, Body body) {
+    this(body, LuaValues.NONE);
     share(name.hashCode());
   }
 }

@@ -9,7 +9,7 @@ package dev.memdi.lua;
  */
 public record LuaLimits(long steps, long bytes, int stackBytes) {
   /** The longest text that is compiled. */
-  public static final int TEXT_BYTES = 4 << 20;
+  public static final int TEXT_BYTES = 1 << 20;
 
   /** The most values that {@code unpack} and {@code string.byte} return, as in Redis. */
   public static final int RESULTS = 8000;

@@ -88,7 +88,10 @@ public final class LuaState {
     int levels = levelsLeft;
     int holds = heldCount;
     try {
-      return invoke(function, args, null);
+      hold(args);
+      Object result = invoke(function, args, null);
+      release();
+      return result;
     } catch (RuntimeException e) {
       unwind(e, caller, levels, holds);
       throw e;
@@ -232,6 +235,12 @@ public final class LuaState {
   public LuaTable newTable(int arraySize, int hashSize) {
     allocate(LiveBytes.TABLE);
     return new LuaTable(this, arraySize, hashSize);
+  }
+
+  /** A function of this run. {@code kept} are the Lua values that its body keeps. */
+  public LuaFunction newFunction(LuaBuiltin.Body body, @Nullable Object... kept) {
+    allocate(2 * LiveBytes.CLOSURE + (long) LiveBytes.VALUE * kept.length);
+    return new LuaBuiltin(body, kept);
   }
 
   int idOf(LuaObject object) {

@@ -136,6 +136,26 @@ public final class LuaTable extends LuaObject {
     System.arraycopy(values, 0, array, offset, values.length);
   }
 
+  /**
+   * Copies the values from {@code first} to {@code last} to the next higher (1) or lower (-1) key.
+   */
+  public void move(int first, int last, int by) {
+    checkWritable();
+    long count = (long) last - first + 1;
+    if (count > 0
+        && Math.min(first, (long) first + by) > 0
+        && Math.max(last, last + by) <= array.length) {
+      step((int) (count / 16));
+      System.arraycopy(array, first - 1, array, first - 1 + by, (int) count);
+      return;
+    }
+    for (long i = 0; i < count; i++) {
+      step(2);
+      int from = (int) (by > 0 ? last - i : first + i);
+      set(from + by, get(from));
+    }
+  }
+
   /** Lua's {@code #}: an index that has a value, where the next has none. */
   public int length() {
     int present = 0;

@@ -90,7 +90,19 @@ abstract class Operation extends Expression {
       LESS,
       AT_MOST,
       GREATER,
-      AT_LEAST
+      AT_LEAST;
+
+      static @Nullable Relation of(String operator) {
+        return switch (operator) {
+          case "==" -> EQUAL;
+          case "~=" -> UNEQUAL;
+          case "<" -> LESS;
+          case "<=" -> AT_MOST;
+          case ">" -> GREATER;
+          case ">=" -> AT_LEAST;
+          default -> null;
+        };
+      }
     }
 
     private final Relation relation;
