@@ -19,8 +19,8 @@ final class RangeQuery {
     LEX;
 
     /** Parses bounds that are no ranks. */
-    Span span(Bytes min, Bytes max) {
-      return this == LEX ? Span.ofNames(min, max) : Span.ofScores(min, max);
+    MemberRange range(Bytes min, Bytes max) {
+      return this == LEX ? MemberRange.ofNames(min, max) : MemberRange.ofScores(min, max);
     }
   }
 
@@ -84,8 +84,9 @@ final class RangeQuery {
       long stop = in.integer(source + 2);
       return new SortedSetView(keys, in.key(source)).range(start, stop, reverse);
     }
-    Span span = by.span(in.word(source + (reverse ? 2 : 1)), in.word(source + (reverse ? 1 : 2)));
+    MemberRange range =
+        by.range(in.word(source + (reverse ? 2 : 1)), in.word(source + (reverse ? 1 : 2)));
     return new SortedSetView(keys, in.key(source))
-        .range(span, reverse, offset, limit < 0 ? Long.MAX_VALUE : limit);
+        .range(range, reverse, offset, limit < 0 ? Long.MAX_VALUE : limit);
   }
 }

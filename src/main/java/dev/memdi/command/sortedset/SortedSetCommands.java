@@ -247,8 +247,8 @@ public final class SortedSetCommands {
 
   private static DataCommand.Action counting(By by) {
     return (in, keys) -> {
-      Span span = by.span(in.word(2), in.word(3));
-      return ReplyValue.integer(new SortedSetView(keys, in.key(1)).count(span));
+      MemberRange range = by.range(in.word(2), in.word(3));
+      return ReplyValue.integer(new SortedSetView(keys, in.key(1)).count(range));
     };
   }
 
@@ -270,9 +270,9 @@ public final class SortedSetCommands {
 
   private static DataCommand.Action removing(By by, Cause cause) {
     return (in, keys) -> {
-      Span span = by.span(in.word(2), in.word(3));
+      MemberRange range = by.range(in.word(2), in.word(3));
       SortedSetView set = new SortedSetView(keys, in.key(1));
-      return removed(set, set.removeRange(span), cause);
+      return removed(set, set.removeRange(range), cause);
     };
   }
 

@@ -86,9 +86,11 @@ public final class SortedSetView {
     if (count <= 0) {
       return List.of();
     }
-    Span span =
-        first == 0 ? Span.ALL : startingAt(Span.ALL, reverse ? size - 1 - first : first, reverse);
-    return range(span, reverse, 0, count);
+    MemberRange range =
+        first == 0
+            ? MemberRange.ALL
+            : startingAt(MemberRange.ALL, reverse ? size - 1 - first : first, reverse);
+    return range(range, reverse, 0, count);
   }
 
   /**
@@ -99,42 +101,42 @@ public final class SortedSetView {
         Scores.encode(min), Scores.encode(max), false, each -> visitor.test(scored(each, false)));
   }
 
-  /** At most {@code limit} members of a span, after the first {@code offset}. */
-  List<Scored> range(Span span, boolean reverse, long offset, long limit) {
+  /** At most {@code limit} members of a range, after the first {@code offset}. */
+  List<Scored> range(MemberRange range, boolean reverse, long offset, long limit) {
     if (limit == 0 || offset < 0) {
       return List.of();
     }
     if (offset > FEW) {
-      long start = rankOfStart(span);
-      long end = rankOfEnd(span);
+      long start = rankOfStart(range);
+      long end = rankOfEnd(range);
       return offset >= end - start
           ? List.of()
           : range(
-              startingAt(span, reverse ? end - 1 - offset : start + offset, reverse),
+              startingAt(range, reverse ? end - 1 - offset : start + offset, reverse),
               reverse,
               0,
               limit);
     }
     List<Scored> found = new ArrayList<>();
     long[] skipped = {0};
-    part(span)
+    part(range)
         .scan(
-            span.from(),
-            span.to(),
+            range.from(),
+            range.to(),
             reverse,
             each ->
                 skipped[0]++ < offset
-                    || (found.add(scored(each, span.byName())) && found.size() < limit));
+                    || (found.add(scored(each, range.byName())) && found.size() < limit));
     return found;
   }
 
-  long count(Span span) {
-    if (span.equals(Span.ALL)) {
+  long count(MemberRange range) {
+    if (range.equals(MemberRange.ALL)) {
       return size();
     }
     long[] count = {0};
-    part(span).scan(span.from(), span.to(), false, _ -> ++count[0] <= FEW);
-    return count[0] <= FEW ? count[0] : rankOfEnd(span) - rankOfStart(span);
+    part(range).scan(range.from(), range.to(), false, _ -> ++count[0] <= FEW);
+    return count[0] <= FEW ? count[0] : rankOfEnd(range) - rankOfStart(range);
   }
 
   long rank(Scored member) {
@@ -152,7 +154,7 @@ public final class SortedSetView {
 
   /** Removes and returns the members at one end. */
   List<Scored> pop(long count, boolean highest) {
-    List<Scored> taken = range(Span.ALL, highest, 0, count);
+    List<Scored> taken = range(MemberRange.ALL, highest, 0, count);
     removeRun(highest ? taken.reversed() : taken, false);
     return taken;
   }
@@ -166,11 +168,11 @@ public final class SortedSetView {
   }
 
   /** Returns the number of removed members. {@link #changed} must be the next call. */
-  long removeRange(Span span) {
+  long removeRange(MemberRange range) {
     boolean isAll =
-        (span.to() == null || part(span).first(span.to(), null, false) == null)
-            && (span.from() == null || part(span).first(null, span.from(), false) == null);
-    return isAll ? clear() : removeRun(range(span, false, 0, Long.MAX_VALUE), span.byName());
+        (range.to() == null || part(range).first(range.to(), null, false) == null)
+            && (range.from() == null || part(range).first(null, range.from(), false) == null);
+    return isAll ? clear() : removeRun(range(range, false, 0, Long.MAX_VALUE), range.byName());
   }
 
   /** Part 1 is deleted with the key. */
@@ -193,24 +195,24 @@ public final class SortedSetView {
     return run.size();
   }
 
-  /** The rest of a span from a rank on, in the direction of a scan. */
-  private Span startingAt(Span span, long rank, boolean reverse) {
-    Bytes name = part(span).at(rank).name();
+  /** The rest of a range from a rank on, in the direction of a scan. */
+  private MemberRange startingAt(MemberRange range, long rank, boolean reverse) {
+    Bytes name = part(range).at(rank).name();
     return reverse
-        ? new Span(span.byName(), span.from(), CollectionView.Part.after(name))
-        : new Span(span.byName(), name, span.to());
+        ? new MemberRange(range.byName(), range.from(), CollectionView.Part.after(name))
+        : new MemberRange(range.byName(), name, range.to());
   }
 
-  private long rankOfStart(Span span) {
-    return span.from() == null ? 0 : part(span).rank(span.from());
+  private long rankOfStart(MemberRange range) {
+    return range.from() == null ? 0 : part(range).rank(range.from());
   }
 
-  private long rankOfEnd(Span span) {
-    return span.to() == null ? size() : part(span).rank(span.to());
+  private long rankOfEnd(MemberRange range) {
+    return range.to() == null ? size() : part(range).rank(range.to());
   }
 
-  private CollectionView.Part part(Span span) {
-    return span.byName() ? byName : byScore;
+  private CollectionView.Part part(MemberRange range) {
+    return range.byName() ? byName : byScore;
   }
 
   private static long firstRank(long start, long size) {

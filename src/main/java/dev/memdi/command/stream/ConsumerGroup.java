@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A consumer group of a stream. Groups and consumers have numbers, so that a pending entry is small
- * whatever their names are. The layout is a stored format, written with a {@link Packer}:
+ * whatever their names are. The layout is a stored format, written with a {@link StreamEncoder}:
  *
  * <ul>
  *   <li>Part 2, by the group's name: its number, the last delivered ID, the read entries plus 1,
@@ -122,7 +122,7 @@ final class ConsumerGroup {
   }
 
   private static ConsumerGroup decode(StreamView stream, Bytes name, Bytes stored) {
-    Unpacker in = new Unpacker(stored);
+    StreamDecoder in = new StreamDecoder(stored);
     ConsumerGroup group = new ConsumerGroup(stream, name, in.number());
     group.lastDelivered = in.id();
     group.read = in.number() - 1;
@@ -135,12 +135,13 @@ final class ConsumerGroup {
   /** Stores the group and the consumers that this command has used. */
   void changed(Cause cause) {
     if (isDirty) {
-      Packer out = prefix().id(lastDelivered).number(read + 1).number(pending);
+      StreamEncoder out = prefix().id(lastDelivered).number(read + 1).number(pending);
       stream.part(GROUPS).put(name, out.number(consumers).number(consumersCreated).done());
       isDirty = false;
     }
     for (Consumer each : loaded.values()) {
-      Packer out = new Packer().number(each.pending).number(each.seenAt).number(each.activeAt + 1);
+      StreamEncoder out =
+          new StreamEncoder().number(each.pending).number(each.seenAt).number(each.activeAt + 1);
       stream.part(CONSUMERS).put(prefix(each.number).done(), out.rest(each.name).done());
     }
     stream.changed(cause);
@@ -213,14 +214,14 @@ final class ConsumerGroup {
 
   @Nullable Consumer consumer(Bytes consumerName) {
     Bytes found = stream.part(CONSUMER_NAMES).get(prefix().rest(consumerName).done());
-    return found == null ? null : consumer(new Unpacker(found).number());
+    return found == null ? null : consumer(new StreamDecoder(found).number());
   }
 
   Consumer consumer(long consumerNumber) {
     Consumer consumer = loaded.get(consumerNumber);
     if (consumer == null) {
       Bytes stored = stream.part(CONSUMERS).get(prefix(consumerNumber).done());
-      Unpacker in = new Unpacker(Objects.requireNonNull(stored));
+      StreamDecoder in = new StreamDecoder(Objects.requireNonNull(stored));
       long owned = in.number();
       long seenAt = in.number();
       long activeAt = in.number() - 1;
@@ -238,7 +239,11 @@ final class ConsumerGroup {
     List<Long> numbers = new ArrayList<>();
     stream
         .part(CONSUMER_NAMES)
-        .scan(prefix().done(), end(), false, at -> numbers.add(new Unpacker(at.value()).number()));
+        .scan(
+            prefix().done(),
+            end(),
+            false,
+            at -> numbers.add(new StreamDecoder(at.value()).number()));
     return numbers.stream().map(this::consumer).toList();
   }
 
@@ -254,7 +259,7 @@ final class ConsumerGroup {
     loaded.put(created.number, created);
     stream
         .part(CONSUMER_NAMES)
-        .put(prefix().rest(consumerName).done(), new Packer().number(created.number).done());
+        .put(prefix().rest(consumerName).done(), new StreamEncoder().number(created.number).done());
     consumers++;
     isDirty = true;
     changed(Cause.XGROUP_CREATECONSUMER);
@@ -329,13 +334,13 @@ final class ConsumerGroup {
             prefix.concat(start.packed()),
             Part.after(prefix.concat(end.packed())),
             false,
-            at -> visitor.test(new Unpacker(at.name(), prefix.length()).id()));
+            at -> visitor.test(new StreamDecoder(at.name(), prefix.length()).id()));
   }
 
   /** Makes an entry pending for a consumer. If another one has it, that one loses it. */
   void assign(EntryId id, Consumer consumer, long deliveredAt, long deliveries) {
     Bytes value =
-        new Packer().number(consumer.number).number(deliveredAt).number(deliveries).done();
+        new StreamEncoder().number(consumer.number).number(deliveredAt).number(deliveries).done();
     Pending before = decodePending(id, stream.part(PENDING).put(prefix().id(id).done(), value));
     if (before != null) {
       if (before.owner == consumer.number) {
@@ -368,7 +373,7 @@ final class ConsumerGroup {
   }
 
   private static Pending decodePending(Element stored) {
-    Unpacker name = new Unpacker(stored.name());
+    StreamDecoder name = new StreamDecoder(stored.name());
     var _ = name.number();
     return Objects.requireNonNull(decodePending(name.id(), stored.value()));
   }
@@ -377,20 +382,20 @@ final class ConsumerGroup {
     if (stored == null) {
       return null;
     }
-    Unpacker in = new Unpacker(stored);
+    StreamDecoder in = new StreamDecoder(stored);
     return new Pending(id, in.number(), in.number(), in.number());
   }
 
-  private Packer prefix() {
-    return new Packer().number(number);
+  private StreamEncoder prefix() {
+    return new StreamEncoder().number(number);
   }
 
-  private Packer prefix(long consumerNumber) {
+  private StreamEncoder prefix(long consumerNumber) {
     return prefix().number(consumerNumber);
   }
 
   /** The first name after those of this group. */
   private Bytes end() {
-    return new Packer().number(number + 1).done();
+    return new StreamEncoder().number(number + 1).done();
   }
 }

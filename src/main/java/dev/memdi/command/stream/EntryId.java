@@ -105,7 +105,7 @@ record EntryId(long millis, long sequence) {
   }
 
   Bytes packed() {
-    return new Packer().id(this).done();
+    return new StreamEncoder().id(this).done();
   }
 
   Bytes word() {

@@ -16,7 +16,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stream. Its layout is a stored format, written with a {@link Packer}:
+ * A stream. Its layout is a stored format, written with a {@link StreamEncoder}:
  *
  * <ul>
  *   <li>Part 0 has the header under the empty name: the length, the first ID, the last ID, the
@@ -63,7 +63,7 @@ final class StreamView {
     this.entries = collection.part(1);
     Bytes header = collection.part(0).get(Bytes.EMPTY);
     if (header != null) {
-      Unpacker in = new Unpacker(header);
+      StreamDecoder in = new StreamDecoder(header);
       length = in.number();
       first = in.id();
       last = in.id();
@@ -79,7 +79,7 @@ final class StreamView {
 
   void changed(Cause cause) {
     if (isDirty) {
-      Packer out = new Packer().number(length).id(first).id(last).id(highestDeleted);
+      StreamEncoder out = new StreamEncoder().number(length).id(first).id(last).id(highestDeleted);
       out.number(added).number(groups).number(groupsCreated);
       for (Bytes schema : schemas) {
         out.string(schema);
@@ -148,13 +148,13 @@ final class StreamView {
       first = id;
       schemas.clear();
     }
-    Packer names = new Packer();
+    StreamEncoder names = new StreamEncoder();
     for (int i = 0; i < fields.size(); i += 2) {
       names.string(fields.get(i));
     }
     Bytes schema = names.done();
     int number = numberOf(schema);
-    Packer out = new Packer().number(number);
+    StreamEncoder out = new StreamEncoder().number(number);
     if (number == 0) {
       out.string(schema);
     }
@@ -261,12 +261,12 @@ final class StreamView {
   }
 
   static EntryId idOf(Element entry) {
-    return new Unpacker(entry.name()).id();
+    return new StreamDecoder(entry.name()).id();
   }
 
   /** The ID and the fields of an entry. */
   ReplyValue reply(Element entry) {
-    Unpacker in = new Unpacker(entry.value());
+    StreamDecoder in = new StreamDecoder(entry.value());
     int number = (int) in.number();
     List<ReplyValue> names = names(number == 0 ? in.string() : schemas.get(number - 1));
     keys.spend(names.size() / FIELDS_PER_UNIT_OF_WORK);
@@ -282,7 +282,7 @@ final class StreamView {
     if (!schema.equals(decodedSchema)) {
       decodedSchema = schema;
       decodedNames = new ArrayList<>();
-      for (Unpacker in = new Unpacker(schema); in.hasMore(); ) {
+      for (StreamDecoder in = new StreamDecoder(schema); in.hasMore(); ) {
         decodedNames.add(ReplyValue.bulk(in.string()));
       }
     }

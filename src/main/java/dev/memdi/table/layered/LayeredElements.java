@@ -18,14 +18,14 @@ final class LayeredElements extends Elements {
   private final LayeredStore store;
   private final LayeredTree rows;
   private final LayeredTree sizes;
-  private final Gaps gaps;
+  private final EmptyRangeCache gaps;
   private Size total = Size.NONE;
 
   LayeredElements(LayeredStore store) {
     this.store = store;
     this.rows = store.tree(RowKind.ELEMENT);
     this.sizes = store.tree(RowKind.SIZE);
-    this.gaps = new Gaps(rows, PREFIX);
+    this.gaps = new EmptyRangeCache(rows, PREFIX);
   }
 
   /** Elements whose total size, and that of each collection, is known without a scan. */

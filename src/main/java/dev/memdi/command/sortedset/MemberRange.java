@@ -14,15 +14,15 @@ import org.jspecify.annotations.Nullable;
  * @param from the first name; null is the start
  * @param to the name behind the last; null is the end
  */
-record Span(boolean byName, @Nullable Bytes from, @Nullable Bytes to) {
-  static final Span ALL = new Span(false, null, null);
-  private static final Span NONE = new Span(false, Bytes.EMPTY, Bytes.EMPTY);
+record MemberRange(boolean byName, @Nullable Bytes from, @Nullable Bytes to) {
+  static final MemberRange ALL = new MemberRange(false, null, null);
+  private static final MemberRange NONE = new MemberRange(false, Bytes.EMPTY, Bytes.EMPTY);
 
   /** Parses bounds such as {@code 1.5}, {@code (2} and {@code -inf}. */
-  static Span ofScores(Bytes min, Bytes max) {
+  static MemberRange ofScores(Bytes min, Bytes max) {
     double low = score(min);
     double high = score(max);
-    return new Span(
+    return new MemberRange(
         false,
         isOpen(min)
             ? Scores.behind(low)
@@ -33,13 +33,13 @@ record Span(boolean byName, @Nullable Bytes from, @Nullable Bytes to) {
   }
 
   /** Parses bounds such as {@code [a}, {@code (b}, {@code -} and {@code +}. */
-  static Span ofNames(Bytes min, Bytes max) {
+  static MemberRange ofNames(Bytes min, Bytes max) {
     Bytes from = name(min, isOpen(min));
     Bytes to = name(max, !isOpen(max));
     if (min.at(0) == '+' || max.at(0) == '-') {
       return NONE;
     }
-    return from == null && to == null ? ALL : new Span(true, from, to);
+    return from == null && to == null ? ALL : new MemberRange(true, from, to);
   }
 
   private static double score(Bytes bound) {

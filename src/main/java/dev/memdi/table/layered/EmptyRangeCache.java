@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * gap, and a scan joins the gaps that have no element between them. This is only a cache: a scan
  * finds a forgotten run again by passing it. Not thread-safe.
  */
-final class Gaps implements OrderedCells {
+final class EmptyRangeCache implements OrderedCells {
   private static final long MOST_BYTES = 512 << 10;
   private static final int OVERHEAD = 128;
 
@@ -35,7 +35,7 @@ final class Gaps implements OrderedCells {
   private long bytes;
 
   /** The ends of a part are keys of at most {@code partLength} bytes. */
-  Gaps(OrderedCells rows, int partLength) {
+  EmptyRangeCache(OrderedCells rows, int partLength) {
     this.rows = rows;
     this.partLength = partLength;
   }

@@ -3,16 +3,16 @@ package dev.memdi.command.stream;
 import dev.memdi.api.Bytes;
 import java.util.Arrays;
 
-/** Reads what a {@link Packer} has written. */
-final class Unpacker {
+/** Reads what a {@link StreamEncoder} has written. */
+final class StreamDecoder {
   private final byte[] bytes;
   private int at;
 
-  Unpacker(Bytes packed) {
+  StreamDecoder(Bytes packed) {
     this(packed, 0);
   }
 
-  Unpacker(Bytes packed, int from) {
+  StreamDecoder(Bytes packed, int from) {
     this.bytes = packed.array();
     this.at = from;
   }
@@ -23,11 +23,11 @@ final class Unpacker {
 
   long number() {
     int first = Byte.toUnsignedInt(bytes[at++]);
-    if (first <= Packer.LARGEST_SHORT) {
+    if (first <= StreamEncoder.LARGEST_SHORT) {
       return first;
     }
     long number = 0;
-    for (int i = Packer.LARGEST_SHORT; i < first; i++) {
+    for (int i = StreamEncoder.LARGEST_SHORT; i < first; i++) {
       number = (number << Byte.SIZE) | Byte.toUnsignedInt(bytes[at++]);
     }
     return number;

@@ -10,13 +10,13 @@ import java.util.Arrays;
  * its bytes, the highest first. So numbers sort as their bytes do, and none is a prefix of another.
  * An ID is two numbers. A string is its length and its bytes.
  */
-final class Packer {
+final class StreamEncoder {
   static final int LARGEST_SHORT = 247;
 
   private byte[] bytes = new byte[48];
   private int size;
 
-  Packer number(long number) {
+  StreamEncoder number(long number) {
     reserve(1 + Long.BYTES);
     if (number >= 0 && number <= LARGEST_SHORT) {
       bytes[size++] = (byte) number;
@@ -30,16 +30,16 @@ final class Packer {
     return this;
   }
 
-  Packer id(EntryId id) {
+  StreamEncoder id(EntryId id) {
     return number(id.millis()).number(id.sequence());
   }
 
-  Packer string(Bytes string) {
+  StreamEncoder string(Bytes string) {
     return number(string.length()).rest(string);
   }
 
   /** The last string, which needs no length. */
-  Packer rest(Bytes string) {
+  StreamEncoder rest(Bytes string) {
     reserve(string.length());
     System.arraycopy(string.array(), 0, bytes, size, string.length());
     size += string.length();
