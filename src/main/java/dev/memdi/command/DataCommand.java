@@ -17,9 +17,16 @@ import java.util.Set;
  *     xinfo|groups}
  * @param arity the number of words including the name; if negative, the minimum
  * @param summary a sentence for {@code COMMAND DOCS} and the manual, without a full stop
+ * @param waits counts only with {@link Trait#BLOCKING}
  */
 public record DataCommand(
-    String name, int arity, Action action, String summary, KeySpec keys, Set<Trait> traits) {
+    String name,
+    int arity,
+    Action action,
+    String summary,
+    KeySpec keys,
+    Set<Trait> traits,
+    WaitRule waits) {
   /** What a command does. */
   public interface Action {
     /** Throws {@link CommandException}. */
@@ -51,13 +58,20 @@ public record DataCommand(
         action,
         summary,
         KeySpec.at(1, KeySpec.Access.READ),
-        EnumSet.noneOf(Trait.class));
+        EnumSet.noneOf(Trait.class),
+        WaitRule.ALONE);
   }
 
   /** A command that changes the key in its first argument, and returns none of its data. */
   public static DataCommand write(String name, int arity, Action action, String summary) {
     return new DataCommand(
-        name, arity, action, summary, KeySpec.at(1, KeySpec.Access.WRITE), EnumSet.of(Trait.WRITE));
+        name,
+        arity,
+        action,
+        summary,
+        KeySpec.at(1, KeySpec.Access.WRITE),
+        EnumSet.of(Trait.WRITE),
+        WaitRule.ALONE);
   }
 
   /** A command that changes the key in its first argument, and returns data of it. */
@@ -66,13 +80,13 @@ public record DataCommand(
   }
 
   public DataCommand keys(KeySpec other) {
-    return new DataCommand(name, arity, action, summary, other, traits);
+    return new DataCommand(name, arity, action, summary, other, traits, waits);
   }
 
   public DataCommand with(Trait trait) {
     Set<Trait> more = EnumSet.of(trait);
     more.addAll(traits);
-    return new DataCommand(name, arity, action, summary, keys, more);
+    return new DataCommand(name, arity, action, summary, keys, more, waits);
   }
 
   public DataCommand fast() {
@@ -83,8 +97,8 @@ public record DataCommand(
     return with(Trait.DENYOOM);
   }
 
-  public DataCommand blocking() {
-    return with(Trait.BLOCKING);
+  public DataCommand blocking(WaitRule rule) {
+    return new DataCommand(name, arity, action, summary, keys, traits, rule).with(Trait.BLOCKING);
   }
 
   public boolean has(Trait trait) {

@@ -13,7 +13,6 @@ import dev.memdi.api.Result;
 import dev.memdi.api.Step;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.KeySpec;
-import dev.memdi.command.Words;
 import dev.memdi.command.registry.DataCommands;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -69,18 +68,13 @@ public final class BlockingCall {
 
   /** Whether a step may have to wait. */
   public static boolean mayBlock(Step.Call step) {
-    List<Bytes> words = step.call().words();
+    return mayBlock(step.call().words());
+  }
+
+  /** Whether a command on keys may have to wait. */
+  public static boolean mayBlock(List<Bytes> words) {
     DataCommand command = DataCommands.of(words);
-    return command.has(DataCommand.Trait.BLOCKING) && mayBlock(command.name(), words);
-  }
-
-  /** Whether a blocking command may have to wait. Those of streams do so only if asked. */
-  public static boolean mayBlock(String name, List<Bytes> words) {
-    return !name.startsWith("x") || words.stream().anyMatch(word -> is(word, "BLOCK"));
-  }
-
-  private static boolean is(Bytes word, String option) {
-    return word.length() == option.length() && Words.latin1(word).equalsIgnoreCase(option);
+    return command.has(DataCommand.Trait.BLOCKING) && command.waits().mayWait(words);
   }
 
   /** The first attempt. */
@@ -100,7 +94,7 @@ public final class BlockingCall {
 
   /** Whether it fails when its key is deleted or gets another type. Other commands wait on. */
   public boolean needsKey() {
-    return command.name().equals("xreadgroup");
+    return command.waits().needsKey();
   }
 
   /** Sets what runs when it begins to wait. Call it before the call is submitted. */
@@ -154,20 +148,7 @@ public final class BlockingCall {
 
   /** If a call finds nothing at a key, so do all calls of an equal kind. */
   Object kind() {
-    List<Bytes> words = step.call().words();
-    if (!step.writes()) {
-      return this; // each reader has its own position
-    }
-    if (!needsKey()) {
-      return command.name().startsWith("bz"); // sorted sets, or lists
-    }
-    List<Bytes> groups = new ArrayList<>();
-    for (int at = 2; at < words.size(); at++) {
-      if (is(words.get(at - 1), "GROUP")) {
-        groups.add(words.get(at));
-      }
-    }
-    return groups;
+    return command.waits().kind(step.call().words());
   }
 
   /** A further attempt. It must see the change that has caused it, so it never reads locally. */

@@ -6,17 +6,20 @@ import static dev.memdi.command.KeySpec.Access.WRITE;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Cause;
+import dev.memdi.api.CollectionType;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.KeySpec;
 import dev.memdi.command.Keys;
+import dev.memdi.command.WaitRule;
 import dev.memdi.command.Words;
 import java.util.List;
 
 /** Commands that take elements from an end of a list, such as {@code LPOP} and {@code BLMOVE}. */
 final class ListPopCommands {
   private static final String WAITS = ", and waits if there is none";
+  private static final WaitRule FOR_LIST = _ -> CollectionType.LIST;
 
   private ListPopCommands() {}
 
@@ -32,19 +35,19 @@ final class ListPopCommands {
         update("rpop", -2, (in, keys) -> pop(in, keys, false), last).fast(),
         update("blpop", -3, (in, keys) -> blockingPop(in, keys, true), first + WAITS)
             .keys(beforeTimeout)
-            .blocking(),
+            .blocking(FOR_LIST),
         update("brpop", -3, (in, keys) -> blockingPop(in, keys, false), last + WAITS)
             .keys(beforeTimeout)
-            .blocking(),
+            .blocking(FOR_LIST),
         update("lmpop", -4, (in, keys) -> popAny(in, keys, false), several)
             .keys(KeySpec.counted(1, READ_WRITE)),
         update("blmpop", -5, (in, keys) -> popAny(in, keys, true), several + WAITS)
             .keys(KeySpec.counted(2, READ_WRITE))
-            .blocking(),
+            .blocking(FOR_LIST),
         moving("rpoplpush", 3, false, false, rotates),
-        moving("brpoplpush", 4, false, true, rotates + WAITS).blocking(),
+        moving("brpoplpush", 4, false, true, rotates + WAITS).blocking(FOR_LIST),
         moving("lmove", 5, true, false, moves),
-        moving("blmove", 6, true, true, moves + WAITS).blocking());
+        moving("blmove", 6, true, true, moves + WAITS).blocking(FOR_LIST));
   }
 
   private static DataCommand moving(

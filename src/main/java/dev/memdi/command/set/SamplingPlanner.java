@@ -21,7 +21,13 @@ record SamplingPlanner(DataCommand usual) implements Planner {
   /** The action of the row must be a {@link Planner}. */
   static DataCommand bounded(DataCommand row) {
     return new DataCommand(
-        row.name(), row.arity(), new SamplingPlanner(row), row.summary(), row.keys(), row.traits());
+        row.name(),
+        row.arity(),
+        new SamplingPlanner(row),
+        row.summary(),
+        row.keys(),
+        row.traits(),
+        row.waits());
   }
 
   @Override

@@ -9,12 +9,14 @@ import static dev.memdi.command.KeySpec.Access.WRITE;
 import static dev.memdi.command.sortedset.RangeQuery.reading;
 
 import dev.memdi.api.Cause;
+import dev.memdi.api.CollectionType;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.Doubles;
 import dev.memdi.command.KeySpec;
 import dev.memdi.command.Keys;
+import dev.memdi.command.WaitRule;
 import dev.memdi.command.Words;
 import dev.memdi.command.sortedset.RangeQuery.By;
 import dev.memdi.command.sortedset.ScoreAlgebra.Operator;
@@ -23,6 +25,8 @@ import java.util.stream.Stream;
 
 /** Commands on sorted sets, such as {@code ZADD}. */
 public final class SortedSetCommands {
+  private static final WaitRule FOR_SORTED_SET = _ -> CollectionType.SORTED_SET;
+
   private SortedSetCommands() {}
 
   public static List<DataCommand> rows() {
@@ -127,7 +131,7 @@ public final class SortedSetCommands {
                 "Takes the member with the lowest score, and waits if there is none")
             .keys(beforeTimeout)
             .fast()
-            .blocking(),
+            .blocking(FOR_SORTED_SET),
         update(
                 "bzpopmax",
                 -3,
@@ -135,14 +139,14 @@ public final class SortedSetCommands {
                 "Takes the member with the highest score, and waits if there is none")
             .keys(beforeTimeout)
             .fast()
-            .blocking(),
+            .blocking(FOR_SORTED_SET),
         update(
                 "bzmpop",
                 -5,
                 (in, keys) -> ScorePops.popMany(in, keys, true),
                 "The same as ZMPOP, but waits if there is no member")
             .keys(KeySpec.counted(2, READ_WRITE))
-            .blocking());
+            .blocking(FOR_SORTED_SET));
   }
 
   private static List<DataCommand> algebra() {

@@ -9,6 +9,7 @@ import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.KeySpec;
 import dev.memdi.command.Keys;
+import dev.memdi.command.WaitRule;
 import dev.memdi.command.Words;
 import dev.memdi.command.stream.ConsumerGroup.Consumer;
 import java.util.ArrayList;
@@ -51,14 +52,44 @@ final class StreamRead {
                 (in, keys) -> new StreamRead(in, keys, false).read(),
                 "Returns the entries of streams after given IDs; COUNT, BLOCK")
             .keys(KeySpec.movable(words -> findKeys(words, KeySpec.Access.READ)))
-            .blocking(),
+            .blocking(new StreamWait(false)),
         DataCommand.update(
                 "xreadgroup",
                 -7,
                 (in, keys) -> new StreamRead(in, keys, true).readInGroup(),
                 "Delivers new or pending entries to a consumer of a group; COUNT, BLOCK, NOACK")
             .keys(KeySpec.movable(words -> findKeys(words, KeySpec.Access.READ_WRITE)))
-            .blocking());
+            .blocking(new StreamWait(true)));
+  }
+
+  private record StreamWait(boolean isOfGroup) implements WaitRule {
+
+    @Override
+    public Object kind(List<Bytes> words) {
+      // without a group, each reader has its own position
+      return isOfGroup ? wordsAfter("GROUP", words) : ALONE.kind(words);
+    }
+
+    @Override
+    public boolean mayWait(List<Bytes> words) {
+      return !wordsAfter("BLOCK", words).isEmpty();
+    }
+
+    @Override
+    public boolean needsKey() {
+      return isOfGroup;
+    }
+
+    private static List<Bytes> wordsAfter(String option, List<Bytes> words) {
+      List<Bytes> found = new ArrayList<>();
+      for (int at = 2; at < words.size(); at++) {
+        Bytes word = words.get(at - 1);
+        if (word.length() == option.length() && Words.latin1(word).equalsIgnoreCase(option)) {
+          found.add(words.get(at));
+        }
+      }
+      return found;
+    }
   }
 
   /** Steps over the options with their arguments, since a name may be {@code streams} too. */

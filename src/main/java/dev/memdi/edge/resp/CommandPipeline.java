@@ -164,8 +164,7 @@ final class CommandPipeline {
   }
 
   private static boolean mayBlock(Command command, WireRequest request) {
-    return command.has(Command.Flag.BLOCKING)
-        && BlockingCall.mayBlock(command.name(), request.words());
+    return command.has(Command.Flag.BLOCKING) && BlockingCall.mayBlock(request.words());
   }
 
   /** Runs a blocking command alone. Later commands wait for its reply. */

@@ -1,0 +1,24 @@
+package dev.memdi.command;
+
+import dev.memdi.api.Bytes;
+import java.util.List;
+
+/** How a blocking command waits. Its methods never fail, since they see words before any check. */
+public interface WaitRule {
+
+  /** No call is like another. */
+  WaitRule ALONE = _ -> new Object();
+
+  /** If a call finds nothing at a key, so do all calls of an equal kind. */
+  Object kind(List<Bytes> words);
+
+  /** Whether a call with these words waits if it finds nothing. */
+  default boolean mayWait(List<Bytes> words) {
+    return true;
+  }
+
+  /** Whether a waiting call fails when its key is deleted or gets another type. */
+  default boolean needsKey() {
+    return false;
+  }
+}
