@@ -67,7 +67,10 @@ public final class Words {
 
   /** The {@link KeySpec} must have found this key, since rights and the shard depend on that. */
   public Key key(int at) {
-    if (keyPositions != null && Collections.binarySearch(keyPositions, at) < 0) {
+    if (keyPositions != null
+        && (keyPositions.size() == 1
+            ? keyPositions.getFirst() != at
+            : Collections.binarySearch(keyPositions, at) < 0)) {
       throw CommandException.syntax();
     }
     return context.keyOf(context.database(), word(at));

@@ -121,7 +121,7 @@ final class ElementChanges {
     if (before != null && before.isCollection() && !holds(after, before.number())) {
       lost.add(before.number());
     }
-    if (after != null && after.isCollection()) {
+    if (!lost.isEmpty() && after != null && after.isCollection()) {
       lost.remove(after.number());
     }
   }

@@ -1,5 +1,6 @@
 package dev.memdi.table;
 
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -82,6 +83,10 @@ public final class BPlusTree implements RankedCells {
   private Object owner = new Object();
   private TreeNode root;
 
+  // A packed tree keeps its latest count up to date, since each push or pop of a queue needs one.
+  private byte @Nullable [] countedPrefix;
+  private long counted;
+
   public BPlusTree() {
     this(false);
   }
@@ -113,6 +118,30 @@ public final class BPlusTree implements RankedCells {
     return root.count();
   }
 
+  @Override
+  public long count(byte[] prefix) {
+    if (!packed) {
+      return RankedCells.super.count(prefix);
+    }
+    if (!Arrays.equals(prefix, countedPrefix)) {
+      counted = RankedCells.super.count(prefix);
+      countedPrefix = prefix.clone();
+    }
+    return counted;
+  }
+
+  @Override
+  public boolean isEmpty(byte[] prefix) {
+    return count(prefix) == 0;
+  }
+
+  private boolean isCounted(byte[] key) {
+    byte[] prefix = countedPrefix;
+    return prefix != null
+        && key.length >= prefix.length
+        && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length);
+  }
+
   /** The sum of the weights of all entries. */
   public long weight() {
     return root.weight();
@@ -140,11 +169,16 @@ public final class BPlusTree implements RankedCells {
 
   /** Like {@link #put(StoredValue)}, for a caller that has the key of {@code stored} at hand. */
   public @Nullable StoredValue put(byte[] key, StoredValue stored) {
-    return rootWithRoomFor(stored).put(key, stored.cell());
+    StoredValue before = rootWithRoomFor(stored).put(key, stored.cell());
+    if (before == null && isCounted(key)) {
+      counted++;
+    }
+    return before;
   }
 
   /** Adds a key that the caller knows to be above all others, without a search. */
   public void putLast(StoredValue stored) {
+    countedPrefix = null;
     rootWithRoomFor(stored).putLast(stored.cell());
   }
 
@@ -167,6 +201,9 @@ public final class BPlusTree implements RankedCells {
     }
     root = root.ownedBy(owner);
     StoredValue before = root.remove(key);
+    if (before != null && isCounted(key)) {
+      counted--;
+    }
     while (root instanceof InnerNode top && top.size == 0) {
       root = top.child(0);
     }
@@ -183,6 +220,7 @@ public final class BPlusTree implements RankedCells {
     }
     root = root.ownedBy(owner);
     root.removeRange(from, to);
+    countedPrefix = null;
     if (root.count() == 0) {
       root = emptyLeaf();
     }
@@ -240,10 +278,12 @@ public final class BPlusTree implements RankedCells {
   public void restore(View view) {
     owner = new Object();
     root = view.root;
+    countedPrefix = null;
   }
 
   public void clear() {
     owner = new Object();
     root = emptyLeaf();
+    countedPrefix = null;
   }
 }

@@ -84,10 +84,11 @@ public final class Cell {
 
   /** The cell of a key that holds the collection with that number. */
   static byte[] collection(byte[] key, int type, long number, long revision, long deadline) {
-    byte[] value = new byte[COLLECTION_BYTES];
-    value[0] = (byte) type;
-    NUMBER.set(value, 1, number);
-    return asCollection(pack(key, value, revision, deadline));
+    byte[] cell = blank(key.length, COLLECTION_BYTES, revision, deadline);
+    System.arraycopy(key, 0, cell, keyAt(cell), key.length);
+    cell[cell.length - COLLECTION_BYTES] = (byte) type;
+    NUMBER.set(cell, cell.length - Long.BYTES, number);
+    return asCollection(cell);
   }
 
   /** A cell with an empty key for a hash with {@link FieldDeadlines}. */

@@ -305,8 +305,11 @@ final class PackedLeaf extends TreeNode {
     }
     int now = used + added - removed;
     byte[] old = data;
-    if (now > old.length || now < old.length - 2 * SPARE) {
-      data = new byte[now + SPARE];
+    // A change at an end of many entries is probably one of a queue, so more of them will follow.
+    boolean atEnd = size > MOST_IN_GROUP && (at == 0 || at + removed == used);
+    int spare = atEnd ? SPARE + now / 4 : SPARE;
+    if (now > old.length || (added < removed && now < old.length - 2 * spare)) {
+      data = new byte[now + spare];
       System.arraycopy(old, 0, data, 0, at);
     }
     System.arraycopy(old, at + removed, data, at + added, used - at - removed);

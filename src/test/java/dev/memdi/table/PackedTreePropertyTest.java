@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.memdi.api.Bytes;
 import dev.memdi.testing.FewerTries;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +38,7 @@ class PackedTreePropertyTest {
     BPlusTree tree = BPlusTree.packed();
     TreeMap<Bytes, StoredValue> model = new TreeMap<>();
     List<Map.Entry<BPlusTree.View, TreeMap<Bytes, StoredValue>>> views = new ArrayList<>();
+    Bytes prefix = Bytes.EMPTY;
     int steps = 1 + random.nextInt(random.nextBoolean() ? 500 : 12_000);
     for (int step = 0; step < steps; step++) {
       Bytes key = key();
@@ -55,6 +57,11 @@ class PackedTreePropertyTest {
         same(tree.remove(gone.array()), model.remove(gone));
       }
       same(tree.get(key.array()), model.get(key));
+      if (step % 50 == 0) { // the tree keeps the latest count up to date
+        same(tree.count(prefix.array()), countOf(prefix, model));
+        prefix = Bytes.wrap(Arrays.copyOf(key.array(), Math.min(key.length(), random.nextInt(10))));
+        same(tree.count(prefix.array()), countOf(prefix, model));
+      }
       if (random.nextInt(steps) < 4) {
         views.add(Map.entry(tree.view(), new TreeMap<>(model)));
       }
@@ -66,8 +73,15 @@ class PackedTreePropertyTest {
     BPlusTree built = BPlusTree.packed();
     middle.values().forEach(built::putLast);
     check(built.view(), middle);
+    same(tree.count(new byte[0]), (long) model.size());
+    tree.restore(built.view());
+    same(tree.count(new byte[0]), (long) middle.size());
     middle.forEach((key, stored) -> same(built.remove(key.array()), stored));
     check(built.view(), new TreeMap<>());
+  }
+
+  private static long countOf(Bytes prefix, TreeMap<Bytes, StoredValue> model) {
+    return model.tailMap(prefix).keySet().stream().takeWhile(key -> key.startsWith(prefix)).count();
   }
 
   private void check(BPlusTree.View view, TreeMap<Bytes, StoredValue> model) {
