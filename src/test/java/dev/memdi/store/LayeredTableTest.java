@@ -83,6 +83,34 @@ class LayeredTableTest {
     assertThat(rows("02")).hasSize(3).startsWith(old.getLast());
   }
 
+  /** Both deltas have the removed range, but the heap stops hiding it after the first flush. */
+  @Test
+  void refilledRangeStaysReadableDuringTheNextFlushAlthoughATransferHasEnded() {
+    twins.apply(put("old", 0, 5));
+    twins.flush();
+    twins.apply(Operation.Delete.of(key("old")));
+    twins.skipTo(1L << 44);
+    twins.apply(put("new", 4, 7));
+    Delta first = twins.capture(100).delta().orElseThrow();
+    twins.apply(set("a", "1"));
+    Delta second = twins.capture(100).delta().orElseThrow();
+    first.flush();
+    twins.layered.state.flushed(first);
+    List<Bytes> transfer = TwinShards.chunks(twins.memory.capture(100));
+    TwinShards.assemble(transfer, Optional.of(twins.stores)).release();
+
+    AtomicInteger writes = new AtomicInteger();
+    twins.engine.setFaults((call, _) -> {
+      if (call == SimEngine.Call.WRITE) {
+        writes.incrementAndGet();
+        twins.assertSameState();
+      }
+    });
+    second.flush();
+
+    assertThat(writes).hasPositiveValue();
+  }
+
   /** They weigh more than twice what the heap keeps of them, so it evicts and loads some. */
   @Test
   void manyDeadlinesExpireInOrder() {
