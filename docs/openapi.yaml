@@ -61,6 +61,7 @@ paths:
       summary: Get the value of a key
       parameters:
         - $ref: '#/components/parameters/keyspace'
+        - $ref: '#/components/parameters/databases'
         - $ref: '#/components/parameters/read'
         - $ref: '#/components/parameters/timeout'
         - $ref: '#/components/parameters/ifMatchRead'
@@ -117,6 +118,7 @@ paths:
       summary: Get the headers of a key without its value
       parameters:
         - $ref: '#/components/parameters/keyspace'
+        - $ref: '#/components/parameters/databases'
         - $ref: '#/components/parameters/read'
         - $ref: '#/components/parameters/timeout'
         - $ref: '#/components/parameters/ifMatchRead'
@@ -151,6 +153,7 @@ paths:
       parameters:
         - $ref: '#/components/parameters/ttl'
         - $ref: '#/components/parameters/keyspace'
+        - $ref: '#/components/parameters/databases'
         - $ref: '#/components/parameters/ack'
         - $ref: '#/components/parameters/timeout'
         - $ref: '#/components/parameters/ifMatch'
@@ -189,6 +192,7 @@ paths:
       summary: Delete a key
       parameters:
         - $ref: '#/components/parameters/keyspace'
+        - $ref: '#/components/parameters/databases'
         - $ref: '#/components/parameters/ack'
         - $ref: '#/components/parameters/timeout'
         - $ref: '#/components/parameters/ifMatch'
@@ -224,6 +228,7 @@ paths:
           description: The number to add; may be negative
           schema: {type: integer, format: int64, default: 1}
         - $ref: '#/components/parameters/keyspace'
+        - $ref: '#/components/parameters/databases'
         - $ref: '#/components/parameters/ack'
         - $ref: '#/components/parameters/timeout'
       responses:
@@ -258,6 +263,7 @@ paths:
         exceed the size limit of values.
       parameters:
         - $ref: '#/components/parameters/keyspace'
+        - $ref: '#/components/parameters/databases'
         - $ref: '#/components/parameters/ack'
         - $ref: '#/components/parameters/timeout'
       requestBody:
@@ -294,6 +300,7 @@ paths:
       summary: Read the type and the TTL of any key
       parameters:
         - $ref: '#/components/parameters/keyspace'
+        - $ref: '#/components/parameters/databases'
         - $ref: '#/components/parameters/read'
         - $ref: '#/components/parameters/timeout'
       responses:
@@ -331,6 +338,7 @@ paths:
               - enum: [never]
               - $ref: '#/components/schemas/Duration'
         - $ref: '#/components/parameters/keyspace'
+        - $ref: '#/components/parameters/databases'
         - $ref: '#/components/parameters/ack'
         - $ref: '#/components/parameters/timeout'
       responses:
@@ -363,6 +371,7 @@ paths:
       parameters:
         - $ref: '#/components/parameters/ttl'
         - $ref: '#/components/parameters/keyspace'
+        - $ref: '#/components/parameters/databases'
         - $ref: '#/components/parameters/ack'
         - $ref: '#/components/parameters/timeout'
       requestBody:
@@ -404,6 +413,7 @@ paths:
         - $ref: '#/components/parameters/elementAfter'
         - $ref: '#/components/parameters/elementCount'
         - $ref: '#/components/parameters/keyspace'
+        - $ref: '#/components/parameters/databases'
         - $ref: '#/components/parameters/read'
         - $ref: '#/components/parameters/timeout'
       responses:
@@ -434,6 +444,7 @@ paths:
         leaderless keyspace, each member is changed by itself.
       parameters:
         - $ref: '#/components/parameters/keyspace'
+        - $ref: '#/components/parameters/databases'
         - $ref: '#/components/parameters/elementTtl'
         - $ref: '#/components/parameters/ack'
         - $ref: '#/components/parameters/timeout'
@@ -471,6 +482,7 @@ paths:
       summary: Ask whether a set has a member
       parameters:
         - $ref: '#/components/parameters/keyspace'
+        - $ref: '#/components/parameters/databases'
         - $ref: '#/components/parameters/read'
         - $ref: '#/components/parameters/timeout'
       responses:
@@ -500,6 +512,7 @@ paths:
         - $ref: '#/components/parameters/elementAfter'
         - $ref: '#/components/parameters/elementCount'
         - $ref: '#/components/parameters/keyspace'
+        - $ref: '#/components/parameters/databases'
         - $ref: '#/components/parameters/read'
         - $ref: '#/components/parameters/timeout'
       responses:
@@ -530,6 +543,7 @@ paths:
         leaderless keyspace, each field is changed by itself.
       parameters:
         - $ref: '#/components/parameters/keyspace'
+        - $ref: '#/components/parameters/databases'
         - $ref: '#/components/parameters/elementTtl'
         - $ref: '#/components/parameters/ack'
         - $ref: '#/components/parameters/timeout'
@@ -567,6 +581,7 @@ paths:
       summary: Get the value of a field of a hash
       parameters:
         - $ref: '#/components/parameters/keyspace'
+        - $ref: '#/components/parameters/databases'
         - $ref: '#/components/parameters/read'
         - $ref: '#/components/parameters/timeout'
       responses:
@@ -600,6 +615,7 @@ paths:
           description: The number to add; may be negative
           schema: {type: integer, format: int64, default: 1}
         - $ref: '#/components/parameters/keyspace'
+        - $ref: '#/components/parameters/databases'
         - $ref: '#/components/parameters/ack'
         - $ref: '#/components/parameters/timeout'
       responses:
@@ -653,6 +669,7 @@ paths:
           description: 'true: return only the number of keys; can not be combined with limit or after'
           schema: {type: boolean, default: false}
         - $ref: '#/components/parameters/keyspace'
+        - $ref: '#/components/parameters/databases'
         - $ref: '#/components/parameters/read'
         - $ref: '#/components/parameters/timeout'
       responses:
@@ -685,6 +702,7 @@ paths:
         nothing changes.
       parameters:
         - $ref: '#/components/parameters/keyspace'
+        - $ref: '#/components/parameters/databases'
         - $ref: '#/components/parameters/ack'
         - $ref: '#/components/parameters/timeout'
       requestBody:
@@ -720,6 +738,7 @@ paths:
       description: The values of one shard are a consistent snapshot; different shards are read independently.
       parameters:
         - $ref: '#/components/parameters/keyspace'
+        - $ref: '#/components/parameters/databases'
         - $ref: '#/components/parameters/read'
         - $ref: '#/components/parameters/timeout'
       requestBody:
@@ -753,6 +772,7 @@ paths:
       description: Atomic within each shard, but not across shards.
       parameters:
         - $ref: '#/components/parameters/keyspace'
+        - $ref: '#/components/parameters/databases'
         - $ref: '#/components/parameters/ack'
         - $ref: '#/components/parameters/timeout'
       requestBody:
@@ -831,6 +851,7 @@ paths:
         write collections with Redis commands.
       parameters:
         - $ref: '#/components/parameters/keyspace'
+        - $ref: '#/components/parameters/databases'
         - $ref: '#/components/parameters/ack'
         - $ref: '#/components/parameters/timeout'
       requestBody:
@@ -1709,6 +1730,7 @@ paths:
       summary: Set a key to the value in a form
       parameters:
         - $ref: '#/components/parameters/keyspace'
+        - $ref: '#/components/parameters/databases'
         - $ref: '#/components/parameters/ack'
         - $ref: '#/components/parameters/timeout'
       requestBody:
@@ -1749,6 +1771,7 @@ paths:
       summary: Get the value of a key as plain text
       parameters:
         - $ref: '#/components/parameters/keyspace'
+        - $ref: '#/components/parameters/databases'
         - $ref: '#/components/parameters/read'
         - $ref: '#/components/parameters/timeout'
       responses:
@@ -1873,6 +1896,13 @@ components:
         oneOf:
           - enum: [keep, never]
           - $ref: '#/components/schemas/Duration'
+    databases:
+      name: Memdi-Databases
+      in: header
+      description: >-
+        Lets the request name the keys of all Redis databases with their stored prefixes, and adds these
+        databases to a count. Without it, the request sees only database 0.
+      schema: {type: string, enum: [all]}
     ifMatch:
       name: If-Match
       in: header
