@@ -59,7 +59,7 @@ public interface CollectionView {
     /** Random elements, which depend on the seed alone. */
     List<Element> sample(long seed, long count, boolean distinct);
 
-    /** Returns the previous value. */
+    /** Returns the previous value. If that is the same, the command has changed nothing. */
     @Nullable Bytes put(Bytes name, Bytes value);
 
     /** Returns the previous value. */

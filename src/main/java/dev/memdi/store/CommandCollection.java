@@ -218,9 +218,12 @@ final class CommandCollection implements CollectionView {
         number = transaction.elements().create();
         hasNumber = true;
       }
-      touch();
       mayBeEmpty &= part != Elements.MAIN;
-      return valueOf(transaction.elements().put(transaction.size(), cell(name), value));
+      Bytes before = valueOf(transaction.elements().put(transaction.size(), cell(name), value));
+      if (before == null || !before.equals(value)) {
+        touch();
+      }
+      return before;
     }
 
     @Override

@@ -13,6 +13,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Sorted sets and places on a plain state machine. */
 class SortedSetsTest {
@@ -39,6 +41,26 @@ class SortedSetsTest {
     assertThat(call("GEOSEARCH k FROMLONLAT 13 52 BYRADIUS 500 km")).isEmpty();
     assertThat(call("ZREMRANGEBYSCORE k 0 150000")).isEqualTo("150000");
     assertThat(shard.state.keys()).isZero();
+    assertThat(shard.state.bytes()).isZero();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"31, 64, false", "32, 1, true", "1, 65, true"})
+  void onlyALargeSetStoresItsMembersTwice(int others, int length, boolean twice) {
+    for (int i = 0; i < others; i++) {
+      call("ZADD k %d m%02d".formatted(others - i, i));
+    }
+    long before = shard.state.bytes();
+    String member = "x".repeat(length);
+    call("ZADD k 0 " + member);
+
+    assertThat(before).isEqualTo(10 + 4L * others);
+    assertThat(shard.state.bytes() - 10).isEqualTo((twice ? 2 : 1) * (4L * others + length + 1));
+    assertThat(call("ZRANK k m00")).isEqualTo("" + others);
+    assertThat(call("ZRANGE k %d -1".formatted(others))).isEqualTo("m00");
+    assertThat(call("ZREMRANGEBYSCORE k (0 +inf")).isEqualTo("" + others);
+    assertThat(call("ZADD k CH 0 %s 7 %1$s 3 y".formatted(member))).isEqualTo("2");
+    assertThat(call("ZPOPMAX k 5")).isEqualTo(member + " 7 y 3");
     assertThat(shard.state.bytes()).isZero();
   }
 

@@ -108,8 +108,9 @@ public final class AddOptions {
     long added = 0;
     long written = 0;
     ReplyValue sum = ReplyValue.NULL;
+    boolean isPlain = !(onlyNew || onlyExisting || onlyGreater || onlyLess || increments);
     for (Scored each : members) {
-      double before = set.score(each.member());
+      double before = isPlain ? set.put(each.member(), each.score()) : set.score(each.member());
       boolean isNew = Double.isNaN(before);
       if (isNew ? onlyExisting : onlyNew) {
         continue;
@@ -122,7 +123,9 @@ public final class AddOptions {
         continue;
       }
       if (score != before) {
-        set.put(each.member(), score);
+        if (!isPlain) {
+          set.put(each.member(), score);
+        }
         written++;
       }
       added += isNew ? 1 : 0;

@@ -42,6 +42,10 @@ record MemberRange(boolean byName, @Nullable Bytes from, @Nullable Bytes to) {
     return from == null && to == null ? ALL : new MemberRange(true, from, to);
   }
 
+  boolean contains(Bytes name) {
+    return (from == null || name.compareTo(from) >= 0) && (to == null || name.compareTo(to) < 0);
+  }
+
   private static double score(Bytes bound) {
     double score = Doubles.parseLeniently(isOpen(bound) ? rest(bound) : bound);
     if (Double.isNaN(score)) {

@@ -10,6 +10,7 @@ import dev.memdi.command.CollectionView;
 import dev.memdi.command.Keys;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.Predicate;
 
@@ -20,14 +21,22 @@ import java.util.function.Predicate;
  *   part 0:  member         -&gt; score
  *   part 1:  score | member -&gt; nothing
  * </pre>
+ *
+ * <p>A small set has only part 0, and is sorted when it is read. It gets part 1 with its 33rd
+ * member or with a member of over 64 bytes, and keeps it from then on.
  */
 public final class SortedSetView {
   /** Up to this many members are counted or skipped one by one, since a rank may need a scan. */
   private static final int FEW = 256;
 
+  // The bounds of a small set. They decide what is stored, so they can't change.
+  private static final int SMALL_SIZE = 32;
+  private static final int SMALL_MEMBER_BYTES = 64;
+
   private final CollectionView collection;
   private final CollectionView.Part byName;
   private final CollectionView.Part byScore;
+  private boolean isLarge; // false while that is not known
 
   public SortedSetView(Keys keys, Key key) {
     this(keys.collection(key, CollectionType.SORTED_SET));
@@ -63,14 +72,28 @@ public final class SortedSetView {
     return stored == null ? Double.NaN : Scores.decode(stored);
   }
 
-  /** Adds a member, or changes its score. */
-  public void put(Bytes member, double score) {
+  /** Adds a member, or changes its score. Returns the previous {@link #score}. */
+  public double put(Bytes member, double score) {
     Bytes stored = Scores.encode(score);
     Bytes before = byName.put(member, stored);
-    if (before != null) {
-      byScore.remove(before.concat(member));
+    if (before == null) {
+      addToScoreOrder(member, stored);
+      return Double.NaN;
     }
-    byScore.put(stored.concat(member), Bytes.EMPTY);
+    if (!before.equals(stored) && byScore.remove(before.concat(member)) != null) {
+      byScore.put(stored.concat(member), Bytes.EMPTY);
+    }
+    return Scores.decode(before);
+  }
+
+  private void addToScoreOrder(Bytes member, Bytes score) {
+    long others = isLarge ? Long.MAX_VALUE : size() - 1;
+    isLarge = others > SMALL_SIZE || isLarge();
+    if (isLarge) {
+      byScore.put(score.concat(member), Bytes.EMPTY);
+    } else if (others == SMALL_SIZE || member.length() > SMALL_MEMBER_BYTES) {
+      sorted().forEach(name -> byScore.put(name, Bytes.EMPTY));
+    }
   }
 
   /** See {@link CollectionView#changed}. */
@@ -97,8 +120,8 @@ public final class SortedSetView {
    * Visits the scores from {@code min} on and below {@code max} until the visitor returns false.
    */
   public void scan(double min, double max, Predicate<Scored> visitor) {
-    byScore.scan(
-        Scores.encode(min), Scores.encode(max), false, each -> visitor.test(scored(each, false)));
+    MemberRange range = new MemberRange(false, Scores.encode(min), Scores.encode(max));
+    scan(range, false, each -> visitor.test(scored(each, false)));
   }
 
   /** At most {@code limit} members of a range, after the first {@code offset}. */
@@ -119,14 +142,12 @@ public final class SortedSetView {
     }
     List<Scored> found = new ArrayList<>();
     long[] skipped = {0};
-    part(range)
-        .scan(
-            range.from(),
-            range.to(),
-            reverse,
-            each ->
-                skipped[0]++ < offset
-                    || (found.add(scored(each, range.byName())) && found.size() < limit));
+    scan(
+        range,
+        reverse,
+        each ->
+            skipped[0]++ < offset
+                || (found.add(scored(each, range.byName())) && found.size() < limit));
     return found;
   }
 
@@ -135,12 +156,12 @@ public final class SortedSetView {
       return size();
     }
     long[] count = {0};
-    part(range).scan(range.from(), range.to(), false, _ -> ++count[0] <= FEW);
+    scan(range, false, _ -> ++count[0] <= FEW);
     return count[0] <= FEW ? count[0] : rankOfEnd(range) - rankOfStart(range);
   }
 
   long rank(Scored member) {
-    return byScore.rank(name(member, false));
+    return rank(false, name(member, false));
   }
 
   List<Scored> sample(long seed, long count, boolean distinct) {
@@ -149,7 +170,10 @@ public final class SortedSetView {
 
   boolean remove(Bytes member) {
     Bytes before = byName.remove(member);
-    return before != null && byScore.remove(before.concat(member)) != null;
+    if (before != null) {
+      byScore.remove(before.concat(member));
+    }
+    return before != null;
   }
 
   /** Removes and returns the members at one end. */
@@ -170,8 +194,9 @@ public final class SortedSetView {
   /** Returns the number of removed members. {@link #changed} must be the next call. */
   long removeRange(MemberRange range) {
     boolean isAll =
-        (range.to() == null || part(range).first(range.to(), null, false) == null)
-            && (range.from() == null || part(range).first(null, range.from(), false) == null);
+        (range.to() == null || isEmpty(new MemberRange(range.byName(), range.to(), null)))
+            && (range.from() == null
+                || isEmpty(new MemberRange(range.byName(), null, range.from())));
     return isAll ? clear() : removeRun(range(range, false, 0, Long.MAX_VALUE), range.byName());
   }
 
@@ -197,18 +222,64 @@ public final class SortedSetView {
 
   /** The rest of a range from a rank on, in the direction of a scan. */
   private MemberRange startingAt(MemberRange range, long rank, boolean reverse) {
-    Bytes name = part(range).at(rank).name();
+    Bytes name =
+        range.byName() || isLarge() ? part(range).at(rank).name() : sorted().get((int) rank);
     return reverse
         ? new MemberRange(range.byName(), range.from(), CollectionView.Part.after(name))
         : new MemberRange(range.byName(), name, range.to());
   }
 
   private long rankOfStart(MemberRange range) {
-    return range.from() == null ? 0 : part(range).rank(range.from());
+    return range.from() == null ? 0 : rank(range.byName(), range.from());
   }
 
   private long rankOfEnd(MemberRange range) {
-    return range.to() == null ? size() : part(range).rank(range.to());
+    return range.to() == null ? size() : rank(range.byName(), range.to());
+  }
+
+  private long rank(boolean isByName, Bytes name) {
+    return isByName || isLarge()
+        ? (isByName ? byName : byScore).rank(name)
+        : sorted().stream().filter(other -> other.compareTo(name) < 0).count();
+  }
+
+  private boolean isEmpty(MemberRange range) {
+    boolean[] isEmpty = {true};
+    scan(range, false, _ -> isEmpty[0] = false);
+    return isEmpty[0];
+  }
+
+  /** Tries the stored order first, so that a large set need not be asked for its form. */
+  private void scan(MemberRange range, boolean reverse, Predicate<Element> visitor) {
+    part(range)
+        .scan(
+            range.from(),
+            range.to(),
+            reverse,
+            each -> {
+              isLarge |= !range.byName();
+              return visitor.test(each);
+            });
+    if (!range.byName() && !isLarge()) {
+      for (Bytes name : reverse ? sorted().reversed() : sorted()) {
+        if (range.contains(name) && !visitor.test(new Element(name, Bytes.EMPTY))) {
+          return;
+        }
+      }
+    }
+  }
+
+  private boolean isLarge() {
+    isLarge = isLarge || byScore.first(null, null, false) != null;
+    return isLarge;
+  }
+
+  /** The names that part 1 of a small set would have. */
+  private List<Bytes> sorted() {
+    List<Bytes> names = new ArrayList<>();
+    byName.scan(null, null, false, each -> names.add(each.value().concat(each.name())));
+    Collections.sort(names);
+    return names;
   }
 
   private CollectionView.Part part(MemberRange range) {

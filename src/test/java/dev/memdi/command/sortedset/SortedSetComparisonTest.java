@@ -40,7 +40,7 @@ class SortedSetComparisonTest extends RandomComparison {
     String end =
         any(random, " MIN", " max", " MIN", " LEFT")
             + any(random, "", " COUNT 2", " COUNT 9", " COUNT 0");
-    return switch (random.nextInt(36)) {
+    return switch (random.nextInt(38)) {
       case 0 -> any(random, "SET other x", "DEL " + key, "SADD set " + member, "SADD set 1");
       case 1, 2, 3, 4 -> "ZADD " + key + pair(random) + pair(random) + pair(random);
       case 5, 6, 7 ->
@@ -51,7 +51,12 @@ class SortedSetComparisonTest extends RandomComparison {
               + pair(random)
               + any(random, "", "", pair(random));
       case 8 -> "ZINCRBY " + key + pair(random);
-      case 9 -> any(random, "ZCARD " + key, "ZSCORE " + key + " " + member, "ZSCAN " + key + " 0");
+      case 9 ->
+          any(
+              random,
+              "ZCARD " + key,
+              "ZSCORE " + key + " " + member,
+              "ZSCAN " + key + " 0 COUNT 99");
       case 10 -> any(random, "ZMSCORE ", "ZREM ") + key + " " + member + " " + member(random);
       case 11 ->
           any(random, "ZRANK ", "ZREVRANK ") + key + " " + member + any(random, "", " WITHSCORE");
@@ -89,6 +94,7 @@ class SortedSetComparisonTest extends RandomComparison {
       case 22, 23, 24, 25, 26 -> algebra(random);
       case 27, 28, 29, 30 -> byName(random);
       case 31, 32, 33 -> large(random);
+      case 34, 35 -> nearlyLarge(random, any(random, key, key, key, "names"));
       default -> doubles(random);
     };
   }
@@ -143,6 +149,16 @@ class SortedSetComparisonTest extends RandomComparison {
               + limit(random);
       default -> any(random, "ZRANGEBYLEX", "ZREVRANGEBYLEX") + " names" + bounds + limit(random);
     };
+  }
+
+  /** A set changes its stored form with the 33rd member, which a later command may add. */
+  private static String nearlyLarge(Random random, String key) {
+    StringBuilder line = new StringBuilder("ZADD " + key);
+    for (int i = random.nextInt(26, 34); i > 0; i--) {
+      line.append(' ').append(key.equals("names") ? 5 : random.nextInt(-2, 4));
+      line.append(" b").append(i);
+    }
+    return line.toString();
   }
 
   /** Long offsets and counts use ranks. */
