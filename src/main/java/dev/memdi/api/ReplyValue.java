@@ -4,11 +4,19 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** The reply to a Redis command, with the types of RESP3. Errors are {@link Refusal refusals}. */
+/**
+ * The reply to a Redis command, with the types of RESP3. A command that fails is {@linkplain
+ * Refusal refused} instead. Only scripts reply with a {@link Failure}.
+ */
 public sealed interface ReplyValue {
   ReplyValue OK = new Simple("OK");
   ReplyValue NULL = new Null(false);
   ReplyValue NULL_ARRAY = new Null(true);
+
+  /**
+   * The most levels that a reply has; a plain value is one. {@code XINFO STREAM FULL} has eight.
+   */
+  int DEEPEST = 32;
 
   /** A line of text, such as {@code OK}. */
   record Simple(String line) implements ReplyValue {}
@@ -19,6 +27,18 @@ public sealed interface ReplyValue {
   record Real(Bytes text) implements ReplyValue {}
 
   record Bulk(Bytes bytes) implements ReplyValue {}
+
+  /** The error of a script, which starts with a code. The script's earlier writes are done. */
+  record Failure(String line) implements ReplyValue {}
+
+  /** RESP2 has it as 1 or 0. */
+  record Bool(boolean value) implements ReplyValue {}
+
+  /** An integer of any size. RESP2 has it as a string. */
+  record BigNumber(Bytes digits) implements ReplyValue {}
+
+  /** Text with a format of three bytes, such as {@code txt}. RESP2 has it as a string. */
+  record Verbatim(Bytes format, Bytes text) implements ReplyValue {}
 
   /** No value. Only RESP2 tells a missing array from a missing string. */
   record Null(boolean ofArray) implements ReplyValue {}

@@ -45,6 +45,10 @@ public final class SizeEstimate {
           case ReplyValue.Bulk(Bytes bytes) -> bytes.length();
           case ReplyValue.Real(Bytes text) -> text.length();
           case ReplyValue.Simple(String line) -> line.length();
+          case ReplyValue.Failure(String line) -> line.length();
+          case ReplyValue.BigNumber(Bytes digits) -> digits.length();
+          case ReplyValue.Verbatim(Bytes format, Bytes text) -> format.length() + text.length();
+          case ReplyValue.Bool flag -> 0;
           case ReplyValue.Int number -> 0;
           case ReplyValue.Null none -> 0;
           case ReplyValue.Blocked blocked ->

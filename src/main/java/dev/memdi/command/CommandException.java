@@ -8,6 +8,10 @@ import org.jspecify.annotations.Nullable;
 public final class CommandException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
+  /** The error of a command that goes over its bound on work. */
+  public static final String TOO_MUCH_WORK =
+      "ERR this command needs too much work at once, and changed nothing: use smaller ranges or counts, of at most 50000 elements";
+
   private final transient @Nullable Refusal refusal;
 
   /** The line starts with the error code, such as {@code ERR}. */

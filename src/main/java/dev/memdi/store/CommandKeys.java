@@ -251,8 +251,7 @@ final class CommandKeys implements Keys {
   @Override
   public void spend(long units) {
     if (units < 0 || units > workLeft) {
-      throw new CommandException(
-          "ERR this command needs too much work at once, and changed nothing: use smaller ranges or counts, of at most 50000 elements");
+      throw new CommandException(CommandException.TOO_MUCH_WORK);
     }
     workLeft -= units;
   }

@@ -18,10 +18,14 @@ final class CallCodec {
   private static final int NULL = 5;
   private static final int AGGREGATE = 6;
   private static final int BLOCKED = 7;
+  private static final int FAILURE = 8;
+  private static final int BOOL = 9;
+  private static final int BIG_NUMBER = 10;
+  private static final int VERBATIM = 11;
   private static final ReplyValue.Shape[] SHAPES = ReplyValue.Shape.values();
 
-  /** Protects the stack from malformed bytes. {@code XINFO STREAM FULL} has eight levels. */
-  private static final int DEEPEST = 32;
+  /** Protects the stack from malformed bytes. */
+  private static final int DEEPEST = ReplyValue.DEEPEST;
 
   private CallCodec() {}
 
@@ -55,8 +59,16 @@ final class CallCodec {
     }
   }
 
-  @SuppressWarnings("EnumOrdinal") // the ordinals are the format
+  /** Throws if the reply is too deep, so that no log gets an entry that can't be read. */
   static void writeReply(ReplyValue reply, ByteWriter out) {
+    writeReply(reply, out, DEEPEST);
+  }
+
+  @SuppressWarnings("EnumOrdinal") // the ordinals are the format
+  private static void writeReply(ReplyValue reply, ByteWriter out, int depth) {
+    if (depth == 0) {
+      throw new IllegalArgumentException("replies are nested more than " + DEEPEST + " deep");
+    }
     switch (reply) {
       case ReplyValue.Simple(String line) -> {
         out.putByte(SIMPLE);
@@ -74,6 +86,23 @@ final class CallCodec {
         out.putByte(BULK);
         out.putBytes(bytes);
       }
+      case ReplyValue.Failure(String line) -> {
+        out.putByte(FAILURE);
+        out.putText(line);
+      }
+      case ReplyValue.Bool(boolean value) -> {
+        out.putByte(BOOL);
+        out.putBoolean(value);
+      }
+      case ReplyValue.BigNumber(Bytes digits) -> {
+        out.putByte(BIG_NUMBER);
+        out.putBytes(digits);
+      }
+      case ReplyValue.Verbatim(Bytes format, Bytes text) -> {
+        out.putByte(VERBATIM);
+        out.putBytes(format);
+        out.putBytes(text);
+      }
       case ReplyValue.Null(boolean ofArray) -> {
         out.putByte(NULL);
         out.putBoolean(ofArray);
@@ -82,11 +111,11 @@ final class CallCodec {
         out.putByte(AGGREGATE);
         out.putVarint(shape.ordinal());
         out.putVarint(items.size());
-        items.forEach(item -> writeReply(item, out));
+        items.forEach(item -> writeReply(item, out, depth - 1));
       }
       case ReplyValue.Blocked blocked -> {
         out.putByte(BLOCKED);
-        writeReply(blocked.otherwise(), out);
+        writeReply(blocked.otherwise(), out, depth - 1);
         out.putVarint(blocked.timeoutMillis());
         putWords(blocked.retry(), out);
         out.putVarint(blocked.seen().index());
@@ -108,6 +137,10 @@ final class CallCodec {
       case INT -> new ReplyValue.Int(in.takeSigned());
       case REAL -> new ReplyValue.Real(in.takeBytes());
       case BULK -> new ReplyValue.Bulk(in.takeBytes());
+      case FAILURE -> new ReplyValue.Failure(in.takeText());
+      case BOOL -> new ReplyValue.Bool(in.takeBoolean());
+      case BIG_NUMBER -> new ReplyValue.BigNumber(in.takeBytes());
+      case VERBATIM -> new ReplyValue.Verbatim(in.takeBytes(), in.takeBytes());
       case NULL -> in.takeBoolean() ? ReplyValue.NULL_ARRAY : ReplyValue.NULL;
       case AGGREGATE -> {
         ReplyValue.Shape shape = SHAPES[(int) in.takeUpTo(SHAPES.length - 1, "a shape")];

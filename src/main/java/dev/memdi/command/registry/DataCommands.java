@@ -12,6 +12,7 @@ import dev.memdi.api.Result;
 import dev.memdi.api.Step;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
+import dev.memdi.command.KeySpec;
 import dev.memdi.command.Words;
 import dev.memdi.command.bitmap.BitmapCommands;
 import dev.memdi.command.geo.GeoCommands;
@@ -38,6 +39,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** All commands on keys. A new group of commands needs a line here. */
 public final class DataCommands {
@@ -138,6 +140,33 @@ public final class DataCommands {
     return result instanceof Result.Failed(Refusal refusal)
         ? new Outcome.Refused(refusal)
         : new Outcome.Done(result, done.assurance());
+  }
+
+  /** The keys as the command's row finds them. An unknown command fails without using any. */
+  public static List<KeySpec.Use> uses(CommandCall call) {
+    try {
+      return of(call.words()).keys().find(call.words());
+    } catch (CommandException unknown) {
+      return List.of();
+    }
+  }
+
+  /** Checks each right that a call needs, for its keys and for its {@link #prefixes}. */
+  public static <D> Optional<D> firstDenial(
+      CommandCall call, Function<Key, Optional<D>> reading, Function<Key, Optional<D>> writing) {
+    for (KeySpec.Use use : uses(call)) {
+      Key key = call.key(use.position());
+      Optional<D> denial =
+          switch (use.access()) {
+            case READ -> reading.apply(key);
+            case WRITE -> writing.apply(key);
+            case READ_WRITE -> writing.apply(key).or(() -> reading.apply(key));
+          };
+      if (denial.isPresent()) {
+        return denial;
+      }
+    }
+    return prefixes(call).stream().map(reading).flatMap(Optional::stream).findFirst();
   }
 
   /** The prefixes of the keys that a call may read besides those that it names. */

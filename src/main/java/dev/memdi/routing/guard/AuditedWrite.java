@@ -11,6 +11,7 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
 import dev.memdi.command.KeySpec;
+import dev.memdi.command.registry.DataCommands;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -54,7 +55,7 @@ record AuditedWrite(
     return switch (step) {
       case Step.Look _, Step.Peek _, Step.Inspect _ -> List.of();
       case Step.Call(CommandCall call, _) ->
-          KeyRights.uses(call).stream()
+          DataCommands.uses(call).stream()
               .filter(use -> use.access() != KeySpec.Access.READ)
               .map(use -> call.key(use.position()))
               .toList();

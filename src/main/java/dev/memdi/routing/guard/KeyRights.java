@@ -13,8 +13,6 @@ import dev.memdi.api.ElementEdit;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Step;
-import dev.memdi.command.CommandException;
-import dev.memdi.command.KeySpec;
 import dev.memdi.command.registry.DataCommands;
 import java.util.List;
 import java.util.Optional;
@@ -134,27 +132,8 @@ record KeyRights(
     };
   }
 
-  /** The keys as the command's row finds them. An unknown command fails without using any. */
-  static List<KeySpec.Use> uses(CommandCall call) {
-    try {
-      return DataCommands.of(call.words()).keys().find(call.words());
-    } catch (CommandException unknown) {
-      return List.of();
-    }
-  }
-
   private Optional<Denial> calling(CommandCall call) {
-    return firstOf(
-            uses(call),
-            use -> {
-              Key key = call.key(use.position());
-              return switch (use.access()) {
-                case READ -> reading(key);
-                case WRITE -> writing(key);
-                case READ_WRITE -> writing(key).or(() -> reading(key));
-              };
-            })
-        .or(() -> firstOf(DataCommands.prefixes(call), this::reading));
+    return DataCommands.firstDenial(call, this::reading, this::writing);
   }
 
   /** An edit that returns a value needs the right to read too. */

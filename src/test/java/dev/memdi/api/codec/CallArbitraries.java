@@ -1,5 +1,6 @@
 package dev.memdi.api.codec;
 
+import dev.memdi.api.Bytes;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.CommandCall;
 import dev.memdi.api.Database;
@@ -42,6 +43,12 @@ final class CallArbitraries {
     Arbitrary<ReplyValue> plain =
         Arbitraries.oneOf(
             Arbitraries.of(ReplyValue.OK, ReplyValue.NULL, ReplyValue.NULL_ARRAY),
+            Arbitraries.of(
+                new ReplyValue.Failure("ERR no"),
+                new ReplyValue.Bool(true),
+                new ReplyValue.Bool(false)),
+            ApiArbitraries.bytes().map(ReplyValue.BigNumber::new),
+            ApiArbitraries.bytes().map(text -> new ReplyValue.Verbatim(Bytes.utf8("txt"), text)),
             Arbitraries.longs().map(ReplyValue::integer),
             ApiArbitraries.bytes().map(ReplyValue::bulk),
             ApiArbitraries.bytes().map(ReplyValue.Real::new));

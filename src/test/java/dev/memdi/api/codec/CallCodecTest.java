@@ -1,6 +1,7 @@
 package dev.memdi.api.codec;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.memdi.api.Ack;
 import dev.memdi.api.Assurance;
@@ -61,6 +62,35 @@ class CallCodecTest {
         "010c06000a01024f4b02030301610401610500070501050101610906010006020006030006040002",
         OutcomeCodec::write,
         OutcomeCodec::read);
+  }
+
+  @Test
+  void repliesOfScriptsHaveTheirBytes() {
+    assertBytes(
+        ReplyValue.array(
+            new ReplyValue.Failure("E"),
+            new ReplyValue.Bool(true),
+            new ReplyValue.BigNumber(A),
+            new ReplyValue.Verbatim(Bytes.utf8("txt"), A)),
+        "06000408014509010a01610b037478740161",
+        CallCodec::writeReply,
+        CallCodec::readReply);
+  }
+
+  @Test
+  void writerRefusesWhatTheReaderWouldFindTooDeep() {
+    ReplyValue deepest = ReplyValue.OK;
+    for (int levels = 1; levels < ReplyValue.DEEPEST; levels++) {
+      deepest = ReplyValue.array(deepest);
+    }
+    assertBytes(
+        deepest,
+        "060001".repeat(ReplyValue.DEEPEST - 1) + "01024f4b",
+        CallCodec::writeReply,
+        CallCodec::readReply);
+    ReplyValue deeper = ReplyValue.array(deepest);
+    assertThatThrownBy(() -> CallCodec.writeReply(deeper, new ByteWriter()))
+        .hasMessageContaining("nested");
   }
 
   private static <T> void assertBytes(

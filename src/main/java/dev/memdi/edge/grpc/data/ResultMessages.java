@@ -184,6 +184,10 @@ public final class ResultMessages {
           case ReplyValue.Int(long number) -> reply.setInteger(number);
           case ReplyValue.Real(Bytes text) -> reply.setReal(text.utf8());
           case ReplyValue.Bulk(Bytes bytes) -> reply.setValue(bytes(bytes));
+          case ReplyValue.Failure(String line) -> reply.setError(line);
+          case ReplyValue.Bool(boolean flag) -> reply.setInteger(flag ? 1 : 0);
+          case ReplyValue.BigNumber(Bytes digits) -> reply.setValue(bytes(digits));
+          case ReplyValue.Verbatim(_, Bytes text) -> reply.setValue(bytes(text));
           case ReplyValue.Null _, ReplyValue.Blocked _ -> reply;
           case ReplyValue.Aggregate all ->
               reply.setArray(

@@ -102,6 +102,14 @@ public final class CommandRoute {
       case ReplyValue.Simple(String line) -> json.writeString(line);
       case ReplyValue.Int(long number) -> json.writeNumber(number);
       case ReplyValue.Real(Bytes text) -> json.writeString(text.utf8());
+      case ReplyValue.Bool(boolean flag) -> json.writeBoolean(flag);
+      case ReplyValue.BigNumber(Bytes digits) -> write(json, ReplyValue.bulk(digits));
+      case ReplyValue.Verbatim(_, Bytes text) -> write(json, ReplyValue.bulk(text));
+      case ReplyValue.Failure(String line) -> {
+        json.writeStartObject();
+        json.writeStringField("error", line);
+        json.writeEndObject();
+      }
       case ReplyValue.Null _, ReplyValue.Blocked _ -> json.writeNull();
       case ReplyValue.Bulk(Bytes bytes) -> {
         Optional<String> text = Utf8.text(bytes);

@@ -13,7 +13,7 @@ public final class ReplyWriter {
   private static final int SMALL = 256;
   private static final int LONGEST_NUMBER = 20;
   private static final byte[] OK = {'+', 'O', 'K', '\r', '\n'};
-  private static final byte[] TEXT = {'t', 'x', 't', ':'};
+  private static final byte[] TEXT = {'t', 'x', 't'};
 
   /** The longest array that every JVM supports. */
   private static final int LONGEST = Integer.MAX_VALUE - 8;
@@ -90,6 +90,13 @@ public final class ReplyWriter {
       case ReplyValue.Null _ -> nullValue();
       case ReplyValue.Real(Bytes text) when version == 3 -> line(',', text.utf8());
       case ReplyValue.Real(Bytes text) -> bulk(text);
+      case ReplyValue.Failure(String line) -> error(line);
+      case ReplyValue.Bool(boolean flag) when version == 3 -> line('#', flag ? "t" : "f");
+      case ReplyValue.Bool(boolean flag) -> integer(flag ? 1 : 0);
+      case ReplyValue.BigNumber(Bytes digits) when version == 3 ->
+          line('(', oneLine(digits.utf8()));
+      case ReplyValue.BigNumber(Bytes digits) -> bulk(digits);
+      case ReplyValue.Verbatim(Bytes format, Bytes text) -> verbatim(format.array(), text.array());
       case ReplyValue.Blocked blocked -> value(blocked.otherwise());
       case ReplyValue.Aggregate(ReplyValue.Shape shape, List<ReplyValue> items) ->
           aggregate(shape, items);
@@ -157,10 +164,14 @@ public final class ReplyWriter {
   }
 
   void verbatim(String text) {
-    byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+    verbatim(TEXT, text.getBytes(StandardCharsets.UTF_8));
+  }
+
+  private void verbatim(byte[] format, byte[] bytes) {
     if (version == 3) {
-      line('=', bytes.length + 4);
-      put(TEXT);
+      line('=', format.length + 1L + bytes.length);
+      put(format);
+      put(new byte[] {':'});
       put(bytes);
       end();
     } else {

@@ -1,9 +1,9 @@
 package dev.memdi.edge.resp.pubsub;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.command.scan.Glob;
 import dev.memdi.edge.resp.client.ChannelKind;
 import dev.memdi.edge.resp.client.Client;
-import dev.memdi.edge.resp.protocol.Glob;
 import dev.memdi.pubsub.Channels;
 import java.util.ArrayList;
 import java.util.List;

@@ -5,26 +5,17 @@ import static dev.memdi.edge.resp.command.CommandRow.read;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.CollectionType;
-import dev.memdi.api.Element;
-import dev.memdi.api.ElementQuery;
-import dev.memdi.api.Operation;
-import dev.memdi.api.ReplyValue;
-import dev.memdi.api.Step;
-import dev.memdi.command.sortedset.Scores;
+import dev.memdi.command.scan.ScanOptions;
 import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.dispatch.Call;
 import dev.memdi.edge.resp.dispatch.Category;
 import dev.memdi.edge.resp.dispatch.Cursors;
 import dev.memdi.edge.resp.plan.Plan;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 /** Scans of collections. Their cursors belong to the node that returned them. */
 public final class ElementScans {
-  /** Smaller collections are scanned at once, as Redis does, and clients may rely on it. */
-  private static final int SMALL = 128;
-
   private ElementScans() {}
 
   public static List<CommandRow> rows() {
@@ -43,28 +34,9 @@ public final class ElementScans {
     }
     Cursors cursors = call.backend().cursors();
     Optional<Bytes> after = cursors.resolve(call.word(2));
-    ScanOptions options = ScanOptions.parse(call, 3);
-    long count = Math.max(options.count(), SMALL);
-    int limit = (int) Math.min(count, call.backend().settings().limits().scan());
+    ScanOptions options = ScanOptions.parse(call.in(), 3);
     return Plan.one(
-        new Step.Inspect(
-            new Operation.Elements(call.key(1), type, new ElementQuery.Page(after, limit))),
-        answers -> {
-          List<Element> page = answers.elements(0);
-          String next = answers.hasMore(0) ? cursors.afterElement(page.getLast().name()) : "0";
-          List<ReplyValue> replies = new ArrayList<>();
-          for (Element element : page) {
-            if (options.match().matches(element.name())) {
-              replies.add(ReplyValue.bulk(element.name()));
-              if (type != CollectionType.SET && options.withValues()) {
-                Bytes value = element.value();
-                replies.add(
-                    ReplyValue.bulk(
-                        type == CollectionType.SORTED_SET ? Scores.text(value) : value));
-              }
-            }
-          }
-          return ReplyValue.array(ReplyValue.text(next), ReplyValue.array(replies));
-        });
+        options.page(call.key(1), type, after, call.backend().settings().limits().scan()),
+        answers -> options.reply(type, answers, cursors::afterElement));
   }
 }

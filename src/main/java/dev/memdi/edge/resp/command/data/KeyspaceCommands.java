@@ -18,6 +18,8 @@ import dev.memdi.command.CommandException;
 import dev.memdi.command.KeySpec;
 import dev.memdi.command.StepAnswers;
 import dev.memdi.command.key.KeyCommands;
+import dev.memdi.command.scan.Glob;
+import dev.memdi.command.scan.ScanOptions;
 import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.command.KeyList;
 import dev.memdi.edge.resp.dispatch.Call;
@@ -27,7 +29,6 @@ import dev.memdi.edge.resp.dispatch.Cursors;
 import dev.memdi.edge.resp.plan.CommandBatch;
 import dev.memdi.edge.resp.plan.Errors;
 import dev.memdi.edge.resp.plan.Plan;
-import dev.memdi.edge.resp.protocol.Glob;
 import dev.memdi.edge.resp.protocol.Reply;
 import java.util.ArrayList;
 import java.util.List;
@@ -86,7 +87,7 @@ public final class KeyspaceCommands {
   private static Plan scan(Call call) {
     Cursors cursors = call.backend().cursors();
     Optional<Key> after = cursors.resolve(call.word(1)).map(Key::new);
-    ScanOptions options = ScanOptions.parse(call, 2);
+    ScanOptions options = ScanOptions.parse(call.in(), 2);
     int limit = (int) Math.min(options.count(), call.backend().settings().limits().scan());
     Operation read = names(call, stored(call, options.match().prefix()), after, limit);
     return later(

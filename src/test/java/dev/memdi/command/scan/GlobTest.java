@@ -1,4 +1,4 @@
-package dev.memdi.edge.resp.protocol;
+package dev.memdi.command.scan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

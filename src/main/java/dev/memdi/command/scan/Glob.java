@@ -1,4 +1,4 @@
-package dev.memdi.edge.resp.protocol;
+package dev.memdi.command.scan;
 
 import dev.memdi.api.Bytes;
 import java.util.Arrays;

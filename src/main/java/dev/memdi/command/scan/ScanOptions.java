@@ -1,0 +1,93 @@
+package dev.memdi.command.scan;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.CollectionType;
+import dev.memdi.api.Element;
+import dev.memdi.api.ElementQuery;
+import dev.memdi.api.Key;
+import dev.memdi.api.Operation;
+import dev.memdi.api.ReplyValue;
+import dev.memdi.api.Step;
+import dev.memdi.command.CommandException;
+import dev.memdi.command.StepAnswers;
+import dev.memdi.command.Words;
+import dev.memdi.command.sortedset.Scores;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * The options of {@code SCAN} and of the scans of collections.
+ *
+ * @param type empty for keys of all types
+ */
+public record ScanOptions(Glob match, long count, String type, boolean withValues) {
+  private static final int USUAL_COUNT = 10;
+
+  /** Smaller collections are scanned at once, as Redis does, and clients may rely on it. */
+  private static final int SMALL = 128;
+
+  /**
+   * Parses the words from {@code from} on. Only {@code SCAN} takes a type, and {@code HSCAN} {@code
+   * NOVALUES}.
+   */
+  public static ScanOptions parse(Words in, int from) {
+    Glob match = Glob.of(Bytes.utf8("*"));
+    long count = USUAL_COUNT;
+    String type = "";
+    boolean withValues = true;
+    int at = from;
+    while (at < in.size()) {
+      if (in.option(at).equals("NOVALUES")) {
+        if (!in.command().equals("hscan")) {
+          throw new CommandException("ERR NOVALUES option can only be used in HSCAN");
+        }
+        withValues = false;
+        at++;
+        continue;
+      }
+      String option = at + 1 < in.size() ? in.option(at) : "";
+      if (option.equals("MATCH")) {
+        match = Glob.of(in.word(at + 1));
+      } else if (option.equals("COUNT") && in.integer(at + 1) > 0) {
+        count = in.integer(at + 1);
+      } else if (option.equals("TYPE") && in.command().equals("scan")) {
+        type = in.word(at + 1).utf8();
+      } else {
+        throw CommandException.syntax();
+      }
+      at += 2;
+    }
+    return new ScanOptions(match, count, type, withValues);
+  }
+
+  public boolean accepts(String typeOfKey) {
+    return type.isEmpty() || type.equalsIgnoreCase(typeOfKey);
+  }
+
+  /** The step that reads a page of at most {@code most} elements. */
+  public Step page(Key key, CollectionType kind, Optional<Bytes> after, int most) {
+    int limit = (int) Math.min(Math.max(count, SMALL), most);
+    return new Step.Inspect(new Operation.Elements(key, kind, new ElementQuery.Page(after, limit)));
+  }
+
+  /** The reply to a {@link #page}. {@code cursor} gives the cursor for its last name. */
+  public ReplyValue reply(
+      CollectionType kind, StepAnswers answers, Function<Bytes, String> cursor) {
+    List<Element> page = answers.elements(0);
+    String next = answers.hasMore(0) ? cursor.apply(page.getLast().name()) : "0";
+    List<ReplyValue> replies = new ArrayList<>();
+    for (Element element : page) {
+      if (match.matches(element.name())) {
+        replies.add(ReplyValue.bulk(element.name()));
+        if (kind != CollectionType.SET && withValues) {
+          Bytes value = element.value();
+          replies.add(
+              ReplyValue.bulk(kind == CollectionType.SORTED_SET ? Scores.text(value) : value));
+        }
+      }
+    }
+    return ReplyValue.array(ReplyValue.text(next), ReplyValue.array(replies));
+  }
+}
