@@ -2,6 +2,7 @@ package dev.memdi.lua;
 
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** Builds a read-only table that all scripts and threads share. */
 public final class LuaLibrary {
@@ -21,8 +22,18 @@ public final class LuaLibrary {
   }
 
   public LuaTable build() {
+    return build(null);
+  }
+
+  /** A table whose unknown names are errors, like unknown globals. */
+  public LuaTable buildStrict() {
+    return build(LuaState.UNKNOWN_GLOBALS);
+  }
+
+  private LuaTable build(@Nullable LuaTable metatable) {
     LuaTable table = new LuaTable(null, 0, entries.size());
     entries.forEach(table::set);
+    table.setMetatable(metatable);
     table.freeze();
     table.share(entries.keySet().hashCode());
     return table;

@@ -1,7 +1,10 @@
 package dev.memdi.lua;
 
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,7 +26,7 @@ public final class LuaState {
   /** The JVM is slow at throwing, and takes its time for each frame on the way. */
   private static final int STEPS_PER_LEVEL_THROWN = 100;
 
-  private static final LuaTable UNKNOWN_GLOBALS =
+  static final LuaTable UNKNOWN_GLOBALS =
       new LuaLibrary().function("__index", LuaState::unknownGlobal).build();
 
   final LuaTable stringMetatable;
@@ -36,6 +39,7 @@ public final class LuaState {
   @Nullable Object[] held = new Object[16];
 
   private final LuaLimits limits;
+  private final Map<Class<?>, Object> locals = new HashMap<>();
   private int heldCount;
   private int levelsLeft;
   private long stepsUntilCheck;
@@ -80,6 +84,11 @@ public final class LuaState {
   /** Keeps what the host's builtins need to know about this run. */
   public void setHost(@Nullable Object context) {
     host = context;
+  }
+
+  /** The one object of a class that a shared library keeps for this run, such as its settings. */
+  public <T> T local(Class<T> type, Supplier<T> first) {
+    return type.cast(locals.computeIfAbsent(type, _ -> first.get()));
   }
 
   /** Calls a value, and returns its result. After an exception the state can still be used. */

@@ -1,0 +1,28 @@
+package dev.memdi.lua.extension;
+
+import dev.memdi.lua.LuaLibrary;
+import dev.memdi.lua.LuaLimitException;
+
+/** Adds Redis' libraries to the globals of scripts. */
+public final class ExtensionLibraries {
+  /** The levels of nested data that fit into the stack of a builtin. */
+  private static final int DEEPEST = 1000;
+
+  private ExtensionLibraries() {}
+
+  public static LuaLibrary addTo(LuaLibrary globals) {
+    return globals
+        .value("bit", BitLibrary.build())
+        .value("cjson", JsonLibrary.build())
+        .value("cmsgpack", MessagePackLibrary.build())
+        .value("struct", StructLibrary.build());
+  }
+
+  static void checkDepth(int depth) {
+    if (depth > DEEPEST) {
+      throw new LuaLimitException(
+          LuaLimitException.Kind.DEPTH,
+          "the script's data is nested more than " + DEEPEST + " deep");
+    }
+  }
+}
