@@ -86,7 +86,7 @@ final class LuaLexer {
   }
 
   private LuaError errorNear(String problem, String near) {
-    return error(problem + " near '" + near + "'");
+    return error(problem + " near '" + LuaValues.beforeZero(near) + "'");
   }
 
   private Token scan() {
@@ -245,9 +245,7 @@ final class LuaLexer {
         at += level + 2;
         return read.toString();
       }
-      if (c == '[' && level == 0 && peek(1) == '[') {
-        throw errorNear("nesting of [[...]] is deprecated", "[");
-      }
+
       if (isNewline(c)) {
         newline();
         read.append('\n');

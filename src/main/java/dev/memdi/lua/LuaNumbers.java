@@ -89,7 +89,7 @@ public final class LuaNumbers {
       // The shortest form rounds as the exact one does, unless it lies just between two results.
       BigDecimal shortest = BigDecimal.valueOf(size);
       BigDecimal down = shortest.round(new MathContext(digits, RoundingMode.HALF_DOWN));
-      if (down.equals(shortest.round(new MathContext(digits, RoundingMode.HALF_UP)))) {
+      if (down.compareTo(shortest.round(new MathContext(digits, RoundingMode.HALF_UP))) == 0) {
         return down;
       }
     }
@@ -111,19 +111,20 @@ public final class LuaNumbers {
       return plain;
     }
     lua.step(40L + text.length());
-    var parts = NUMBER.matcher(text);
+    String numeral = LuaValues.beforeZero(text);
+    var parts = NUMBER.matcher(numeral);
     if (!parts.matches()) {
       return null;
     }
     boolean isNan = parts.start("nan") >= 0;
     if (isNan || parts.start("inf") >= 0) {
       double size = isNan ? Double.NaN : Double.POSITIVE_INFINITY;
-      return Math.copySign(size, text.indexOf('-') < 0 ? 1 : -1);
+      return Math.copySign(size, numeral.indexOf('-') < 0 ? 1 : -1);
     }
     lua.step(100 + 10L * Math.min(text.length(), 1100)); // the JDK reads no more digits than that
     lua.allocateString(text.length());
     boolean lacksPower = parts.start("hex") >= 0 && parts.start("power") < 0;
-    return Double.parseDouble(lacksPower ? text.trim() + "p0" : text);
+    return Double.parseDouble(lacksPower ? numeral.trim() + "p0" : numeral);
   }
 
   /** Digits and perhaps a point. Both operands of the division are exact, so it rounds right. */

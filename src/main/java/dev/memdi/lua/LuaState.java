@@ -47,6 +47,7 @@ public final class LuaState {
   private long bytes;
   private long retained;
   private int counts;
+  private boolean needsRecount;
   private int lastId;
   private long random = 0x1234ABCD330EL;
   private @Nullable Object host;
@@ -211,9 +212,18 @@ public final class LuaState {
     step(1 + size / BYTES_PER_STEP);
   }
 
+  /** A count within a statement misses the values on their way, so this one corrects it. */
+  void betweenStatements() {
+    if (needsRecount) {
+      needsRecount = false;
+      forgetGarbage(0);
+    }
+  }
+
   private void forgetGarbage(long wanted) {
-    if (wanted <= limits.bytes()) {
+    if (wanted <= limits.bytes() && !needsRecount) {
       bytes = retained + LiveBytes.count(this, ++counts);
+      needsRecount = wanted > 0;
     }
     if (wanted > limits.bytes() - bytes) {
       throw new LuaLimitException(
@@ -291,7 +301,10 @@ public final class LuaState {
 
   /** {@code value[key]}, with metamethods. */
   public @Nullable Object index(@Nullable Object value, @Nullable Object key) {
-    return LuaOperators.index(this, value, key, null);
+    hold(value);
+    Object found = LuaOperators.index(this, value, key, null);
+    release();
+    return found;
   }
 
   /** {@code a < b}, with metamethods. */

@@ -152,7 +152,10 @@ public final class LuaTable extends LuaObject {
     for (long i = 0; i < count; i++) {
       step(2);
       int from = (int) (by > 0 ? last - i : first + i);
-      set(from + by, get(from));
+      Object value = get(from);
+      if (value != null || get(from + by) != null) {
+        set(from + by, value);
+      }
     }
   }
 

@@ -49,6 +49,12 @@ public final class LuaValues {
     return values;
   }
 
+  /** What a function of C sees of a string: it ends at the first zero byte. */
+  public static String beforeZero(String text) {
+    int zero = text.indexOf('\0');
+    return zero < 0 ? text : text.substring(0, zero);
+  }
+
   public static String text(byte[] bytes) {
     return new String(bytes, StandardCharsets.ISO_8859_1);
   }

@@ -53,6 +53,7 @@ abstract class Statement {
 
     @Override
     Exit run(LuaFrame frame) {
+      frame.lua.betweenStatements();
       for (int i = 0; i < statements.length; i++) {
         Statement statement = statements[i];
         frame.line = lines[i];
@@ -61,6 +62,7 @@ abstract class Statement {
         if (exit != Exit.NORMAL) {
           return exit;
         }
+        frame.lua.betweenStatements();
       }
       return Exit.NORMAL;
     }

@@ -6,7 +6,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class LuaLanguageTest {
-  /** Programs and their results. {@code LuaComparisonTest} checks that Redis has the same. */
+  /** Programs and their results. {@code LuaComparisonTest} runs them in Redis too. */
   static final String EXAMPLES =
       """
       return 1+2*3^2, -2^2, 2^3^2, 7%3, -7%3, 7%-3, 1/0, '10'+1, 1 ..2 => 19 -4 512 1 2 -2 inf 11 12
@@ -47,6 +47,7 @@ class LuaLanguageTest {
       return pcall(loadstring('\\n\\nerror("e")','@c')) => false c:3: e
       local i=0 return load(function() i=i+1 return ({'return ',7})[i] end)() => 7
       return tonumber(' 0x10 '),tonumber('1e2'),tonumber('1e'),tonumber(''),tonumber('z',36),tonumber('8',8),tonumber('1d') => 16 100 nil nil 35 nil nil
+      return tonumber('10\\0x'),tonumber('a\\0x',16),[[a[[b]] => 10 10 a[[b
       return select(-1,1,2,3),unpack({1,2,3},2) => 3 2 3
       return unpack({},1,2^31-1) => !s:1: too many results to unpack
       return ('%d|%5.2f|%-4s|%#x|%03d|%.3e|%g|%q'):format(1765000000123,2.675,'a',255,-5,12345,1e-7,'"') => 1765000000123| 2.67|a   |0xff|-05|1.234e+04|1e-07|"\\""

@@ -106,7 +106,7 @@ final class BaseLibrary {
       throw args.error(2, "base out of range");
     }
     lua.step(text.length());
-    return parseUnsigned(text, base);
+    return parseUnsigned(LuaValues.beforeZero(text), base);
   }
 
   /** As C's {@code strtoul}: a minus wraps around, and what is too large is the largest number. */

@@ -4,6 +4,7 @@ import dev.memdi.lua.LuaArgs;
 import dev.memdi.lua.LuaBuffer;
 import dev.memdi.lua.LuaNumbers;
 import dev.memdi.lua.LuaState;
+import dev.memdi.lua.LuaValues;
 import java.util.Locale;
 
 /** {@code string.format}, with the conversions of C's {@code printf}. */
@@ -144,8 +145,7 @@ final class StringFormat {
       return;
     }
     String shown = precision < 0 ? text : text.substring(0, Math.min(precision, text.length()));
-    int zero = shown.indexOf('\0');
-    pad("", zero < 0 ? shown : shown.substring(0, zero), false);
+    pad("", LuaValues.beforeZero(shown), false);
   }
 
   private void quoted(String text) {

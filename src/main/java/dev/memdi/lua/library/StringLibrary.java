@@ -89,14 +89,14 @@ final class StringLibrary {
   private static Object reverse(LuaState lua, LuaArgs args) {
     String text = args.string(1);
     lua.allocateString(2L * text.length());
-    lua.step(text.length() / 4);
+    lua.step(text.length() / 2);
     return new StringBuilder(text).reverse().toString();
   }
 
   /** Changes the letters of the alphabet that starts with {@code a}. */
   private static Object switchCase(LuaState lua, String text, char a) {
     lua.allocateString(2L * text.length());
-    lua.step(text.length() / 4);
+    lua.step(text.length() / 2);
     byte[] bytes = LuaValues.bytes(text);
     for (int i = 0; i < bytes.length; i++) {
       if (bytes[i] >= a && bytes[i] < a + 26) {
