@@ -313,31 +313,35 @@ final class LuaParser {
     String operator = lexer.advance().kind();
     Expression operand = expression(UNARY_PRIORITY);
     return switch (operator) {
-      case "not" -> new Operation.Not(operand);
-      case "#" -> new Operation.Length(operand, lexer.lastLine());
+      case "not" -> new OperatorExpression.Not(operand);
+      case "#" -> new OperatorExpression.Length(operand, lexer.lastLine());
       default ->
           operand instanceof Expression.Constant c && c.value instanceof Double number
               ? new Expression.Constant(-number)
-              : new Operation.Arithmetic(
+              : new OperatorExpression.Arithmetic(
                   '~', operand, new Expression.Constant(0.0), lexer.lastLine());
     };
   }
 
   private Expression binary(String operator, Expression left, Expression right) {
     int line = lexer.lastLine();
-    Operation.Comparison.Relation relation = Operation.Comparison.Relation.of(operator);
+    OperatorExpression.Comparison.Relation relation =
+        OperatorExpression.Comparison.Relation.of(operator);
     if (relation != null) {
-      return new Operation.Comparison(relation, left, right, line);
+      return new OperatorExpression.Comparison(relation, left, right, line);
     }
     return switch (operator) {
-      case "and", "or" -> new Operation.Logical(operator.equals("or"), left, right, line);
+      case "and", "or" -> new OperatorExpression.Logical(operator.equals("or"), left, right, line);
       case ".." -> {
         Expression[] rest =
-            right instanceof Operation.Concatenation chain ? chain.parts : new Expression[] {right};
+            right instanceof OperatorExpression.Concatenation chain
+                ? chain.parts
+                : new Expression[] {right};
         lua.step(rest.length);
-        yield new Operation.Concatenation(Expression.join(new Expression[] {left}, rest), line);
+        yield new OperatorExpression.Concatenation(
+            Expression.join(new Expression[] {left}, rest), line);
       }
-      default -> new Operation.Arithmetic(operator.charAt(0), left, right, line);
+      default -> new OperatorExpression.Arithmetic(operator.charAt(0), left, right, line);
     };
   }
 

@@ -4,12 +4,12 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** An expression with an operator. */
-abstract class Operation extends Expression {
+abstract class OperatorExpression extends Expression {
   final Expression left;
   final Expression right;
   final int line;
 
-  Operation(Expression left, Expression right, int line) {
+  OperatorExpression(Expression left, Expression right, int line) {
     super(left, right);
     this.left = left;
     this.right = right;
@@ -22,7 +22,7 @@ abstract class Operation extends Expression {
   }
 
   /** {@code + - * / % ^}, and {@code ~} for the unary minus, whose right operand is not used. */
-  static final class Arithmetic extends Operation {
+  static final class Arithmetic extends OperatorExpression {
     private final char operator;
 
     Arithmetic(char operator, Expression left, Expression right, int line) {
@@ -83,7 +83,7 @@ abstract class Operation extends Expression {
     }
   }
 
-  static final class Comparison extends Operation {
+  static final class Comparison extends OperatorExpression {
     enum Relation {
       EQUAL,
       UNEQUAL,
@@ -135,7 +135,7 @@ abstract class Operation extends Expression {
   }
 
   /** {@code and} and {@code or}. */
-  static final class Logical extends Operation {
+  static final class Logical extends OperatorExpression {
     private final boolean isOr;
 
     Logical(boolean isOr, Expression left, Expression right, int line) {
