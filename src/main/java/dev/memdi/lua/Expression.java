@@ -372,8 +372,10 @@ abstract class Expression {
       this.lines = lines;
       int last = keys.length - 1;
       this.rest =
-          last >= 0 && keys[last] == NEXT_INDEX && values[last] instanceof Several s ? s : null;
-      this.fields = (int) Arrays.stream(keys).filter(key -> key != NEXT_INDEX).count();
+          last >= 0 && keys[last].equals(NEXT_INDEX) && values[last] instanceof Several s
+              ? s
+              : null;
+      this.fields = (int) Arrays.stream(keys).filter(key -> !key.equals(NEXT_INDEX)).count();
       this.items = keys.length - fields - (rest == null ? 0 : 1);
     }
 
@@ -386,7 +388,7 @@ abstract class Expression {
       lua.hold(table);
       int count = 0;
       for (int i = 0; i < items + fields; i++) {
-        if (keys[i] == NEXT_INDEX) {
+        if (keys[i].equals(NEXT_INDEX)) {
           table.set(++count, values[i].value(frame));
           continue;
         }

@@ -261,6 +261,7 @@ public final class LuaTable extends LuaObject {
     return entry;
   }
 
+  @SuppressWarnings("ReferenceEquality") // the same string needs no comparison of its bytes
   private boolean matches(@Nullable Object stored, Object key, int hash) {
     if (stored == key) {
       return true;
