@@ -79,8 +79,11 @@ public record ClusterView(List<Node> nodes) {
     /** The lowest level of a node that can run a {@link CommandCall}, and hold all types. */
     public static final int COMMANDS = 5;
 
+    /** The lowest level of a node that runs scripts, and transactions over several shards. */
+    public static final int TRANSACTIONS = 6;
+
     /** The level of this version. */
-    public static final int LATEST = COMMANDS;
+    public static final int LATEST = TRANSACTIONS;
 
     /** A node that holds data. */
     public Node(

@@ -24,10 +24,12 @@ public sealed interface Operation {
           Elements,
           ReadEach,
           UnchangedSince,
-          Call {}
+          Call,
+          Fetch {}
 
   /** An operation that may change keys, and is replicated in the log. */
-  sealed interface Write extends Operation permits Change, SetMany, Batch, Steps {}
+  sealed interface Write extends Operation
+      permits Change, SetMany, Batch, Steps, Exec, Coordination {}
 
   /** A write of a single key. */
   sealed interface Change extends Write permits Set, Delete, Increment, Append {
@@ -243,6 +245,26 @@ public sealed interface Operation {
       return keys;
     }
   }
+
+  /**
+   * Has a coordinator execute steps on keys of any shards, atomically. Returns the same result as
+   * the steps by themselves. Needs a keyspace with leaders.
+   *
+   * @param needsRevisions whether the revisions in the result must be true. If not, more requests
+   *     share a round of replication, and the revisions of changed keys mean nothing
+   */
+  record Exec(Steps steps, boolean needsRevisions) implements Write {
+    @Override
+    public List<Key> keys() {
+      return steps.keys();
+    }
+  }
+
+  /** A message of a coordinator to a shard. Clients may not send it. */
+  record Coordination(Bytes message) implements Write {}
+
+  /** A coordinator's read of a shard's rows, which ignores locks. Clients may not send it. */
+  record Fetch(Bytes query) implements Read {}
 
   /** A condition on a key of a batch or of steps. */
   record Check(Key key, Condition condition) {}

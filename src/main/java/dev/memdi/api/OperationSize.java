@@ -29,6 +29,9 @@ public final class OperationSize {
       case Operation.Append append ->
           BASE + append.key().bytes().length() + append.suffix().length();
       case Operation.SetMany many -> BASE + sum(many.sets(), OperationSize::of);
+      case Operation.Exec exec -> of(exec.steps());
+      case Operation.Coordination(Bytes message) -> BASE + message.length();
+      case Operation.Fetch(Bytes query) -> BASE + query.length();
       case Operation.Batch batch ->
           BASE + ofChecks(batch.checks()) + sum(batch.changes(), OperationSize::of);
       case Operation.Steps steps ->
@@ -49,6 +52,7 @@ public final class OperationSize {
       case Step.Alter alter -> BASE + alter.key().bytes().length() + of(alter.edit());
       case Step.OnStrings(Step inner) -> of(inner);
       case Step.Call call -> BASE + ofNames(call.call().words());
+      case Step.Script script -> BASE + ofNames(script.words());
       case Step.AsOf asOf -> of(asOf.step());
       default -> BASE + sum(step.keys(), k -> BASE + k.bytes().length());
     };

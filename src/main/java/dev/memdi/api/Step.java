@@ -43,6 +43,21 @@ public sealed interface Step {
     }
   }
 
+  /**
+   * Runs a Lua script at a coordinator. Returns {@link Result.Replied}. Needs a keyspace with
+   * leaders.
+   *
+   * @param words the command, such as {@code EVAL}, and its arguments
+   * @param keys those that the script declares; it may use others too
+   */
+  record Script(List<Bytes> words, List<Key> keys, int database, long epochMillis, long seed)
+      implements Step {
+    public Script {
+      words = List.copyOf(words);
+      keys = List.copyOf(keys);
+    }
+  }
+
   /** Reads a key. Returns {@link Result.Found} or {@link Result.Missing}. */
   record Look(Key key) implements Step {
     @Override

@@ -27,6 +27,9 @@ public record Settings(
   /** The dispatcher that runs the actors of the data path. */
   public static final String DATA_PATH = "memdi-dispatcher";
 
+  /** The dispatcher of the actors that run scripts, and transactions over several shards. */
+  public static final String COORDINATORS = "memdi-coordinator-dispatcher";
+
   /** The dispatcher of actors that read a table in a storage engine. They never write to it. */
   public static final String ENGINE_READS = "memdi-engine-dispatchers.reads";
 

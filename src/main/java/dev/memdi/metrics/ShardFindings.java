@@ -5,7 +5,7 @@ import dev.memdi.api.Finding;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Status;
 import dev.memdi.api.WriteBounds.Room;
-import dev.memdi.store.DataMemory;
+import dev.memdi.store.capacity.DataMemory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;

@@ -29,7 +29,7 @@ import dev.memdi.raft.ShardReplica;
 import dev.memdi.routing.LeaderDirectory;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.ShardSession;
-import dev.memdi.store.KeyspaceUse;
+import dev.memdi.store.capacity.KeyspaceUse;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

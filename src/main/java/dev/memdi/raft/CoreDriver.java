@@ -397,6 +397,7 @@ final class CoreDriver {
           shard,
           elected.lastIndex());
     }
+    writes.lead(elected.lastIndex());
     actors.store().tell(new Store.Lead(elected.clockOffsetMillis()));
     actors.heartbeats().tell(new HeartbeatMonitor.Lead());
     actors.elections().tell(new ElectionCoordinator.LeaderHeard());

@@ -9,6 +9,7 @@ import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.environment.RequestCounter;
 import dev.memdi.store.PublishedTable;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
@@ -142,6 +143,12 @@ public final class DirectReads {
     }
     current.used = false;
     return true;
+  }
+
+  /** The table of this node's replica, however old it is; empty if there is no replica. */
+  public Optional<PublishedTable> table() {
+    Opening current = opening;
+    return current == null ? Optional.empty() : Optional.of(current.publishedTable);
   }
 
   /** How many linearizable reads were answered. */

@@ -183,7 +183,12 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
             environment.keyspace().durability(),
             shard,
             environment.self().id());
-    var writes = new WriteQueue(shard, environment.raft().pendingBytes(), environment.sender());
+    var writes =
+        new WriteQueue(
+            shard,
+            environment.raft().pendingBytes(),
+            environment.sender(),
+            actors.publishedTable());
     var reads = new ReadQueue();
     this.log =
         actors

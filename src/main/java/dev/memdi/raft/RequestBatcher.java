@@ -8,6 +8,7 @@ import dev.memdi.api.OperationSize;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.WriteBounds;
+import dev.memdi.api.codec.BurstContent;
 import dev.memdi.api.codec.BurstEncoder;
 import dev.memdi.config.Settings;
 import dev.memdi.raft.RejectedBurst.Reason;
@@ -71,10 +72,15 @@ final class RequestBatcher {
 
   void write(Replicator.Write asked) {
     Replicator.Write write = markIfNoRoom(asked);
+    BurstContent content = BurstContent.of(write.burst());
     if (!takesWrites()) {
       write.rejectTo().tell(rejection(write.number()));
-    } else if (!environment.use().admits(write.burst().count(), environment.clock().nanos())) {
+    } else if (content != BurstContent.COORDINATION // its requests were counted
+        && !environment.use().admits(write.burst().count(), environment.clock().nanos())) {
       write.rejectTo().tell(new RejectedBurst(shard, write.number(), new Reason.OverRate()));
+    } else if (content == BurstContent.EXECS) {
+      long shardTime = core().shardTime(environment.clock().nanos());
+      environment.coordinator().arrived(write.burst(), shardTime, write.replyTo());
     } else if (isStalled()
         || !writes.add(
             write, pendingBytes() + pressure.entries.bytes(), environment.clock().nanos())) {
@@ -212,6 +218,9 @@ final class RequestBatcher {
 
   /** Lets writes that were held back go on, if there is room or no leadership any more. */
   void resume() {
+    if (writes.takeRelease(core().commit()) && core().isLeader()) {
+      driver.step(new Input.Heartbeat()); // the coordinator reads the replica on its own node
+    }
     if (!flushing && !writes.isEmpty() && (!takesWrites() || room() > 0)) {
       flushLater();
     }

@@ -4,13 +4,20 @@ import dev.memdi.api.Ack;
 import dev.memdi.api.Answers;
 import dev.memdi.api.Assurance;
 import dev.memdi.api.Burst;
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
+import dev.memdi.api.codec.BurstContent;
+import dev.memdi.api.codec.BurstDecoder;
+import dev.memdi.api.codec.LoggedCommand;
 import dev.memdi.cluster.transport.MessageSender;
 import dev.memdi.raft.core.DurableChange;
 import dev.memdi.raft.core.log.Entry;
 import dev.memdi.raft.core.log.Payload;
+import dev.memdi.store.PublishedTable;
+import dev.memdi.store.transaction.TransactionCodec;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -30,9 +37,13 @@ final class WriteQueue {
   private final MessageSender sender;
   private final Deque<Waiting> waiting = new ArrayDeque<>();
   private final Map<Long, List<Optional<ActorRef<Answers>>>> requesters = new HashMap<>();
+  private final PublishedTable table;
   private long waitingBytes;
+  private long mayLockUntil; // no later entry of the log can have a lock
+  private long releaseAt; // the last entry that releases a lock, until it is committed
 
-  WriteQueue(int shard, long limit, MessageSender sender) {
+  WriteQueue(int shard, long limit, MessageSender sender, PublishedTable table) {
+    this.table = table;
     this.sender = sender;
     this.shard = shard;
     this.limit = limit;
@@ -101,12 +112,38 @@ final class WriteQueue {
       Waiting next = waiting.removeFirst();
       waitingBytes -= burst.bytes().length();
       replies.add(next.write().map(Replicator.Write::replyTo));
-      if (next.write().isPresent()) {
+      if (BurstContent.of(burst) == BurstContent.COORDINATION) {
+        mayLockUntil = entry.last();
+        releaseAt = isRelease(burst) ? entry.last() : releaseAt;
+      } else if (next.write().isPresent() && !mayBeLocked()) {
         acknowledgeAtOnce(next.write().get(), index);
       }
       index += burst.count();
     }
     requesters.put(entry.first(), replies);
+  }
+
+  /** This replica now leads, with a log up to that index. */
+  void lead(long lastIndex) {
+    mayLockUntil = lastIndex;
+  }
+
+  /** A write that meets a lock must be repeated, and an edge that has its answer would not. */
+  private boolean mayBeLocked() {
+    return table.appliedIndex() < mayLockUntil || table.lockedBy().isPresent();
+  }
+
+  private static boolean isRelease(Burst burst) {
+    return new BurstDecoder(burst).next() instanceof LoggedCommand.Client client
+        && client.write() instanceof Operation.Coordination(Bytes message)
+        && TransactionCodec.isRelease(message);
+  }
+
+  /** Whether the last release of a lock was committed since the last call. */
+  boolean takeRelease(long commit) {
+    boolean committed = releaseAt != 0 && releaseAt <= commit;
+    releaseAt = committed ? 0 : releaseAt;
+    return committed;
   }
 
   /** Answers writes with {@code ack=leader}. */

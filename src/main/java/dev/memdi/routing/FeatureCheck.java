@@ -48,6 +48,8 @@ public final class FeatureCheck {
     return switch (operation) {
       case Operation.Elements read -> level(read.type());
       case Operation.Call call -> Math.max(ClusterView.Node.COMMANDS, call.call().level());
+      case Operation.Exec _, Operation.Coordination _, Operation.Fetch _ ->
+          ClusterView.Node.TRANSACTIONS;
       case Operation.UnchangedSince _ -> ClusterView.Node.UNCHANGED_SINCE;
       case Operation.ReadEach(List<Operation.Read> reads) ->
           reads.stream().mapToInt(FeatureCheck::level).max().orElse(0);
@@ -64,6 +66,7 @@ public final class FeatureCheck {
       case Step.Alter alter -> level(alter.type());
       case Step.OnStrings(Step inner) -> Math.max(ClusterView.Node.COLLECTIONS, level(inner));
       case Step.Call call -> Math.max(ClusterView.Node.COMMANDS, call.call().level());
+      case Step.Script _ -> ClusterView.Node.TRANSACTIONS;
       case Step.AsOf timed -> Math.max(ClusterView.Node.EXACT_EXPIRY, level(timed.step()));
       default -> 0;
     };
@@ -103,6 +106,7 @@ public final class FeatureCheck {
   private static boolean hasContext(Operation operation) {
     return switch (operation) {
       case Operation.GetVersions _ -> true;
+      case Operation.Exec exec -> hasContext(exec.steps());
       case Operation.Set set -> set.condition() instanceof Condition.Seen;
       case Operation.Delete delete -> delete.condition() instanceof Condition.Seen;
       case Operation.SetMany many -> anyHasContext(many.sets());

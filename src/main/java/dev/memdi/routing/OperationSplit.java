@@ -46,6 +46,8 @@ record OperationSplit(int shards) {
       case Operation.Contains contains -> whole(contains, contains.key());
       case Operation.Change change -> whole(change, change.key());
       case Operation.Batch batch -> whole(batch, batch.keys().getFirst());
+      case Operation.Exec _, Operation.Coordination _, Operation.Fetch _ ->
+          throw new IllegalArgumentException("the keys of this operation do not tell its shard");
       case Operation.Steps steps -> whole(steps, steps.keys().getFirst());
     };
   }

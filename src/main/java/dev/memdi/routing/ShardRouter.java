@@ -39,6 +39,7 @@ public final class ShardRouter implements Router {
   private final Keyspace keyspace;
   private final long answerBytes;
   private final ClusterLimits limits;
+  private final ExecRouting coordinators;
 
   private ShardRouter(
       Keyspace keyspace,
@@ -51,6 +52,7 @@ public final class ShardRouter implements Router {
     this.keyspace = keyspace;
     this.answerBytes = answerBytes;
     this.limits = limits;
+    this.coordinators = new ExecRouting(sessions.size(), this::send);
   }
 
   /**
@@ -83,6 +85,10 @@ public final class ShardRouter implements Router {
   public void submit(Request request, Consumer<Outcome> whenDone) {
     Operation operation = request.operation();
     Optional<Refusal> refusal = FeatureCheck.ofKeyspace(keyspace, request);
+    if (refusal.isEmpty() && coordinators.isNeededFor(operation) && hasCoordinators()) {
+      coordinators.submit(request, answer(request, whenDone));
+      return;
+    }
     if (refusal.isEmpty()) {
       refusal = refuseAcrossShards(operation);
     }
@@ -176,10 +182,18 @@ public final class ShardRouter implements Router {
         : outcome;
   }
 
+  private boolean hasCoordinators() {
+    return !keyspace.isLeaderless() && level() >= ClusterView.Node.TRANSACTIONS;
+  }
+
   private Optional<Refusal> refuseAcrossShards(Operation operation) {
     return switch (operation) {
       case Operation.Batch _, Operation.Steps _, Operation.ReadEach _, Operation.Call _ ->
           refuseUnlessOfOneShard(operation).or(() -> refusePatterns(operation));
+      case Operation.Exec _ ->
+          FeatureCheck.ofCluster(this, operation).or(() -> Optional.of(new Refusal.CrossShard()));
+      case Operation.Coordination _, Operation.Fetch _ ->
+          Optional.of(new Refusal.Invalid("only a coordinator may send this"));
       case Operation.Read _, Operation.Change _, Operation.SetMany _ -> Optional.empty();
     };
   }

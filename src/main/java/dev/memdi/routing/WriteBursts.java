@@ -5,6 +5,7 @@ import dev.memdi.api.Burst;
 import dev.memdi.api.Condition;
 import dev.memdi.api.Operation;
 import dev.memdi.api.WriteNumber;
+import dev.memdi.api.codec.BurstContent;
 import dev.memdi.api.codec.BurstEncoder;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -68,9 +69,13 @@ final class WriteBursts {
     List<Long> sequences = new ArrayList<>();
     long number = 0;
     long floor = ownFloor;
+    BurstContent content = BurstContent.PLAIN;
     for (Map.Entry<Long, PendingOperation> write : group.writes()) {
       PendingOperation pending = write.getValue();
-      if (encoder.count() > 0 && encoder.sizeInBytes() + pending.bytes > burstBytes) {
+      BurstContent before = content;
+      content = BurstContent.of(pending.request.operation());
+      if (encoder.count() > 0
+          && (content != before || encoder.sizeInBytes() + pending.bytes > burstBytes)) {
         bursts.add(finish(number, sequences, floor, group.ackLeader()));
         sequences = new ArrayList<>();
       }

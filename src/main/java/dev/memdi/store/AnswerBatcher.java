@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * together. Large answers are divided: a message exceeds {@code mostBytes} only if a single answer
  * does.
  */
-final class AnswerBatcher {
+public final class AnswerBatcher {
   private final int shard;
   private final int mostBytes;
   private final AnswerDelivery delivery;
@@ -23,13 +23,13 @@ final class AnswerBatcher {
   private @Nullable ActorRef<Answers> last;
   private List<Answers.Answer> ofLast = List.of();
 
-  AnswerBatcher(int shard, int mostBytes, AnswerDelivery delivery) {
+  public AnswerBatcher(int shard, int mostBytes, AnswerDelivery delivery) {
     this.shard = shard;
     this.mostBytes = mostBytes;
     this.delivery = delivery;
   }
 
-  void add(ActorRef<Answers> requester, long sequence, Outcome outcome) {
+  public void add(ActorRef<Answers> requester, long sequence, Outcome outcome) {
     if (!requester.equals(last)) {
       last = requester;
       ofLast = byRequester.computeIfAbsent(requester, _ -> new ArrayList<>());
@@ -38,7 +38,7 @@ final class AnswerBatcher {
   }
 
   /** Sends all answers, in the order in which the requesters first appeared. */
-  void send() {
+  public void send() {
     byRequester.forEach(this::send);
     byRequester.clear();
     last = null;

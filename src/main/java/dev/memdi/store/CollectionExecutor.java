@@ -11,7 +11,6 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Result;
-import dev.memdi.api.Step;
 import dev.memdi.table.ElementReader;
 import dev.memdi.table.Elements;
 import dev.memdi.table.FieldDeadlines;
@@ -129,8 +128,8 @@ final class CollectionExecutor {
     return WriteTransaction.done(new Result.Counted(target.stored == null ? 0 : 1));
   }
 
-  /** Copies the elements of all parts to another key. */
-  Outcome.@Nullable Refused copy(Step.Copy copy, StoredValue from) {
+  /** Copies the elements of all parts to a key whose shard time is ahead by {@code shift}. */
+  Outcome.@Nullable Refused copy(Key to, StoredValue from, long shift, List<Cause> causes) {
     OrderedCells cells = transaction.elements().cells();
     byte[] source = Elements.prefix(from.number());
     long weight = cells.totalWeight(source);
@@ -147,14 +146,20 @@ final class CollectionExecutor {
     if (!transaction.elements().canCreate()) {
       return new Outcome.Refused(new Refusal.Invalid("one write creates too many collections"));
     }
-    Target target = new Target(copy.to(), from.type(), null);
+    Target target = new Target(to, from.type(), null);
     List<StoredValue> all = new ArrayList<>();
     cells.scan(source, OrderedCells.behind(source), all::add);
     for (StoredValue element : all) {
-      target.put(Elements.partOf(element), Elements.nameOf(element), element.value());
+      int part = Elements.partOf(element);
+      if (shift == 0 || !from.hasFieldDeadlines() || part == Elements.MAIN) {
+        target.put(part, Elements.nameOf(element), element.value());
+      } else if (part == FieldDeadlines.BY_FIELD) {
+        target.setDeadline(
+            Elements.nameOf(element), FieldDeadlines.decode(element.value()) + shift);
+      }
     }
     target.timed = from.hasFieldDeadlines();
-    target.changed(from.deadline(), Causes.COPY_TO);
+    target.changed(from.shiftedDeadline(shift), causes);
     return null;
   }
 

@@ -74,10 +74,7 @@ final class CommandKeys implements Keys {
   /** For a write. {@code steps} undoes a step that fails. */
   CommandKeys(WriteTransaction transaction, Function<Step, Outcome> steps) {
     this(
-        key -> { // only the expired keys that the write names have been removed
-          StoredValue stored = transaction.get(key);
-          return stored == null || stored.isDue(transaction.stamp()) ? null : stored;
-        },
+        transaction::getUnlessDue,
         transaction.elements().cells(),
         transaction.revision().index(),
         transaction.stamp(),

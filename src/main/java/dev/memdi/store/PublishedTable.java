@@ -6,11 +6,15 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Result;
+import dev.memdi.store.transaction.BatchId;
+import dev.memdi.store.transaction.ShardLock;
+import dev.memdi.table.MemoryTable;
 import dev.memdi.table.OrderedCells;
 import dev.memdi.table.StoredValue;
 import dev.memdi.table.Table;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -23,10 +27,15 @@ import org.jspecify.annotations.Nullable;
 public final class PublishedTable {
   static final long NO_REPLAY = Long.MAX_VALUE;
 
+  /** For how many changes the view stays published after a coordinator has looked. */
+  private static final int CHANGES_FOR_COORDINATOR = 8;
+
   private static final Result MISSING = new Result.Missing();
 
   private volatile @Nullable View view;
   private volatile boolean wanted;
+  private volatile int wantedFor; // further changes; a lost update does no harm
+  private volatile @Nullable BatchId lockedBy;
   private volatile long footprint;
   private volatile long appliedIndex;
   private volatile long replaysFrom = NO_REPLAY;
@@ -38,13 +47,20 @@ public final class PublishedTable {
     private final long appliedIndex;
     private final long stamp;
     private final Table.Cached table;
+    private final @Nullable ShardLock lock;
     private final StoreBounds bounds;
 
-    private View(long appliedIndex, long stamp, Table.Cached table, StoreBounds bounds) {
-      this.appliedIndex = appliedIndex;
-      this.stamp = stamp;
-      this.table = table;
+    private View(StateMachine state, StoreBounds bounds) {
+      this.appliedIndex = state.appliedIndex();
+      this.stamp = state.stamp();
+      this.table = state.cached();
+      this.lock = state.transactions().lock().orElse(null);
       this.bounds = bounds;
+    }
+
+    /** A table that the caller may change; empty if the data are in a storage engine. */
+    public Optional<Table> copy() {
+      return MemoryTable.copyOf(table);
     }
 
     public long appliedIndex() {
@@ -53,11 +69,15 @@ public final class PublishedTable {
 
     /**
      * Reads single keys; returns null if the store has to be asked. That is so for all other reads
-     * and, unless {@code hidesDue}, for keys whose deadline has passed. It is so for hashes with
-     * expired fields. With a storage engine, it is also so for all but the recently changed keys.
+     * and, unless {@code hidesDue}, for locked keys and those whose deadline has passed. It is so
+     * for hashes with expired fields. With a storage engine, it is also so for all but the recently
+     * changed keys.
      */
     public @Nullable Outcome read(
         Operation.Read read, long shardTime, boolean hidesDue, Assurance assurance) {
+      if (lock != null && !hidesDue && lock.blocks(read)) {
+        return null;
+      }
       Result result = read(read, shardTime, hidesDue);
       return result == null ? null : bounds.bound(new Outcome.Done(result, assurance));
     }
@@ -76,6 +96,7 @@ public final class PublishedTable {
             Operation.Scan _,
             Operation.Names _,
             Operation.Count _,
+            Operation.Fetch _,
             Operation.UnchangedSince _ ->
             null;
       };
@@ -167,6 +188,17 @@ public final class PublishedTable {
     return replaysFrom <= index;
   }
 
+  /** Like {@link #look}, for a coordinator, which will look again after a few changes. */
+  public @Nullable View lookAgainSoon() {
+    wantedFor = CHANGES_FOR_COORDINATOR;
+    return look();
+  }
+
+  /** The batch that holds the shard's lock, at {@link #appliedIndex} or later. */
+  public Optional<BatchId> lockedBy() {
+    return Optional.ofNullable(lockedBy);
+  }
+
   /** The approximate heap size of the table, which is that of its delta if it has an engine. */
   public long footprint() {
     return footprint;
@@ -198,8 +230,13 @@ public final class PublishedTable {
   /** The state has changed, and no answer was sent yet. */
   void changed(StateMachine state, StoreBounds bounds) {
     footprint = state.footprint();
+    lockedBy = state.transactions().lock().map(ShardLock::id).orElse(null); // before the index
     appliedIndex = state.appliedIndex();
-    if (wanted) {
+    int further = wantedFor;
+    if (further > 0) {
+      wantedFor = further - 1;
+    }
+    if (wanted || further > 0) {
       show(state, bounds);
     } else {
       view = null;
@@ -216,6 +253,6 @@ public final class PublishedTable {
 
   private void show(StateMachine state, StoreBounds bounds) {
     wanted = false;
-    view = new View(state.appliedIndex(), state.stamp(), state.cached(), bounds);
+    view = new View(state, bounds);
   }
 }

@@ -9,11 +9,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** Answers the reads of a store, and keeps those that wait for the removal of an expired key. */
+/** Answers the reads of a store, and keeps those that wait for a lock or an expiry. */
 final class ReadExecutor {
   private static final Assurance LINEARIZABLE = new Assurance.Linearizable();
 
-  /** A linearizable read that waits until the log has removed an expired key. */
+  /** A linearizable read that waits until the log has ended a lock or removed a key. */
   private record Waiting(ActorRef<Answers> replyTo, NumberedRead read, long shardTime) {}
 
   private final StateMachine state;
@@ -40,7 +40,8 @@ final class ReadExecutor {
   void read(Store.Read read) {
     long now = read.shardTime();
     for (NumberedRead one : read.reads()) {
-      if (!rules.readsWaitForRemoval() || !state.touchesDue(one.read(), now)) {
+      if (!state.isLocked(one.read())
+          && (!rules.readsWaitForRemoval() || !state.touchesDue(one.read(), now))) {
         answerLinearizable(read.replyTo(), one, now);
       } else if (expiry.leads() && waiting.size() < bounds.waitingReads()) {
         await(new Waiting(read.replyTo(), one, now));
@@ -64,7 +65,7 @@ final class ReadExecutor {
   void review() {
     if (!waiting.isEmpty()) {
       for (Waiting one : takeWaiting()) {
-        if (state.touchesDue(one.read.read(), one.shardTime)) {
+        if (state.isLocked(one.read.read()) || state.touchesDue(one.read.read(), one.shardTime)) {
           await(one);
         } else {
           answerLinearizable(one.replyTo, one.read, one.shardTime);
@@ -77,7 +78,7 @@ final class ReadExecutor {
 
   /** Has the keys removed for which reads wait. */
   void hurry() {
-    if (!waiting.isEmpty()) {
+    if (latest != Long.MIN_VALUE) {
       expiry.hurry(latest);
     }
   }
@@ -93,7 +94,9 @@ final class ReadExecutor {
 
   private void await(Waiting read) {
     waiting.add(read);
-    latest = Math.max(latest, read.shardTime);
+    if (!state.isLocked(read.read.read())) {
+      latest = Math.max(latest, read.shardTime);
+    }
   }
 
   private List<Waiting> takeWaiting() {

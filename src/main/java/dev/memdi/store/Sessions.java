@@ -2,6 +2,7 @@ package dev.memdi.store;
 
 import dev.memdi.api.ClientSession;
 import dev.memdi.api.Outcome;
+import dev.memdi.store.transaction.BatchAnswer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -120,6 +121,14 @@ final class Sessions {
     clientBytes += session.kept.bytes() - before;
     if (clientBytes > MOST_BYTES) {
       dropResults();
+    }
+  }
+
+  /** Replaces an outcome that is still kept. */
+  void amend(BatchAnswer answer) {
+    Session session = open.get(answer.incarnation());
+    if (session != null && session.kept.get(answer.sequence()) != null) {
+      keep(answer.incarnation(), session, answer.sequence(), answer.outcome());
     }
   }
 

@@ -6,6 +6,8 @@ import dev.memdi.api.Result;
 import dev.memdi.api.codec.ByteWriter;
 import dev.memdi.api.codec.CollectionPart;
 import dev.memdi.api.codec.OutcomeCodec;
+import dev.memdi.store.transaction.ParticipantState;
+import dev.memdi.store.transaction.TransactionCodec;
 import dev.memdi.table.Cell;
 import dev.memdi.table.Pieces;
 import dev.memdi.table.StoredValue;
@@ -27,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  *   chunk = version | shard | index | stamp | chunkBytes | number | of | rows… | CRC32C 4 bytes
- *   rows  = closed incarnations, then each session followed by its outcomes, then keys in order,
+ *   rows  = the state of two-phase commit if it is in use, then closed incarnations,
+ *           then each session followed by its outcomes, then keys in order,
  *           then the elements of collections in order
  * </pre>
  *
@@ -50,9 +53,12 @@ public final class ShardSnapshot {
   static final int ROW_COLLECTION = 5;
   static final int ROW_ELEMENT = 6;
   static final int ROW_DELTA = 7;
+  static final int ROW_TRANSACTIONS = 8;
 
   /** A row of the session data. */
   sealed interface Row {}
+
+  record Transactions(ParticipantState state) implements Row {}
 
   record Closed(long incarnation) implements Row {}
 
@@ -212,6 +218,10 @@ public final class ShardSnapshot {
 
   private static void encode(Row row, ByteWriter out) {
     switch (row) {
+      case Transactions(ParticipantState state) -> {
+        out.putByte(ROW_TRANSACTIONS);
+        TransactionCodec.write(state, out);
+      }
       case Closed(long incarnation) -> {
         out.putByte(ROW_CLOSED);
         out.putLong(incarnation);

@@ -4,6 +4,7 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.MalformedBytesException;
 import dev.memdi.api.codec.OutcomeCodec;
+import dev.memdi.store.transaction.TransactionCodec;
 import dev.memdi.table.MemoryTable;
 import dev.memdi.table.StoredValue;
 import dev.memdi.table.TableBuilder;
@@ -176,6 +177,8 @@ public final class SnapshotAssembler {
 
   private static ShardSnapshot.Row session(int tag, ByteReader in) {
     return switch (tag) {
+      case ShardSnapshot.ROW_TRANSACTIONS ->
+          new ShardSnapshot.Transactions(TransactionCodec.readState(in));
       case ShardSnapshot.ROW_CLOSED -> new ShardSnapshot.Closed(in.takeLong());
       case ShardSnapshot.ROW_SESSION -> new ShardSnapshot.Session(in.takeLong(), in.takeSigned());
       case ShardSnapshot.ROW_KEPT -> new ShardSnapshot.Kept(in.takeSigned(), OutcomeCodec.read(in));
@@ -199,7 +202,8 @@ public final class SnapshotAssembler {
     ShardSnapshot.@Nullable Row previous = sessions.isEmpty() ? null : sessions.getLast();
     for (ShardSnapshot.Row row : more) {
       if (row instanceof ShardSnapshot.Kept
-          && (previous == null || previous instanceof ShardSnapshot.Closed)) {
+          && !(previous instanceof ShardSnapshot.Session
+              || previous instanceof ShardSnapshot.Kept)) {
         throw new MalformedBytesException("an outcome without a session: " + row);
       }
       previous = row;

@@ -12,6 +12,8 @@ import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
 import dev.memdi.api.codec.BurstDecoder;
 import dev.memdi.api.codec.LoggedCommand;
+import dev.memdi.store.transaction.ParticipantState;
+import dev.memdi.store.transaction.ShardLock;
 import dev.memdi.store.waiting.WaitedKeys;
 import dev.memdi.table.MemoryTable;
 import dev.memdi.table.StoredValue;
@@ -36,6 +38,7 @@ public final class StateMachine implements WaitedKeys.Source {
   private final Sessions sessions;
   private final History history;
   private final WriteExecutor executor;
+  private final Participant participant;
   private long appliedIndex;
   private long stamp;
 
@@ -48,6 +51,9 @@ public final class StateMachine implements WaitedKeys.Source {
      * The keys that were due at that time were removed; some may be left if there were very many.
      */
     void expired(long untilMillis);
+
+    /** A write of the burst at that position has met a lock. It has no effect and no outcome. */
+    default void held(int burst, LoggedCommand.Client write) {}
   }
 
   /**
@@ -66,6 +72,7 @@ public final class StateMachine implements WaitedKeys.Source {
     this.sessions = new Sessions(rules);
     this.history = new History(historyBytes, 1, rules);
     this.executor = new WriteExecutor(rules, table, history);
+    this.participant = new Participant(sessions, executor);
   }
 
   /** Changes the size of the history, to at most that many bytes. */
@@ -114,6 +121,10 @@ public final class StateMachine implements WaitedKeys.Source {
 
   private void apply(LoggedCommand command, long index, int burst, OutcomeListener outcomes) {
     switch (command) {
+      case LoggedCommand.Client client
+          when isLocked(client.write())
+              && !sessions.isSettled(client.incarnation(), client.sequence()) ->
+          outcomes.held(burst, client);
       case LoggedCommand.Client client -> {
         Outcome outcome =
             sessions.once(
@@ -121,15 +132,37 @@ public final class StateMachine implements WaitedKeys.Source {
                 client.floor(),
                 client.sequence(),
                 stamp,
-                () -> executor.execute(client.write(), client.bounds(), index, stamp));
+                () -> execute(client, index));
         outcomes.answered(burst, client.sequence(), outcome);
       }
       case LoggedCommand.Expire(long untilMillis) -> {
-        executor.expire(rules.expiresUntil(untilMillis, stamp), index);
+        executor.expire(rules.expiresUntil(untilMillis, stamp), index, this::isLocked);
         outcomes.expired(untilMillis);
       }
       case LoggedCommand.Forget(long incarnation) -> sessions.forget(incarnation);
     }
+  }
+
+  private Outcome execute(LoggedCommand.Client client, long index) {
+    return client.write() instanceof Operation.Coordination message
+        ? participant.apply(message, client.bounds().room(), index, stamp)
+        : executor.execute(client.write(), client.bounds(), index, stamp);
+  }
+
+  /** The shard's part in two-phase commit. */
+  public ParticipantState transactions() {
+    return participant.state();
+  }
+
+  /** Whether an operation must wait for a coordinator. */
+  boolean isLocked(Operation operation) {
+    ShardLock lock = participant.lock();
+    return lock != null && lock.blocks(operation);
+  }
+
+  private boolean isLocked(Key key) {
+    ShardLock lock = participant.lock();
+    return lock != null && lock.holds(key);
   }
 
   /** The index of the last applied entry; 0 before the first. */
@@ -236,6 +269,9 @@ public final class StateMachine implements WaitedKeys.Source {
   /** An immutable snapshot of the current state. The caller releases it. */
   public ShardSnapshot capture(int chunkBytes) {
     List<ShardSnapshot.Row> sessionRows = new ArrayList<>();
+    if (participant.state().isUsed()) {
+      sessionRows.add(new ShardSnapshot.Transactions(participant.state()));
+    }
     if (rules.snapshotsIncludeSessions()) {
       for (long incarnation : sessions.closed()) {
         sessionRows.add(new ShardSnapshot.Closed(incarnation));
@@ -283,10 +319,12 @@ public final class StateMachine implements WaitedKeys.Source {
 
   private void restoreSessions(ShardSnapshot snapshot) {
     sessions.clear();
+    participant.restore(ParticipantState.UNUSED);
     Sessions.Session session = null;
     long edge = 0;
     for (ShardSnapshot.Row row : snapshot.sessions()) {
       switch (row) {
+        case ShardSnapshot.Transactions(ParticipantState state) -> participant.restore(state);
         case ShardSnapshot.Closed(long incarnation) -> sessions.forget(incarnation);
         case ShardSnapshot.Session(long incarnation, long floor) -> {
           edge = incarnation;

@@ -22,6 +22,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Executes the steps of one write, each as a whole or not at all. */
@@ -33,8 +35,14 @@ final class StepExecutor {
   private final WriteTransaction transaction;
   private final WriteExecutor writes;
   private final CollectionExecutor collections;
+  private final Function<Step.Script, Outcome> scripts;
 
-  StepExecutor(StoreRules rules, WriteTransaction transaction, WriteExecutor writes) {
+  StepExecutor(
+      StoreRules rules,
+      WriteTransaction transaction,
+      WriteExecutor writes,
+      Function<Step.Script, Outcome> scripts) {
+    this.scripts = scripts;
     this.rules = rules;
     this.transaction = transaction;
     this.writes = writes;
@@ -83,6 +91,9 @@ final class StepExecutor {
 
   /** Consumers must go on while memory is full, although a group notes what they have read. */
   private Outcome withRoom(Step step, Outcome outcome, int since) {
+    if (step instanceof Step.Script) {
+      return outcome; // its steps were checked
+    }
     Outcome checked = transaction.withRoom(outcome, since);
     return checked instanceof Outcome.Refused
             && outcome instanceof Outcome.Done
@@ -102,7 +113,9 @@ final class StepExecutor {
   }
 
   private Outcome step(Step step, long answered) {
+    transaction.useTimeOf(step);
     return switch (step) {
+      case Step.Script script -> scripts.apply(script);
       case Step.Look(Key key) -> look(key, true);
       case Step.Peek(Key key) -> look(key, false);
       case Step.Make(Operation.Change change) -> writes.change(change);
@@ -132,8 +145,20 @@ final class StepExecutor {
     };
   }
 
+  /** Executes a step for a script, all or nothing. */
+  Outcome stepOfScript(Step step, boolean needsRoom) {
+    int before = transaction.size();
+    Outcome outcome = stepOfCall(step, 0);
+    if (needsRoom && withRoom(step, outcome, before) instanceof Outcome.Refused refused) {
+      transaction.undoDownTo(before);
+      return refused;
+    }
+    return outcome;
+  }
+
   private Outcome stepOfCall(Step step, long answered) {
     if (step instanceof Step.Copy copy && Database.of(copy.from()) != Database.of(copy.to())) {
+      transaction.useTimeOf(copy.to());
       writes.removeIfDue(copy.to()); // the call does not name it
     }
     int before = transaction.size();
@@ -230,7 +255,13 @@ final class StepExecutor {
     if (to != null && !copy.replace()) {
       return WriteTransaction.conditionFailed(copy.to(), to);
     }
-    if (!copy.from().equals(copy.to())) {
+    OptionalLong shift = transaction.shiftBetween(copy.from(), copy.to());
+    if (shift.isPresent()) {
+      Outcome.@Nullable Refused tooLarge = copyToOtherShard(copy, from, shift.getAsLong());
+      if (tooLarge != null) {
+        return tooLarge;
+      }
+    } else if (!copy.from().equals(copy.to())) {
       if (copy.move()) {
         boolean renames = Database.of(copy.from()) == Database.of(copy.to());
         transaction.remove(copy.from(), renames ? Causes.RENAME_FROM : Causes.of(Cause.MOVE_FROM));
@@ -242,12 +273,26 @@ final class StepExecutor {
       } else if (!from.isCollection()) {
         transaction.put(copy.to(), from, from.deadline(), Causes.COPY_TO);
       } else {
-        Outcome.@Nullable Refused tooLarge = collections.copy(copy, from);
+        Outcome.@Nullable Refused tooLarge = collections.copy(copy.to(), from, 0, Causes.COPY_TO);
         if (tooLarge != null) {
           return tooLarge;
         }
       }
     }
     return WriteTransaction.done(new Result.Written(transaction.revision(), to == null));
+  }
+
+  /** Elements can't change their shard, so a rename copies them too. */
+  private Outcome.@Nullable Refused copyToOtherShard(Step.Copy copy, StoredValue from, long shift) {
+    List<Cause> causes = copy.move() ? Causes.RENAME_TO : Causes.COPY_TO;
+    if (!from.isCollection()) {
+      transaction.put(copy.to(), from, from.shiftedDeadline(shift), causes);
+    } else if (collections.copy(copy.to(), from, shift, causes) instanceof Outcome.Refused large) {
+      return large;
+    }
+    if (copy.move()) {
+      transaction.remove(copy.from(), Causes.RENAME_FROM);
+    }
+    return null;
   }
 }

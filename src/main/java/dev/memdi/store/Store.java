@@ -8,7 +8,11 @@ import dev.memdi.api.Clock;
 import dev.memdi.api.Key;
 import dev.memdi.api.NumberedRead;
 import dev.memdi.api.Outcome;
+import dev.memdi.api.codec.LoggedCommand;
 import dev.memdi.engine.EngineException;
+import dev.memdi.store.transaction.BatchId;
+import dev.memdi.store.transaction.HeldWrites;
+import dev.memdi.store.transaction.ShardLock;
 import dev.memdi.store.waiting.WaitedKeys;
 import dev.memdi.table.MemoryTable;
 import dev.memdi.table.Table;
@@ -29,6 +33,7 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The actor around a shard's {@link StateMachine}. Applies committed entries in order, answers
@@ -127,6 +132,8 @@ public final class Store extends AbstractBehavior<Store.Command> {
   private final PendingWatches watches;
   private final WaitedKeys waited;
   private final ExpiryScheduler expiry;
+  private final Consumer<Burst> proposer;
+  private final HeldWrites heldWrites = new HeldWrites();
   private final Outcomes outcomes = new Outcomes();
   private final List<CommittedEntry> unapplied = new ArrayList<>(); // of the current Apply
   private final ArrayDeque<Command> held = new ArrayDeque<>();
@@ -184,6 +191,7 @@ public final class Store extends AbstractBehavior<Store.Command> {
     this.rules = rules;
     this.bounds = bounds;
     this.listener = listener;
+    this.proposer = proposer;
     this.publishedTable = publishedTable;
     this.state = new StateMachine(shard, bounds.historyBytes(), rules, table);
     this.replies = new AnswerBatcher(shard, bounds.pieceBytes(), delivery);
@@ -242,8 +250,8 @@ public final class Store extends AbstractBehavior<Store.Command> {
         reads.hurry();
       }
       case ReadLocal read -> {
+        publishedTable.asked(state, bounds); // a coordinator looks when it has the answer
         reads.readLocal(read);
-        publishedTable.asked(state, bounds);
       }
       case Lead(long offsetMillis) -> lead(offsetMillis);
       case Follow() -> follow();
@@ -307,22 +315,46 @@ public final class Store extends AbstractBehavior<Store.Command> {
       unapplied.add(entry);
       return;
     }
-    outcomes.requesters = entry.requesters();
+    outcomes.entry = entry;
     if (state.apply(entry.firstIndex(), entry.stampMillis(), entry.bursts(), outcomes)
         && entry.skipped() > 0) {
       state.skipTo(entry.lastIndex());
     }
+    outcomes.entry = null;
+    if (outcomes.heldBy.isPresent() && !outcomes.heldBy.equals(lockedBy())) {
+      outcomes.heldBy = Optional.empty();
+      heldWrites.propose(proposer); // before the coordinator learns that it may go on
+    }
+  }
+
+  private Optional<BatchId> lockedBy() {
+    return state.transactions().lock().map(ShardLock::id);
   }
 
   /** Passes the outcomes of the current entry to its requesters. */
   private final class Outcomes implements StateMachine.OutcomeListener {
-    List<Optional<ActorRef<Answers>>> requesters = List.of();
+    @Nullable CommittedEntry entry;
+    Optional<BatchId> heldBy = Optional.empty(); // the lock that the first held write has met
 
     @Override
     public void answered(int burst, long sequence, Outcome outcome) {
-      if (!requesters.isEmpty()) {
-        requesters.get(burst).ifPresent(requester -> replies.add(requester, sequence, outcome));
+      requester(burst).ifPresent(requester -> replies.add(requester, sequence, outcome));
+    }
+
+    @Override
+    public void held(int burst, LoggedCommand.Client write) {
+      requester(burst).ifPresent(requester -> heldWrites.add(write, requester));
+      heldBy = heldBy.or(Store.this::lockedBy);
+    }
+
+    private Optional<ActorRef<Answers>> requester(int burst) {
+      if (entry == null || entry.requesters().isEmpty()) {
+        return Optional.empty();
       }
+      Optional<ActorRef<Answers>> requester = entry.requesters().get(burst);
+      return requester.isPresent()
+          ? requester
+          : heldWrites.takeRequester(entry.bursts().get(burst));
     }
 
     @Override
@@ -384,6 +416,7 @@ public final class Store extends AbstractBehavior<Store.Command> {
   private void follow() {
     leadingSince = Optional.empty();
     reads.drop();
+    heldWrites.clear();
     expiry.follow();
   }
 

@@ -9,6 +9,7 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
 import dev.memdi.api.SizeEstimate;
@@ -20,6 +21,7 @@ import dev.memdi.table.LiveFields;
 import dev.memdi.table.OrderedCells;
 import dev.memdi.table.StoredValue;
 import dev.memdi.table.Table;
+import dev.memdi.table.layered.RowPages;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -97,6 +99,8 @@ final class TableReader {
                   shardTime,
                   fieldTime(shardTime))
               .read(call, answerBytes);
+      case Operation.Fetch(Bytes query) ->
+          new Result.Replied(ReplyValue.bulk(RowPages.answer(table, query, pageBytes / 4 + 1)));
       case Operation.UnchangedSince unchanged -> history.apply(unchanged);
       case Operation.Count(Bytes prefix) -> new Result.Counted(count(prefix, shardTime));
     };
@@ -144,7 +148,7 @@ final class TableReader {
           call.keys().stream().anyMatch(key -> isDue(key, shardTime))
               || DataCommands.prefixes(call.call()).stream()
                   .anyMatch(prefix -> table.hasDue(prefix.bytes(), shardTime));
-      case Operation.UnchangedSince _ -> false;
+      case Operation.UnchangedSince _, Operation.Fetch _ -> false;
       case Operation.Names names -> table.hasDue(names.prefix(), shardTime);
       case Operation.Elements elements ->
           isDue(elements.key(), shardTime)

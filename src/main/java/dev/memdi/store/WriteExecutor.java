@@ -9,13 +9,16 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Result;
+import dev.memdi.api.Step;
 import dev.memdi.api.WriteBounds;
 import dev.memdi.table.StoredValue;
-import dev.memdi.table.Table;
+import dev.memdi.table.WritableTable;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,16 +36,27 @@ final class WriteExecutor {
   /** The fewest expired fields that one hash loses at once, if it has that many. */
   private static final int FEWEST_FIELDS = 32;
 
+  private static final Outcome NEEDS_COORDINATOR =
+      new Outcome.Refused(new Refusal.Invalid("only a coordinator executes this"));
+
   private final StoreRules rules;
-  private final Table table;
+  private final WritableTable table;
   private final WriteTransaction transaction;
   private final StepExecutor steps;
 
-  WriteExecutor(StoreRules rules, Table table, History history) {
+  WriteExecutor(StoreRules rules, WritableTable table, History history) {
+    this(rules, table, history, _ -> NEEDS_COORDINATOR);
+  }
+
+  WriteExecutor(
+      StoreRules rules,
+      WritableTable table,
+      History history,
+      Function<Step.Script, Outcome> scripts) {
     this.rules = rules;
     this.table = table;
     this.transaction = new WriteTransaction(table, history);
-    this.steps = new StepExecutor(rules, transaction, this);
+    this.steps = new StepExecutor(rules, transaction, this, scripts);
   }
 
   /** Executes {@code write} at the log index {@code atIndex}, stamped {@code atStamp}. */
@@ -58,6 +72,7 @@ final class WriteExecutor {
           case Operation.SetMany many -> all(many.sets());
           case Operation.Batch batch -> batch(batch);
           case Operation.Steps many -> steps.execute(many);
+          case Operation.Exec _, Operation.Coordination _ -> NEEDS_COORDINATOR;
         };
     if (!(write instanceof Operation.Steps)) { // each step is checked by itself
       outcome = transaction.withRoom(outcome, before);
@@ -73,13 +88,16 @@ final class WriteExecutor {
    * Removes the keys whose deadline has passed at {@code until}, earliest first, with the revision
    * {@code atIndex}. Hashes share a limit of as many fields, so none of them holds up a key.
    */
-  void expire(long until, long atIndex) {
+  void expire(long until, long atIndex, Predicate<Key> locked) {
     transaction.begin(WriteBounds.WIDEST, atIndex, until);
     List<Key> due = table.due(until, MOST_EXPIRED_AT_ONCE);
     int fieldsLeft = MOST_EXPIRED_AT_ONCE;
     for (int i = 0; i < due.size(); i++) {
       Key key = due.get(i);
       StoredValue stored = Objects.requireNonNull(table.get(key));
+      if (locked.test(key)) {
+        continue; // it must keep its revision
+      }
       if (stored.isDue(until)) {
         removeExpired(key, stored);
       } else if (fieldsLeft > 0) {
@@ -111,6 +129,7 @@ final class WriteExecutor {
   }
 
   Outcome change(Operation.Change change) {
+    transaction.useTimeOf(change.key());
     return switch (change) {
       case Operation.Set set -> set(set);
       case Operation.Delete(Key key, Condition condition) -> delete(key, condition);
@@ -179,6 +198,10 @@ final class WriteExecutor {
     return transaction;
   }
 
+  StepExecutor steps() {
+    return steps;
+  }
+
   private void removeDueOf(Operation.Write write) {
     switch (write) {
       case Operation.Change change -> removeIfDue(change.key());
@@ -189,6 +212,7 @@ final class WriteExecutor {
       }
       case Operation.Batch batch -> batch.keys().forEach(this::removeIfDue);
       case Operation.Steps many -> many.keys().forEach(this::removeIfDue);
+      case Operation.Exec _, Operation.Coordination _ -> {}
     }
   }
 
@@ -205,7 +229,7 @@ final class WriteExecutor {
     }
   }
 
-  private void removeExpired(Key key, StoredValue stored) {
+  void removeExpired(Key key, StoredValue stored) {
     boolean byFields = stored.endOfFields() < stored.deadline();
     transaction.remove(key, byFields ? Causes.deleting(Cause.HEXPIRED) : Causes.EXPIRED);
   }

@@ -14,13 +14,15 @@ import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
 import dev.memdi.api.Step;
 import dev.memdi.api.WriteBounds;
+import dev.memdi.store.transaction.MergedTable;
 import dev.memdi.table.BPlusTree;
 import dev.memdi.table.StoredValue;
-import dev.memdi.table.Table;
+import dev.memdi.table.WritableTable;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,7 +32,8 @@ import org.jspecify.annotations.Nullable;
 final class WriteTransaction {
   private static final Assurance QUORUM = new Assurance.Acknowledged(Ack.QUORUM);
 
-  private final Table table;
+  private final WritableTable table;
+  private final @Nullable MergedTable merged; // the same table, if it has several shards
   private final History history;
   private final ArrayList<Change> changes = new ArrayList<>();
   private final ElementChanges elements;
@@ -48,8 +51,9 @@ final class WriteTransaction {
   private record Change(
       Key key, @Nullable StoredValue before, @Nullable StoredValue after, List<Cause> causes) {}
 
-  WriteTransaction(Table table, History history) {
+  WriteTransaction(WritableTable table, History history) {
     this.table = table;
+    this.merged = table instanceof MergedTable several ? several : null;
     this.history = history;
     this.elements = new ElementChanges(table.elements());
   }
@@ -75,6 +79,34 @@ final class WriteTransaction {
 
   long stamp() {
     return stamp;
+  }
+
+  /** Each shard has its own time. In a table of several, this turns to the time of a key. */
+  void useTimeOf(Key key) {
+    if (merged != null) {
+      boolean countsFromStamp = ttlsFrom == stamp;
+      stamp = merged.shardTime(key);
+      ttlsFrom = countsFromStamp ? stamp : ttlsFrom;
+    }
+  }
+
+  void useTimeOf(Step step) {
+    if (merged != null && !step.keys().isEmpty()) {
+      useTimeOf(step.keys().getFirst());
+    }
+  }
+
+  /** By how much the time of {@code to} is ahead; empty if both keys are in one shard. */
+  OptionalLong shiftBetween(Key from, Key to) {
+    return merged == null || merged.shardOf(from) == merged.shardOf(to)
+        ? OptionalLong.empty()
+        : OptionalLong.of(merged.shardTime(to) - merged.shardTime(from));
+  }
+
+  /** Like {@link #get}, for a key that may have expired since the write does not name it. */
+  @Nullable StoredValue getUnlessDue(Key key) {
+    StoredValue stored = table.get(key);
+    return stored == null || (merged == null && stored.isDue(stamp)) ? null : stored;
   }
 
   /** The time from which TTLs count. */
@@ -180,7 +212,7 @@ final class WriteTransaction {
       if (change.before == null) {
         table.remove(change.key);
       } else {
-        table.put(change.before);
+        table.put(change.key.bytes().array(), change.before);
       }
     }
   }

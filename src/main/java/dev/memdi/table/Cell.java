@@ -133,6 +133,12 @@ public final class Cell {
     return (long) NUMBER.get(cell, valueAt(cell) + 1);
   }
 
+  static byte[] withNumber(byte[] cell, long number) {
+    byte[] copy = cell.clone();
+    NUMBER.set(copy, valueAt(copy) + 1, number);
+    return copy;
+  }
+
   /** A cell with the same content for another key, revision or deadline. */
   static byte[] repack(byte[] cell, byte[] key, long revision, long deadline) {
     byte[] value = Arrays.copyOfRange(cell, valueAt(cell), cell.length);

@@ -1,6 +1,7 @@
 package dev.memdi.table;
 
 import dev.memdi.api.Bytes;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -44,6 +45,25 @@ public abstract class Elements {
     byte[] cell = stored.cell();
     int at = Cell.keyAt(cell) + PREFIX;
     return Bytes.wrap(Arrays.copyOfRange(cell, at, Cell.valueAt(cell)));
+  }
+
+  /** The number of the collection in the key of an element. */
+  public static long numberOf(byte[] key) {
+    return ByteBuffer.wrap(key).getLong();
+  }
+
+  /** The key of the same element in another collection. */
+  public static byte[] withNumber(byte[] key, long number) {
+    byte[] copy = key.clone();
+    putNumber(number, copy);
+    return copy;
+  }
+
+  /** The same element in another collection. */
+  public static StoredValue withNumber(StoredValue stored, long number) {
+    byte[] cell = stored.cell().clone();
+    ByteBuffer.wrap(cell).putLong(Cell.keyAt(cell), number);
+    return StoredValue.at(cell);
   }
 
   public static int partOf(StoredValue stored) {

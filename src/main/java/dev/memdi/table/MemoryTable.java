@@ -1,6 +1,7 @@
 package dev.memdi.table;
 
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** A table that is wholly in the heap. */
@@ -24,6 +25,18 @@ public final class MemoryTable extends Table {
 
   public MemoryTable() {
     super(new Deadlines());
+  }
+
+  /** A copy of a table in the heap, in constant time. It knows neither deadlines nor its size. */
+  public static Optional<Table> copyOf(Cached cached) {
+    if (!(cached.keys() instanceof BPlusTree.View keys
+        && cached.elements() instanceof BPlusTree.View elements)) {
+      return Optional.empty();
+    }
+    MemoryTable copy = new MemoryTable();
+    copy.tree.restore(keys);
+    copy.elementTree.restore(elements);
+    return Optional.of(copy);
   }
 
   public static TableBuilder builder() {
@@ -65,7 +78,7 @@ public final class MemoryTable extends Table {
   }
 
   @Override
-  protected OrderedCells keys() {
+  public OrderedCells keys() {
     return tree;
   }
 

@@ -127,6 +127,11 @@ public final class StoredValue {
     return Cell.number(cell);
   }
 
+  /** This key of a collection, with the elements of another number. */
+  public StoredValue withNumber(long number) {
+    return new StoredValue(Cell.withNumber(cell, number));
+  }
+
   /** Whether its key is below that of the other one. */
   public boolean isBefore(StoredValue other) {
     return Cell.compareKeys(cell, other.cell) < 0;
@@ -143,6 +148,13 @@ public final class StoredValue {
 
   public long deadline() {
     return Cell.deadline(cell);
+  }
+
+  /** The deadline by a clock that is that many milliseconds ahead. */
+  public long shiftedDeadline(long shift) {
+    return hasDeadline() && deadline() < NO_DEADLINE - Math.max(shift, 0)
+        ? deadline() + shift
+        : deadline();
   }
 
   public boolean hasDeadline() {

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * The keys of a shard with their values, ordered by key, the elements of collections, and the
  * deadlines in order of time.
  */
-public abstract class Table {
+public abstract class Table implements WritableTable {
 
   /** The contents of a table at one moment. Thread-safe. */
   public interface View {
@@ -51,14 +51,12 @@ public abstract class Table {
   /** The approximate heap size of the keys and elements. */
   public abstract long footprint();
 
-  public abstract Elements elements();
-
   /** The current contents, which are the state at that log index. */
   public abstract View view(long index);
 
   public abstract Cached cached();
 
-  protected abstract OrderedCells keys();
+  public abstract OrderedCells keys();
 
   /** Returns the previous value. */
   protected abstract @Nullable StoredValue putKey(byte[] key, StoredValue stored);
@@ -69,6 +67,7 @@ public abstract class Table {
   /** Replaces the contents. {@code deadlines} were cleared. */
   protected abstract void replace(View view, Deadlines deadlines);
 
+  @Override
   public @Nullable StoredValue get(Key key) {
     return keys().get(key.bytes().array());
   }
@@ -79,6 +78,7 @@ public abstract class Table {
   }
 
   /** Like {@link #put(StoredValue)}, for a caller that has the key of {@code stored} at hand. */
+  @Override
   public @Nullable StoredValue put(byte[] key, StoredValue stored) {
     StoredValue before = putKey(key, stored);
     long was = before == null ? StoredValue.NO_DEADLINE : before.nextDeadline();
@@ -93,7 +93,7 @@ public abstract class Table {
     return before;
   }
 
-  /** Returns the previous value. */
+  @Override
   public @Nullable StoredValue remove(Key key) {
     byte[] bytes = key.bytes().array();
     StoredValue before = removeKey(bytes);
@@ -131,15 +131,12 @@ public abstract class Table {
             });
   }
 
-  /** The earliest deadline, or {@link StoredValue#NO_DEADLINE}. */
+  @Override
   public long nextDeadline() {
     return nextDeadline;
   }
 
-  /**
-   * At most {@code limit} keys that have expired at {@code shardTime}, or have a field that has,
-   * earliest first.
-   */
+  @Override
   public List<Key> due(long shardTime, int limit) {
     List<Key> due = new ArrayList<>();
     if (nextDeadline <= shardTime) {

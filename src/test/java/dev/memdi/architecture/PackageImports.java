@@ -82,6 +82,7 @@ record PackageImports(String name, List<String> mayImport) {
           row("placement.core", "api"),
           row("durable", "api", "config", "compression"),
           row("store", "command", "engine", "table", "api", "config"),
+          row("coordination", "api", "command", "raft", "routing", "store", "table"),
           row("table", "api", "engine"),
           row(
               "cli",
@@ -112,6 +113,8 @@ record PackageImports(String name, List<String> mayImport) {
           row(
               "node",
               ROOT, // for CannotStartException, which is released
+              "command",
+              "coordination",
               "api",
               "access",
               "admin",

@@ -288,6 +288,8 @@ final class BruteForce {
     }
     Result told = outcome instanceof Outcome.Done done ? done.result() : null;
     return switch (call.operation()) {
+      case Operation.Exec _, Operation.Coordination _, Operation.Fetch _ ->
+          throw new IllegalArgumentException("not modelled");
       case Operation.Get get -> looks(world, get.key(), true, told, call, until);
       case Operation.GetVersions versions ->
           throw new IllegalArgumentException("there are leaders");
@@ -337,6 +339,7 @@ final class BruteForce {
       Result own = part(told, i);
       boolean can =
           switch (steps.get(i)) {
+            case Step.Script _ -> throw new IllegalArgumentException("not modelled");
             case Step.Look(Key key) -> own == null || looks(world, key, true, own, call, until);
             case Step.Peek(Key key) -> own == null || looks(world, key, false, own, call, until);
             case Step.Make(Operation.Change change) ->
@@ -779,6 +782,8 @@ final class BruteForce {
     List<Operation.Check> checks = new ArrayList<>();
     List<Operation.Change> changes = new ArrayList<>();
     switch (call.operation()) {
+      case Operation.Exec _, Operation.Coordination _, Operation.Fetch _ ->
+          throw new IllegalArgumentException("not modelled");
       case Operation.Change change -> changes.add(change);
       case Operation.SetMany many -> changes.addAll(many.sets());
       case Operation.Batch batch -> {

@@ -24,6 +24,7 @@ final class EditModel {
   /** As {@link KeyModel#after}. */
   @Nullable KeyState after(CallPart.Edit part, KeyState old, Task task, boolean again) {
     return switch (part.step()) {
+      case Step.Script _ -> throw new IllegalArgumentException("not modelled");
       case Step.Splice splice -> spliced(part, splice, old, again);
       case Step.AddDecimal add -> added(part, add, old, again);
       case Step.Retime retime -> retimed(part, retime, old, task, again);
@@ -43,6 +44,7 @@ final class EditModel {
 
   boolean mayRefuse(CallPart.Edit part, KeyState key) {
     return switch (part.step()) {
+      case Step.Script _ -> throw new IllegalArgumentException("not modelled");
       case Step.Splice splice -> false;
       case Step.AddDecimal add -> isNoDecimal(key) || overflows(key, add);
       case Step.Retime retime -> !key.present() || mayFail(retime.when(), key.lifetime());

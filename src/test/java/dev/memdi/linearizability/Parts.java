@@ -33,6 +33,8 @@ final class Parts {
   /** Returns the parts of a write that was done. {@code result} is null if it got no response. */
   List<CallPart> of(Operation.Write write, @Nullable Result result) {
     return switch (write) {
+      case Operation.Exec _, Operation.Coordination _ ->
+          throw new IllegalArgumentException("not modelled");
       case Operation.Change change -> List.of(change(change, result));
       case Operation.SetMany many -> changes(many.sets(), result);
       case Operation.Batch batch -> batch(batch, result);
@@ -94,6 +96,7 @@ final class Parts {
 
   private List<CallPart> done(Step step, @Nullable Result result) {
     return switch (step) {
+      case Step.Script _ -> throw new IllegalArgumentException("not modelled");
       case Step.Look(Key key) when result != null -> List.of(look(key, result, true));
       case Step.Peek(Key key) when result != null -> List.of(look(key, result, false));
       case Step.Look _, Step.Peek _ -> List.of();
@@ -122,6 +125,7 @@ final class Parts {
   /** Whether what the key holds may be a reason not to do it. */
   private static boolean mayBeRefused(Step step) {
     return switch (step) {
+      case Step.Script _ -> throw new IllegalArgumentException("not modelled");
       case Step.Look _, Step.Peek _, Step.Splice _ -> false;
       case Step.Inspect _, Step.Alter _, Step.OnStrings _, Step.AsOf _, Step.Call _ -> true;
       case Step.Make(Operation.Set set) -> !(set.condition() instanceof Condition.Always);

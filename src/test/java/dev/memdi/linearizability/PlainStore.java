@@ -48,6 +48,8 @@ public final class PlainStore {
     TreeMap<Key, Entry> before = new TreeMap<>(entries);
     try {
       return switch (operation) {
+        case Operation.Exec _, Operation.Coordination _, Operation.Fetch _ ->
+            throw new IllegalArgumentException("not modelled");
         case Operation.Read read -> read(read);
         case Operation.Change change -> change(change, revision);
         case Operation.SetMany many -> changes(many.sets(), revision);
@@ -76,6 +78,7 @@ public final class PlainStore {
 
   private Result step(Step step, Revision revision) throws RefusedException {
     return switch (step) {
+      case Step.Script _ -> throw new IllegalArgumentException("not modelled");
       case Step.Call _ -> throw new IllegalArgumentException("commands are not modelled");
       case Step.Look(Key key) -> look(key);
       case Step.Peek(Key key) -> read(new Operation.Contains(key));
@@ -158,6 +161,7 @@ public final class PlainStore {
 
   private Result read(Operation.Read read) {
     return switch (read) {
+      case Operation.Fetch _ -> throw new IllegalArgumentException("not modelled");
       case Operation.Call _ -> throw new IllegalArgumentException("commands are not modelled");
       case Operation.Get get -> look(get.key());
       case Operation.GetVersions versions ->

@@ -28,6 +28,8 @@ final class ResultShape {
 
   private static boolean fits(Operation operation, Result result) {
     return switch (operation) {
+      case Operation.Exec _, Operation.Coordination _, Operation.Fetch _ ->
+          throw new IllegalArgumentException("not modelled");
       case Operation.Call _ -> throw new IllegalArgumentException("commands are not modelled");
       case Operation.Get get -> isLook(result);
       case Operation.GetVersions versions ->
@@ -73,6 +75,7 @@ final class ResultShape {
       return blamed == null || (!sees && step.keys().contains(blamed));
     }
     return switch (step) {
+      case Step.Script _ -> throw new IllegalArgumentException("not modelled");
       case Step.Call _ -> throw new IllegalArgumentException("commands are not modelled");
       case Step.Look _, Step.Peek _ -> isLook(result);
       case Step.Make(Operation.Change change) -> fits(change, result);

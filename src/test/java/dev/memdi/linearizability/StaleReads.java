@@ -51,6 +51,8 @@ final class StaleReads {
     }
     Result result = call.outcome().orElse(null) instanceof Outcome.Done done ? done.result() : null;
     switch (write) {
+      case Operation.Exec _, Operation.Coordination _ ->
+          throw new IllegalArgumentException("not modelled");
       case Operation.Change change -> note(call, List.of(change), result);
       case Operation.SetMany many -> note(call, many.sets(), result);
       case Operation.Batch batch -> note(call, batch.changes(), result);
@@ -67,6 +69,7 @@ final class StaleReads {
       return;
     }
     switch (step) {
+      case Step.Script _ -> throw new IllegalArgumentException("not modelled");
       case Step.Look _, Step.Peek _ -> {}
       case Step.Inspect _, Step.Alter _, Step.OnStrings _, Step.AsOf _, Step.Call _ ->
           throw new IllegalArgumentException("no history here has collections");

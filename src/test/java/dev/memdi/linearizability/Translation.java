@@ -141,6 +141,7 @@ final class Translation {
   private void read(ClientCall call, Operation.Read read, Result result) {
     List<CallPart> seen =
         switch (read) {
+          case Operation.Fetch _ -> throw new IllegalArgumentException("not modelled");
           case Operation.Call _ -> throw new IllegalArgumentException("commands are not modelled");
           case Operation.Get get -> List.of(parts.look(get.key(), result, true));
           case Operation.GetVersions versions ->

@@ -17,11 +17,12 @@ import dev.memdi.raft.core.log.Configuration;
 import dev.memdi.raft.core.log.Member;
 import dev.memdi.raft.core.log.Peer;
 import dev.memdi.raft.environment.CacheBudget;
+import dev.memdi.raft.environment.ExecListener;
 import dev.memdi.raft.environment.MovePace;
 import dev.memdi.raft.environment.ReplicaEnvironment;
 import dev.memdi.raft.environment.ReplicaListener;
-import dev.memdi.store.DataMemory;
-import dev.memdi.store.KeyspaceUse;
+import dev.memdi.store.capacity.DataMemory;
+import dev.memdi.store.capacity.KeyspaceUse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -166,6 +167,7 @@ class ElectionCoordinatorTest {
         new MovePace(clock, () -> Long.MAX_VALUE),
         /* revisions= */ Optional.empty(),
         Optional.empty(),
-        Optional.empty());
+        Optional.empty(),
+        ExecListener.NONE);
   }
 }

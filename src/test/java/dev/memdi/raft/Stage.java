@@ -16,11 +16,12 @@ import dev.memdi.raft.core.ShardBootstrap;
 import dev.memdi.raft.core.StepResult;
 import dev.memdi.raft.core.log.Peer;
 import dev.memdi.raft.environment.CacheBudget;
+import dev.memdi.raft.environment.ExecListener;
 import dev.memdi.raft.environment.MovePace;
 import dev.memdi.raft.environment.ReplicaEnvironment;
 import dev.memdi.raft.environment.ReplicaListener;
-import dev.memdi.store.DataMemory;
-import dev.memdi.store.KeyspaceUse;
+import dev.memdi.store.capacity.DataMemory;
+import dev.memdi.store.capacity.KeyspaceUse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -121,7 +122,8 @@ public final class Stage {
         new MovePace(clock, () -> Long.MAX_VALUE),
         /* revisions= */ Optional.empty(),
         log,
-        Optional.empty());
+        Optional.empty(),
+        ExecListener.NONE);
   }
 
   public static ShardBootstrap.InitialVoters initialVoters(Peer... peers) {

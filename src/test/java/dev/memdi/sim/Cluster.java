@@ -33,7 +33,7 @@ import dev.memdi.sim.engine.SimConfig;
 import dev.memdi.sim.engine.SimNode;
 import dev.memdi.sim.engine.World;
 import dev.memdi.sim.invariant.Invariant;
-import dev.memdi.store.DataMemory;
+import dev.memdi.store.capacity.DataMemory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -124,6 +124,8 @@ final class NaiveStore {
 
   private Result perform(Operation.Write write) {
     return switch (write) {
+      case Operation.Exec _, Operation.Coordination _ ->
+          throw new IllegalArgumentException("not modelled");
       case Operation.Set(Key key, Bytes bytes, Expiry expiry, Condition condition) -> {
         Value old = require(key, condition);
         Optional<Long> deadline =
@@ -180,6 +182,7 @@ final class NaiveStore {
 
   private Result perform(Step step) {
     return switch (step) {
+      case Step.Script _ -> throw new IllegalArgumentException("not modelled");
       case Step.Call _ -> throw new IllegalArgumentException("the model has no commands");
       case Step.Look(Key key) -> get(key);
       case Step.Peek(Key key) ->

@@ -75,6 +75,15 @@ public final class BurstDecoder implements Iterator<LoggedCommand> {
     }
   }
 
+  /** The tag of the first write, or 0 if the burst has none. Nothing can be read afterwards. */
+  int firstTag() {
+    if (kind == BurstEncoder.EXPIRE || kind == BurstEncoder.FORGET) {
+      return 0;
+    }
+    sequence = in.takeSigned();
+    return in.takeByte();
+  }
+
   @Override
   public boolean hasNext() {
     return left > 0;

@@ -4,7 +4,9 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.CommandCall;
 import dev.memdi.api.Database;
+import dev.memdi.api.Key;
 import dev.memdi.api.ReplyValue;
+import dev.memdi.api.Step;
 import java.util.List;
 
 /**
@@ -57,6 +59,23 @@ final class CallCodec {
     } catch (IllegalArgumentException e) {
       throw new MalformedBytesException("an invalid command: " + e.getMessage());
     }
+  }
+
+  static void write(Step.Script script, ByteWriter out) {
+    putWords(script.words(), out);
+    putWords(script.keys().stream().map(Key::bytes).toList(), out);
+    out.putVarint(script.database());
+    out.putSigned(script.epochMillis());
+    out.putLong(script.seed());
+  }
+
+  static Step.Script readScript(ByteReader in) {
+    return new Step.Script(
+        takeWords(in),
+        takeWords(in).stream().map(Key::new).toList(),
+        (int) in.takeUpTo(Database.COUNT - 1, "a database"),
+        in.takeSigned(),
+        in.takeLong());
   }
 
   /** Throws if the reply is too deep, so that no log gets an entry that can't be read. */

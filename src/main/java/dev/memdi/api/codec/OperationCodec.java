@@ -29,6 +29,8 @@ public final class OperationCodec {
   private static final int SET_MANY = 5;
   private static final int BATCH = 6;
   private static final int STEPS = 7;
+  static final int EXEC = 8;
+  static final int COORDINATION = 9;
 
   private OperationCodec() {}
 
@@ -66,14 +68,27 @@ public final class OperationCodec {
         out.putByte(BATCH);
         putBatch(batch, out);
       }
-      case Steps(List<Check> checks, List<Step> steps) -> {
+      case Steps steps -> {
         out.putByte(STEPS);
-        putChecks(checks, out);
-        out.putVarint(steps.size());
-        for (Step step : steps) {
-          StepCodec.write(step, out);
-        }
+        putSteps(steps, out);
       }
+      case Operation.Exec(Steps steps, boolean needsRevisions) -> {
+        out.putByte(EXEC);
+        putSteps(steps, out);
+        out.putBoolean(needsRevisions);
+      }
+      case Operation.Coordination(Bytes message) -> {
+        out.putByte(COORDINATION);
+        out.putBytes(message);
+      }
+    }
+  }
+
+  private static void putSteps(Steps steps, ByteWriter out) {
+    putChecks(steps.checks(), out);
+    out.putVarint(steps.steps().size());
+    for (Step step : steps.steps()) {
+      StepCodec.write(step, out);
     }
   }
 
@@ -132,17 +147,21 @@ public final class OperationCodec {
         yield new SetMany(sets);
       }
       case BATCH -> takeBatch(in);
-      case STEPS -> {
-        List<Check> checks = takeChecks(in);
-        int count = in.takeCount("steps");
-        List<Step> steps = new ArrayList<>(count);
-        for (int i = 0; i < count; i++) {
-          steps.add(StepCodec.read(in));
-        }
-        yield new Steps(checks, steps);
-      }
+      case STEPS -> takeSteps(in);
+      case EXEC -> new Operation.Exec(takeSteps(in), in.takeBoolean());
+      case COORDINATION -> new Operation.Coordination(in.takeBytes());
       default -> takeChange(tag, in);
     };
+  }
+
+  private static Steps takeSteps(ByteReader in) {
+    List<Check> checks = takeChecks(in);
+    int count = in.takeCount("steps");
+    List<Step> steps = new ArrayList<>(count);
+    for (int i = 0; i < count; i++) {
+      steps.add(StepCodec.read(in));
+    }
+    return new Steps(checks, steps);
   }
 
   static Batch takeBatch(ByteReader in) {

@@ -37,6 +37,7 @@ final class ReadCodec {
   private static final int GET_VERSIONS = 24;
   private static final int UNCHANGED_SINCE = 25;
   private static final int CALL = 26;
+  private static final int FETCH = 27;
 
   private ReadCodec() {}
 
@@ -74,6 +75,10 @@ final class ReadCodec {
       case Operation.Call(CommandCall call) -> {
         out.putByte(CALL);
         CallCodec.write(call, out);
+      }
+      case Operation.Fetch(Bytes query) -> {
+        out.putByte(FETCH);
+        out.putBytes(query);
       }
       case Count(Bytes prefix) -> {
         out.putByte(COUNT);
@@ -130,6 +135,7 @@ final class ReadCodec {
         yield new Names(same.prefix(), same.after(), same.limit());
       }
       case CALL -> new Operation.Call(CallCodec.read(in));
+      case FETCH -> new Operation.Fetch(in.takeBytes());
       case COUNT -> new Count(in.takeBytes());
       case ELEMENTS -> takeElements(in);
       case READ_EACH -> {
@@ -137,7 +143,7 @@ final class ReadCodec {
         List<Operation.Read> reads = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
           int one = in.takeByte();
-          if (one == READ_EACH) {
+          if (one == READ_EACH || one == FETCH) {
             throw new MalformedBytesException("reads of several keys are nested");
           }
           reads.add(read(one, in));

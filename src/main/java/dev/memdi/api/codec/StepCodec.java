@@ -30,6 +30,7 @@ final class StepCodec {
   private static final int ON_STRINGS = 11;
   private static final int AS_OF = 12;
   private static final int CALL = 13;
+  private static final int SCRIPT = 14;
 
   private StepCodec() {}
 
@@ -91,6 +92,10 @@ final class StepCodec {
         CallCodec.write(call, out);
         out.putBoolean(writes);
       }
+      case Step.Script script -> {
+        out.putByte(SCRIPT);
+        CallCodec.write(script, out);
+      }
       case Step.OnStrings(Step inner) -> {
         out.putByte(ON_STRINGS);
         write(inner, out);
@@ -105,6 +110,9 @@ final class StepCodec {
 
   static Step read(ByteReader in) {
     int tag = in.takeByte();
+    if (tag == SCRIPT) {
+      return CallCodec.readScript(in);
+    }
     if (tag != AS_OF) {
       return readUntimed(tag, in);
     }

@@ -30,6 +30,8 @@ final class ElementNeeds {
 
   private static Stream<Step> steps(Operation.Write write) {
     return switch (write) {
+      case Operation.Exec _, Operation.Coordination _ ->
+          throw new IllegalArgumentException("there is no coordinator without leaders");
       case Operation.Steps all -> all.steps().stream().flatMap(ElementNeeds::parts);
       case Operation.Batch batch -> parts(new Step.Together(batch));
       case Operation.SetMany many -> many.sets().stream().map(Step.Make::new);

@@ -74,7 +74,7 @@ public final class KeyReader {
       case Operation.Names(Bytes prefix, Optional<Key> after, int limit) ->
           scan(new Operation.Scan(prefix, after, limit), false);
       case Operation.Elements elements -> elements(elements);
-      case Operation.UnchangedSince _, Operation.Call _ ->
+      case Operation.Fetch _, Operation.UnchangedSince _, Operation.Call _ ->
           new Result.Failed(Refusal.Invalid.needsLeader("this read"));
       case Operation.Count count -> new Result.Counted(count(count.prefix()));
     };

@@ -49,7 +49,8 @@ enum RequestKind {
    */
   static boolean needsSequencer(Operation operation) {
     return switch (operation) {
-      case Operation.Read _, Operation.Increment _ -> false;
+      case Operation.Read _, Operation.Increment _, Operation.Exec _, Operation.Coordination _ ->
+          false;
       case Operation.Append _, Operation.Batch _ -> true;
       case Operation.Set set -> isConditional(set.condition());
       case Operation.Delete delete -> isConditional(delete.condition());
@@ -66,7 +67,8 @@ enum RequestKind {
   /** Whether one step outside a transaction needs the sequencer. */
   static boolean needsSequencer(Step step) {
     return switch (step) {
-      case Step.Look _, Step.Peek _, Step.Inspect _, Step.AsOf _, Step.Call _ -> false;
+      case Step.Look _, Step.Peek _, Step.Inspect _, Step.AsOf _, Step.Call _, Step.Script _ ->
+          false;
       case Step.Alter alter -> needsSequencer(alter);
       case Step.Make(Operation.Change change) -> needsSequencer(change);
       case Step.Together(Operation.Batch batch) ->

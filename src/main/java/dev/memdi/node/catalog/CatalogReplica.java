@@ -17,7 +17,7 @@ import dev.memdi.routing.CreatedRouter;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.ShardRouter;
 import dev.memdi.routing.ShardSession;
-import dev.memdi.store.KeyspaceUse;
+import dev.memdi.store.capacity.KeyspaceUse;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;

@@ -2,7 +2,7 @@ package dev.memdi.node.engine;
 
 import dev.memdi.config.LiveSettings;
 import dev.memdi.metrics.StatusBoard;
-import dev.memdi.store.DataMemory;
+import dev.memdi.store.capacity.DataMemory;
 import java.io.File;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;

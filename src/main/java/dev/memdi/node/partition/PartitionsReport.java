@@ -11,7 +11,7 @@ import dev.memdi.api.LeaderlessKeyspace;
 import dev.memdi.api.WriteBounds.Room;
 import dev.memdi.durable.LogHealth;
 import dev.memdi.leaderless.core.replication.ReadQuorum;
-import dev.memdi.store.DataMemory;
+import dev.memdi.store.capacity.DataMemory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -5,6 +5,7 @@ import dev.memdi.api.LeaderlessKeyspace;
 import dev.memdi.catalog.entry.CreatedKeyspace;
 import dev.memdi.catalog.entry.CreatedKeyspaces;
 import dev.memdi.config.ClusterSettings;
+import dev.memdi.coordination.CoordinatorActor;
 import dev.memdi.node.partition.KeyspacePartitions;
 import dev.memdi.node.partition.LeaderlessPartitions;
 import dev.memdi.node.parts.EventContext;
@@ -17,7 +18,7 @@ import dev.memdi.routing.LeaderDirectory;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.ShardRouter;
 import dev.memdi.routing.ShardSession;
-import dev.memdi.store.KeyspaceUse;
+import dev.memdi.store.capacity.KeyspaceUse;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -263,6 +264,7 @@ public final class CreatedShards {
     }
     for (ShardSpawner.ShardActors shard : present.shards) {
       shard.session().tell(new ShardSession.Dropped(name));
+      shard.coordinator().tell(new CoordinatorActor.Stop());
       shard.replica().tell(new ShardReplica.Drop());
     }
     finishIfOver(present);

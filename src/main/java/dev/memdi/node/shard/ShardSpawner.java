@@ -3,9 +3,12 @@ package dev.memdi.node.shard;
 import dev.memdi.api.Keyspace;
 import dev.memdi.catalog.entry.CreatedKeyspace;
 import dev.memdi.cluster.transport.MessageSender;
+import dev.memdi.command.Scripts;
 import dev.memdi.config.Limits;
 import dev.memdi.config.NodeSettings;
 import dev.memdi.config.Settings;
+import dev.memdi.coordination.CoordinatorActor;
+import dev.memdi.coordination.CoordinatorLimits;
 import dev.memdi.durable.DurableLog;
 import dev.memdi.node.parts.NodeParts;
 import dev.memdi.raft.DirectReads;
@@ -15,18 +18,22 @@ import dev.memdi.raft.ShardReplica;
 import dev.memdi.raft.core.ShardBootstrap;
 import dev.memdi.raft.core.log.Peer;
 import dev.memdi.raft.environment.CacheBudget;
+import dev.memdi.raft.environment.ExecListener;
 import dev.memdi.raft.environment.MovePace;
 import dev.memdi.raft.environment.ReplicaEnvironment;
 import dev.memdi.raft.environment.RevisionClock;
 import dev.memdi.routing.ShardSession;
-import dev.memdi.store.KeyspaceUse;
 import dev.memdi.store.Store;
 import dev.memdi.store.StoreBounds;
+import dev.memdi.store.StoreListener;
+import dev.memdi.store.capacity.KeyspaceUse;
 import dev.memdi.table.layered.ReplicaStores;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -42,7 +49,8 @@ public final class ShardSpawner {
       int number,
       ActorRef<ShardReplica.Command> replica,
       ActorRef<ShardSession.Command> session,
-      DirectReads reads) {}
+      DirectReads reads,
+      ActorRef<CoordinatorActor.Command> coordinator) {}
 
   /** This node's session with a shard, and the direct reads from its replica here. */
   public record NodeSession(ActorRef<ShardSession.Command> actor, DirectReads reads) {}
@@ -83,9 +91,17 @@ public final class ShardSpawner {
       Optional<ShardBootstrap.InitialVoters> initialVoters,
       KeyspaceUse use,
       Consumer<LeaderChange> leaders) {
+    List<NodeSession> sessions =
+        IntStream.range(keyspace.first(), keyspace.end()).mapToObj(this::session).toList();
+    CoordinatorActor.Setup setup = coordinators(keyspace, sessions);
     List<ShardActors> spawned = new ArrayList<>();
-    for (int shard = keyspace.first(); shard < keyspace.end(); shard++) {
-      NodeSession session = session(shard);
+    for (NodeSession session : sessions) {
+      int shard = keyspace.first() + spawned.size();
+      ActorRef<CoordinatorActor.Command> coordinator =
+          context.spawn(
+              CoordinatorActor.create(spawned.size(), setup),
+              "coordinator-" + shard,
+              DispatcherSelector.fromConfig(Settings.COORDINATORS));
       ActorRef<ShardReplica.Command> replica =
           replica(
               keyspace,
@@ -93,14 +109,30 @@ public final class ShardSpawner {
               initialVoters,
               use,
               session.reads(),
+              Optional.of(coordinator),
               change -> {
                 use.leads(change.shard(), isThisNode(change.leader()));
                 leaders.accept(change);
                 session.actor().tell(new ShardSession.LeaderChanged(change));
+                coordinator.tell(new CoordinatorActor.Leads(isThisNode(change.leader())));
               });
-      spawned.add(new ShardActors(shard, replica, session.actor(), session.reads()));
+      spawned.add(new ShardActors(shard, replica, session.actor(), session.reads(), coordinator));
     }
     return spawned;
+  }
+
+  private CoordinatorActor.Setup coordinators(Keyspace keyspace, List<NodeSession> sessions) {
+    Duration timeout = parts.settings().requests().timeout();
+    return new CoordinatorActor.Setup(
+        keyspace.first(),
+        sessions.stream()
+            .map(session -> new CoordinatorActor.ShardAccess(session.actor(), session.reads()))
+            .toList(),
+        new CoordinatorLimits(
+            parts.settings().limits().sessionPendingBytes(), timeout.minus(timeout.dividedBy(5))),
+        Scripts.NONE,
+        parts.clock(),
+        sender::send);
   }
 
   public static ShardBootstrap.InitialVoters initialVoters(
@@ -145,12 +177,29 @@ public final class ShardSpawner {
       KeyspaceUse use,
       DirectReads direct,
       Consumer<LeaderChange> leaders) {
+    return replica(keyspace, shard, initialVoters, use, direct, Optional.empty(), leaders);
+  }
+
+  private ActorRef<ShardReplica.Command> replica(
+      Keyspace keyspace,
+      int shard,
+      Optional<ShardBootstrap.InitialVoters> initialVoters,
+      KeyspaceUse use,
+      DirectReads direct,
+      Optional<ActorRef<CoordinatorActor.Command>> coordinator,
+      Consumer<LeaderChange> leaders) {
+    ExecListener execs =
+        (burst, shardTime, replyTo) ->
+            coordinator.ifPresent(actor ->
+                actor.tell(
+                    new CoordinatorActor.Arrived(
+                        burst, shardTime, parts.clock().nanos(), replyTo)));
     Optional<ReplicaStores> engine = parts.engines().storesOf(keyspace.name(), shard);
     return context.spawn(
         ShardReplica.create(
-            environment(keyspace, initialVoters, use, engine),
+            environment(keyspace, initialVoters, use, engine, execs),
             shard,
-            stores(use, engine),
+            stores(use, engine, coordinator),
             direct,
             leaders),
         ReplicaRefs.replicaName(shard),
@@ -161,7 +210,8 @@ public final class ShardSpawner {
       Keyspace keyspace,
       Optional<ShardBootstrap.InitialVoters> initialVoters,
       KeyspaceUse use,
-      Optional<ReplicaStores> engine) {
+      Optional<ReplicaStores> engine,
+      ExecListener execs) {
     return new ReplicaEnvironment(
         parts.self(),
         parts.clock(),
@@ -181,7 +231,8 @@ public final class ShardSpawner {
         // The catalog has an ID for each life, and its revisions number the operations.
         keyspace.name().equals(Keyspace.SYSTEM) ? Optional.empty() : Optional.of(revisions),
         log(parts.settings(), keyspace),
-        engine);
+        engine,
+        execs);
   }
 
   private static Optional<DurableLog.Plugins> log(Settings settings, Keyspace keyspace) {
@@ -191,23 +242,28 @@ public final class ShardSpawner {
         : Optional.empty();
   }
 
-  private ShardReplica.StoreFactory stores(KeyspaceUse use, Optional<ReplicaStores> engine) {
+  private ShardReplica.StoreFactory stores(
+      KeyspaceUse use,
+      Optional<ReplicaStores> engine,
+      Optional<ActorRef<CoordinatorActor.Command>> coordinator) {
     Limits limits = parts.settings().limits();
     StoreBounds bounds =
         StoreBounds.DEFAULT
             .withAnswerBytes(limits.sessionPendingBytes())
             .withHistoryBytes(parts.settings().store().historyBytes())
             .withChunkBytes(parts.settings().raft().snapshot().chunkBytes());
-    return (shard, proposer, publishedTable) ->
-        Store.create(
-            shard,
-            parts.clock(),
-            parts.storeRules(),
-            bounds,
-            engine,
-            proposer,
-            sender::send,
-            publishedTable,
-            use.listener(shard, parts.storeListeners().apply(shard)));
+    return (shard, proposer, publishedTable) -> {
+      StoreListener counting = use.listener(shard, parts.storeListeners().apply(shard));
+      return Store.create(
+          shard,
+          parts.clock(),
+          parts.storeRules(),
+          bounds,
+          engine,
+          proposer,
+          sender::send,
+          publishedTable,
+          coordinator.map(actor -> CoordinatorActor.listener(actor, counting)).orElse(counting));
+    };
   }
 }

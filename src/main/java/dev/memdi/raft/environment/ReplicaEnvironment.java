@@ -13,8 +13,8 @@ import dev.memdi.raft.core.Parameters;
 import dev.memdi.raft.core.SafetyRules;
 import dev.memdi.raft.core.ShardBootstrap;
 import dev.memdi.raft.core.log.Peer;
-import dev.memdi.store.DataMemory;
-import dev.memdi.store.KeyspaceUse;
+import dev.memdi.store.capacity.DataMemory;
+import dev.memdi.store.capacity.KeyspaceUse;
 import dev.memdi.table.layered.ReplicaStores;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -55,7 +55,8 @@ public record ReplicaEnvironment(
     MovePace pace,
     Optional<RevisionClock> revisions,
     Optional<DurableLog.Plugins> log,
-    Optional<ReplicaStores> stores) {
+    Optional<ReplicaStores> stores,
+    ExecListener coordinator) {
   /** Chunks of a snapshot that are sent to one follower ahead of its answers. */
   private static final int SNAPSHOT_WINDOW = 4;
 

@@ -5,7 +5,7 @@ import dev.memdi.raft.core.Effect;
 import dev.memdi.raft.core.Input;
 import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.core.StepResult;
-import dev.memdi.store.KeyspaceUse;
+import dev.memdi.store.capacity.KeyspaceUse;
 import java.util.List;
 import java.util.Optional;
 

@@ -32,13 +32,17 @@ record AuditedWrite(
       case Operation.Change change -> record(List.of(change.key()), ending(outcome));
       case Operation.SetMany many -> record(many.keys(), ending(outcome));
       case Operation.Batch batch -> record(keys(batch), ending(outcome));
-      case Operation.Steps steps -> {
-        for (int i = 0; i < steps.steps().size(); i++) {
-          record(keys(steps.steps().get(i)), ending(outcome, i));
-        }
-      }
+      case Operation.Steps steps -> record(steps, outcome);
+      case Operation.Exec exec -> record(exec.steps(), outcome);
+      case Operation.Coordination _ -> {}
     }
     whenDone.accept(outcome);
+  }
+
+  private void record(Operation.Steps steps, Outcome outcome) {
+    for (int i = 0; i < steps.steps().size(); i++) {
+      record(keys(steps.steps().get(i)), ending(outcome, i));
+    }
   }
 
   private void record(List<Key> keys, AuditLog.Outcome ending) {
@@ -63,7 +67,8 @@ record AuditedWrite(
       case Step.AsOf timed -> keys(timed.step());
       case Step.Together together -> keys(together.batch());
       case Step.Copy copy when !copy.move() -> List.of(copy.to());
-      case Step.Make _,
+      case Step.Script _,
+          Step.Make _,
           Step.Retime _,
           Step.Splice _,
           Step.AddDecimal _,

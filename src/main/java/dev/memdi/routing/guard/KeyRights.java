@@ -71,6 +71,8 @@ record KeyRights(
       case Operation.Count count -> listing(new Key(count.prefix()));
       case Operation.Change change -> changing(change);
       case Operation.SetMany many -> firstOf(many.sets(), this::changing);
+      case Operation.Exec exec -> refuse(exec.steps());
+      case Operation.Coordination _, Operation.Fetch _ -> denied(Verb.WRITE, new Key(Bytes.EMPTY));
       case Operation.Batch batch ->
           firstOf(batch.checks(), this::checking)
               .or(() -> firstOf(batch.changes(), this::changing));
@@ -118,6 +120,7 @@ record KeyRights(
       case Step.Inspect inspect -> refuse(inspect.read());
       case Step.Alter alter -> altering(alter);
       case Step.Call(CommandCall call, _) -> calling(call);
+      case Step.Script _ -> denied(Verb.WRITE, new Key(Bytes.EMPTY)); // it may use any key
       case Step.OnStrings strings -> refuse(strings.step());
       case Step.AsOf timed -> refuse(timed.step());
       case Step.Make make -> changing(make.change());

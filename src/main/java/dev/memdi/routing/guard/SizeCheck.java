@@ -46,6 +46,9 @@ public final class SizeCheck {
     return switch (operation) {
       case Operation.Get get -> key(get.key(), limits);
       case Operation.Call(CommandCall call) -> call(call, limits);
+      case Operation.Exec exec -> operation(exec.steps(), limits);
+      case Operation.Coordination _, Operation.Fetch _ ->
+          new Refusal.Invalid("only a coordinator may send this");
       case Operation.Read read -> first(read.keys(), limits, SizeCheck::key);
       case Operation.Change change -> change(change, limits);
       case Operation.SetMany many -> first(many.sets(), limits, SizeCheck::change);
@@ -69,6 +72,7 @@ public final class SizeCheck {
       case Step.Look look -> key(look.key(), limits);
       case Step.Make make -> change(make.change(), limits);
       case Step.Call(CommandCall call, _) -> call(call, limits);
+      case Step.Script script -> first(script.keys(), limits, SizeCheck::key);
       case Step.OnStrings strings -> step(strings.step(), limits);
       case Step.AsOf timed -> step(timed.step(), limits);
       case Step.Together together -> operation(together.batch(), limits);

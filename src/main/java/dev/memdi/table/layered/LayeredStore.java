@@ -48,7 +48,8 @@ public final class LayeredStore {
     }
   }
 
-  private final ReplicaStores stores;
+  private final @Nullable ReplicaStores stores;
+  private final EngineReader base; // what is read while there is no store
   private final Map<RowKind, BPlusTree> delta = new EnumMap<>(RowKind.class);
   private final Map<RowKind, LayeredTree> trees = new EnumMap<>(RowKind.class);
   private final List<ReplicaStores.Named> replaced = new ArrayList<>();
@@ -56,13 +57,19 @@ public final class LayeredStore {
   private long flushedIndex;
 
   public LayeredStore(ReplicaStores stores) {
+    this(stores, NO_STORE);
+  }
+
+  /** Without {@code stores}, the delta is never captured or flushed. */
+  LayeredStore(@Nullable ReplicaStores stores, EngineReader base) {
     this.stores = stores;
+    this.base = base;
     for (RowKind kind : RowKind.values()) {
       delta.put(kind, new BPlusTree());
     }
     for (RowKind kind : RowKind.values()) {
       RemovedRanges removed = kind == RowKind.ELEMENT ? removed() : null;
-      trees.put(kind, new LayeredTree(kind, delta(kind), removed, NO_STORE));
+      trees.put(kind, new LayeredTree(kind, delta(kind), removed, base));
     }
   }
 
@@ -89,12 +96,12 @@ public final class LayeredStore {
   public Delta capture(long index, List<Long> counters) {
     ReplicaStores.Named store = current;
     if (store == null) {
-      store = stores.create();
+      store = stores().create();
       use(store);
     }
     Map<RowKind, BPlusTree.View> cells = new EnumMap<>(RowKind.class);
     delta.forEach((kind, tree) -> cells.put(kind, tree.view()));
-    return new Delta(stores, store, flushedIndex, index, counters, cells);
+    return new Delta(stores(), store, flushedIndex, index, counters, cells);
   }
 
   /** Like {@link #capture}, with a view of the store. */
@@ -106,10 +113,10 @@ public final class LayeredStore {
   /** Replaces all rows by those of another store, overlaid with its delta. */
   public void restore(Delta other) {
     ReplicaStores.Named before = current;
-    if (before != null && stores.rules().keepsReplacedStore()) {
+    if (before != null && stores().rules().keepsReplacedStore()) {
       replaced.add(before);
     } else if (before != null) {
-      stores.delete(before);
+      stores().delete(before);
     }
     delta.forEach((kind, tree) -> tree.restore(other.cells(kind)));
     flushedIndex = other.needs();
@@ -125,9 +132,9 @@ public final class LayeredStore {
       return; // a snapshot of the leader has replaced it
     }
     drop(flushed);
-    replaced.forEach(stores::close);
+    replaced.forEach(stores()::close);
     replaced.clear();
-    stores.saved();
+    stores().saved();
   }
 
   /** Drops the cells that the store has got. */
@@ -164,7 +171,7 @@ public final class LayeredStore {
   }
 
   private void rereadElements() {
-    tree(RowKind.ELEMENT).readFrom(current == null ? NO_STORE : current.store());
+    tree(RowKind.ELEMENT).readFrom(current == null ? base : current.store());
   }
 
   private RemovedRanges removed() {
@@ -185,7 +192,7 @@ public final class LayeredStore {
       byte[] key = present.key().array();
       StoredValue written = flushed.cells(kind).get(key);
       if (written == null
-          || !stores.rules().isFlushed(present, written)
+          || !stores().rules().isFlushed(present, written)
           || (kind == RowKind.ELEMENT && removed.hides(key))) {
         tree.putLast(present);
       }
@@ -196,5 +203,9 @@ public final class LayeredStore {
   private void use(ReplicaStores.Named store) {
     current = store;
     trees.values().forEach(tree -> tree.readFrom(store.store()));
+  }
+
+  private ReplicaStores stores() {
+    return Objects.requireNonNull(stores);
   }
 }

@@ -25,7 +25,7 @@ public final class LayeredTable extends Table {
     this(new LayeredStore(stores));
   }
 
-  private LayeredTable(LayeredStore store) {
+  LayeredTable(LayeredStore store) {
     super(new Deadlines(new LayeredDeadlines(store)));
     this.store = store;
     this.keys = store.tree(RowKind.KEY);
@@ -65,7 +65,7 @@ public final class LayeredTable extends Table {
   }
 
   @Override
-  protected OrderedCells keys() {
+  public OrderedCells keys() {
     return keys;
   }
 

@@ -245,6 +245,7 @@ public final class InMemoryRouter implements Router {
 
   private Result read(Operation.Read read) {
     return switch (read) {
+      case Operation.Fetch _ -> throw new IllegalArgumentException("not modelled");
       case Operation.Call _ -> throw new IllegalArgumentException("commands are not modelled");
       case Operation.Get get -> of(get.key()).get(get.key());
       case Operation.GetVersions versions ->
@@ -300,6 +301,8 @@ public final class InMemoryRouter implements Router {
 
   private Result write(Operation.Write write) {
     return switch (write) {
+      case Operation.Exec _, Operation.Coordination _ ->
+          throw new IllegalArgumentException("not modelled");
       case Operation.Change change -> of(change.key()).apply(List.of(), List.of(change)).getFirst();
       case Operation.SetMany many ->
           new Result.Many(

@@ -3,7 +3,7 @@ package dev.memdi.node.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.engine.SimEngine;
-import dev.memdi.store.DataMemory;
+import dev.memdi.store.capacity.DataMemory;
 import dev.memdi.table.layered.FlushRules;
 import dev.memdi.table.layered.ReplicaStores;
 import java.util.SplittableRandom;

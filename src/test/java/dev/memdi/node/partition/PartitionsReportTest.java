@@ -15,7 +15,7 @@ import dev.memdi.api.NodeId;
 import dev.memdi.api.OnMajorityLoss;
 import dev.memdi.api.WriteBounds.Room;
 import dev.memdi.leaderless.core.replication.ReadQuorum;
-import dev.memdi.store.DataMemory;
+import dev.memdi.store.capacity.DataMemory;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;

@@ -1,4 +1,4 @@
-package dev.memdi.store;
+package dev.memdi.store.capacity;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

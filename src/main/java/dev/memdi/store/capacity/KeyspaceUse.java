@@ -1,6 +1,8 @@
-package dev.memdi.store;
+package dev.memdi.store.capacity;
 
 import dev.memdi.api.Quota;
+import dev.memdi.store.StateMachine;
+import dev.memdi.store.StoreListener;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;

@@ -1,4 +1,4 @@
-package dev.memdi.store;
+package dev.memdi.store.capacity;
 
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.Shortage;

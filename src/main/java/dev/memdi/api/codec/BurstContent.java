@@ -1,0 +1,30 @@
+package dev.memdi.api.codec;
+
+import dev.memdi.api.Burst;
+import dev.memdi.api.Operation;
+
+/**
+ * What the writes of a burst are. A burst has only one of these, so a leader need not decode it.
+ */
+public enum BurstContent {
+  /** Writes that a shard executes by itself. */
+  PLAIN,
+  /** {@link Operation.Exec}s, which go to the coordinator and not into the log. */
+  EXECS,
+  /** Messages of a coordinator. */
+  COORDINATION;
+
+  public static BurstContent of(Operation operation) {
+    return operation instanceof Operation.Exec
+        ? EXECS
+        : operation instanceof Operation.Coordination ? COORDINATION : PLAIN;
+  }
+
+  public static BurstContent of(Burst burst) {
+    return switch (new BurstDecoder(burst).firstTag()) {
+      case OperationCodec.EXEC -> EXECS;
+      case OperationCodec.COORDINATION -> COORDINATION;
+      default -> PLAIN;
+    };
+  }
+}

@@ -1,0 +1,24 @@
+package dev.memdi.command;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Key;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Step;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The keys of all shards, for one run of a script. A method may throw an exception that ends the
+ * run, and the script must not catch it.
+ */
+public interface ScriptKeys {
+  /** Runs a step on any keys, all or nothing. */
+  Outcome run(Step step);
+
+  /** The first keys with a prefix, in order, as {@link Operation.Names} finds them. */
+  List<Key> names(Bytes prefix, Optional<Key> after, int limit);
+
+  /** Has an action run on the coordinator's thread if this run is committed. */
+  void afterCommit(Runnable action);
+}

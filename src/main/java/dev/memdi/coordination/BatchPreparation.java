@@ -1,0 +1,227 @@
+package dev.memdi.coordination;
+
+import dev.memdi.api.Key;
+import dev.memdi.api.WriteBounds;
+import dev.memdi.store.transaction.BatchId;
+import dev.memdi.store.transaction.CommitMessage;
+import dev.memdi.store.transaction.CommitReply;
+import dev.memdi.store.transaction.TransactionCodec;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+
+/**
+ * The first phase of a batch. It runs the requests and locks their keys, until a run has read only
+ * locked keys at their present revisions. A batch that touches only its home needs no lock, since
+ * the commit checks the revisions.
+ */
+final class BatchPreparation {
+  /** How the phase ends. */
+  sealed interface End {}
+
+  /** The batch can be committed with these checks at its home. */
+  record Prepared(BatchRun run, Map<Key, Long> checks) implements End {}
+
+  /** A shard did not answer, or no request is left. */
+  record Aborted() implements End {}
+
+  record Deposed(long byEpoch) implements End {}
+
+  private final CoordinatorContext context;
+  private final BatchId id;
+  private final boolean locksHome;
+  private final Consumer<End> whenDone;
+  private final SortedMap<Integer, BatchShard> shards = new TreeMap<>();
+  private final Set<Integer> asked = new TreeSet<>(); // shards that may hold a lock or be silent
+  private List<WaitingExec> requests;
+  private int lockRounds;
+  private int fetchRounds;
+  private int unanswered;
+  private Optional<End> failure = Optional.empty();
+  private boolean metChanges;
+
+  /**
+   * @param locksHome whether even a batch that touches only its home takes a lock
+   */
+  BatchPreparation(
+      CoordinatorContext context,
+      BatchId id,
+      List<WaitingExec> requests,
+      boolean locksHome,
+      Consumer<End> whenDone) {
+    this.context = context;
+    this.id = id;
+    this.requests = requests;
+    this.locksHome = locksHome;
+    this.whenDone = whenDone;
+  }
+
+  BatchId id() {
+    return id;
+  }
+
+  /** The requests of the last run. */
+  List<WaitingExec> requests() {
+    return requests;
+  }
+
+  /** The shards that need a release. */
+  Set<Integer> asked() {
+    return asked;
+  }
+
+  /** Whether other writes have changed keys between a run and its lock. */
+  boolean metChanges() {
+    return metChanges;
+  }
+
+  void run() {
+    BatchRun run;
+    do {
+      run = new BatchRun(context, this::shard, room());
+      requests = run.execute(requests, fetchRounds < CoordinatorLimits.MOST_FETCH_ROUNDS);
+      if (run.lacksData() && fetchRounds >= CoordinatorLimits.MOST_FETCH_ROUNDS) {
+        shards.values().forEach(BatchShard::forgetRows); // their requests are refused
+      } else if (run.lacksData()) {
+        load();
+        return;
+      }
+    } while (run.isSpoiled());
+    Map<Integer, Map<Key, Long>> read = run.table().revisions();
+    if (requests.isEmpty()) {
+      whenDone.accept(new Aborted());
+    } else if (asked.isEmpty()
+        && !locksHome
+        && !run.table().wasListed()
+        && Set.of(context.home()).containsAll(read.keySet())) {
+      whenDone.accept(new Prepared(run, read.getOrDefault(context.home(), Map.of())));
+    } else {
+      lockOrEnd(run);
+    }
+  }
+
+  private BatchShard shard(int number) {
+    return shards.computeIfAbsent(number, _ -> new BatchShard(number, context.host()));
+  }
+
+  private WriteBounds.Room room() {
+    return shards.values().stream()
+        .map(BatchShard::room)
+        .filter(room -> room != WriteBounds.Room.FREE)
+        .findFirst()
+        .orElse(WriteBounds.Room.FREE);
+  }
+
+  private void load() {
+    fetchRounds++;
+    List<BatchShard> lacking = shards.values().stream().filter(BatchShard::lacksData).toList();
+    unanswered = lacking.size();
+    for (BatchShard shard : lacking) {
+      shard.load(
+          context
+              .messenger()
+              .unlessCancelled(answered -> {
+                if (!answered) {
+                  noAnswerFrom(shard.number);
+                }
+                countDown(this::run);
+              }));
+    }
+  }
+
+  /** The run agrees with all locks so far. */
+  private void lockOrEnd(BatchRun run) {
+    boolean whole = run.table().wasListed() || lockRounds + 1 >= CoordinatorLimits.LAST_LOCK_ROUND;
+    SortedMap<Integer, CommitMessage.Lock> locks = new TreeMap<>();
+    run.table()
+        .revisions()
+        .forEach((number, keys) -> {
+          List<Key> unlocked = shard(number).unlocked(keys.keySet());
+          if (!shard(number).isWhole() && (run.table().wasListed() || !unlocked.isEmpty())) {
+            locks.put(number, new CommitMessage.Lock(id, unlocked, whole));
+          }
+        });
+    if (locks.isEmpty()) {
+      whenDone.accept(new Prepared(run, Map.of()));
+      return;
+    }
+    for (int number = 0; whole && number < context.shards(); number++) {
+      if (context.mayUse(number)
+          && !context.messenger().silent().contains(number)
+          && !shard(number).isWhole()) {
+        locks.putIfAbsent(number, new CommitMessage.Lock(id, List.of(), true));
+      }
+    }
+    lockRounds++;
+    unanswered = locks.size();
+    locks.forEach((number, lock) -> lock(shard(number), lock, run));
+  }
+
+  private void lock(BatchShard shard, CommitMessage.Lock lock, BatchRun run) {
+    asked.add(shard.number);
+    long sentAt = context.host().millis();
+    context
+        .messenger()
+        .sendOnce(
+            shard.number,
+            TransactionCodec.operation(lock),
+            CoordinatorLimits.LOCK_TIMEOUT,
+            reply -> {
+              switch (reply.orElse(null)) {
+                case CommitReply.Locked locked -> {
+                  shard.locked(lock, locked);
+                  if (!hasRightTime(run, shard)) {
+                    long midway = (sentAt + context.host().millis()) / 2;
+                    context.clocks().set(shard.number, locked.shardTime(), midway);
+                  }
+                }
+                case CommitReply.Fenced(long epoch) -> failure = Optional.of(new Deposed(epoch));
+                case null, default -> noAnswerFrom(shard.number);
+              }
+              countDown(() -> validate(run));
+            });
+  }
+
+  private void validate(BatchRun run) {
+    boolean valid = run.room() == room();
+    for (Map.Entry<Integer, Map<Key, Long>> read : run.table().revisions().entrySet()) {
+      BatchShard shard = shard(read.getKey());
+      if (shard.differsFrom(read.getValue())) {
+        metChanges = true;
+        valid = false;
+      }
+      valid &=
+          hasRightTime(run, shard) && !(run.table().wasListed() && !run.sawWhole(shard.number));
+    }
+    if (valid) {
+      lockOrEnd(run);
+    } else {
+      shards.values().forEach(BatchShard::forgetRows);
+      run();
+    }
+  }
+
+  private boolean hasRightTime(BatchRun run, BatchShard shard) {
+    return ShardClocks.agree(
+        run.shardTime(shard.number),
+        shard.shardTime().orElseThrow(),
+        context.host().millis() - run.startMillis());
+  }
+
+  private void noAnswerFrom(int shard) {
+    asked.add(shard);
+    context.messenger().silent().add(shard);
+    failure = failure.or(() -> Optional.of(new Aborted()));
+  }
+
+  private void countDown(Runnable next) {
+    if (--unanswered == 0) {
+      failure.ifPresentOrElse(whenDone, next);
+    }
+  }
+}

@@ -1,0 +1,222 @@
+package dev.memdi.coordination;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Key;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Refusal;
+import dev.memdi.api.SizeEstimate;
+import dev.memdi.api.WriteBounds;
+import dev.memdi.store.BatchExecutor;
+import dev.memdi.store.transaction.BatchAnswer;
+import dev.memdi.store.transaction.MergedTable;
+import dev.memdi.store.transaction.PendingRevisions;
+import dev.memdi.store.transaction.ShardEffects;
+import dev.memdi.table.MemoryTable;
+import dev.memdi.table.Table;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.IntFunction;
+import org.jspecify.annotations.Nullable;
+
+/** One run of a batch's requests on copies of the shards, and what it has read and written. */
+final class BatchRun implements MergedTable.Shards {
+  /** The size of an answer in a commit, besides its result. */
+  private static final int ANSWER_BYTES = 64;
+
+  private final CoordinatorContext context;
+  private final IntFunction<BatchShard> shards;
+  private final long startMillis;
+  private final MergedTable table = new MergedTable(this);
+  private final BatchExecutor executor;
+  private final Map<Integer, Table> copies = new HashMap<>();
+  private final Map<Integer, Long> times = new HashMap<>();
+  private final Set<Integer> wholeShards = new HashSet<>(); // locked whole before they were copied
+  private final List<BatchAnswer> answers = new ArrayList<>();
+  private final List<WaitingExec> answered = new ArrayList<>();
+  private final WriteBounds.Room room;
+  private Optional<Integer> unusable = Optional.empty(); // a shard that the current request needs
+  private long bytesAtStart; // of the current request
+  private long answerBytes;
+  private boolean spoiled;
+
+  BatchRun(CoordinatorContext context, IntFunction<BatchShard> shards, WriteBounds.Room room) {
+    this.context = context;
+    this.shards = shards;
+    this.room = room;
+    this.startMillis = context.host().millis();
+    this.executor = new BatchExecutor(table, context.scripts(), this::mustStop);
+  }
+
+  /**
+   * Runs requests in order until the batch is large or has taken long.
+   *
+   * @param mayFetch whether there is time to get data that turn out to be missing
+   * @return the requests that stay in the batch
+   */
+  List<WaitingExec> execute(List<WaitingExec> requests, boolean mayFetch) {
+    if (mayFetch && lacksDeclaredKeys(requests)) {
+      return requests;
+    }
+    for (WaitingExec request : requests) {
+      if (!answered.isEmpty() && isFull()) {
+        break;
+      }
+      if (request.refusal.isPresent()) {
+        add(request, new Outcome.Refused(request.refusal.get()));
+      } else {
+        execute(request, mayFetch);
+      }
+    }
+    return answered;
+  }
+
+  /** Saves a run, since these keys would be missed anyway. */
+  private boolean lacksDeclaredKeys(List<WaitingExec> requests) {
+    for (WaitingExec request : requests) {
+      for (Key key : request.refusal.isEmpty() ? request.exec.keys() : List.<Key>of()) {
+        Table copy = copy(table.shardOf(key));
+        if (copy != null && !(copy instanceof MemoryTable)) {
+          var _ = copy.get(key);
+        }
+      }
+    }
+    return lacksData();
+  }
+
+  private boolean isFull() {
+    return table.bytes() + answerBytes > context.limits().batchBytes()
+        || context.host().millis() - startMillis > CoordinatorLimits.LONGEST_RUN_MILLIS;
+  }
+
+  private void execute(WaitingExec request, boolean mayFetch) {
+    unusable = Optional.empty();
+    bytesAtStart = table.bytes();
+    WriteBounds bounds = request.bounds;
+    Outcome outcome =
+        executor.execute(
+            request.exec.steps(),
+            room == WriteBounds.Room.FREE
+                ? bounds
+                : new WriteBounds(bounds.value(), bounds.operation(), room));
+    long bytes = table.bytes() - bytesAtStart + SizeEstimate.of(outcome);
+    long limit = context.limits().requestBytes();
+    if (unusable.isPresent() && context.mayUse(unusable.get())) {
+      request.awaited = unusable;
+      spoiled = true;
+      return;
+    }
+    if (unusable.isPresent()) {
+      request.refusal = Optional.of(new Refusal.CrossShard());
+    } else if (bytes > limit && !lacksData()) {
+      request.refusal =
+          Optional.of(new Refusal.TooLarge("what the transaction reads and writes", bytes, limit));
+    } else if (!mayFetch && lacksData()) {
+      request.refusal =
+          Optional.of(
+              new Refusal.Invalid(
+                  "the request needs too many reads, one after the other, from other nodes or from"
+                      + " disk: split it"));
+    }
+    spoiled |= request.refusal.isPresent();
+    add(request, outcome);
+  }
+
+  private boolean mustStop() {
+    return unusable.isPresent() || table.bytes() - bytesAtStart > context.limits().requestBytes();
+  }
+
+  private void add(WaitingExec request, Outcome outcome) {
+    boolean provisional = request.exec.needsRevisions() && request.refusal.isEmpty();
+    answered.add(request);
+    answers.add(
+        request.answer(
+            provisional
+                ? PendingRevisions.byShard(outcome, request.exec.steps(), table::shardOf)
+                : outcome,
+            provisional));
+    answerBytes += ANSWER_BYTES + SizeEstimate.of(outcome);
+  }
+
+  @Override
+  public int count() {
+    return context.shards();
+  }
+
+  @Override
+  public @Nullable Table copy(int shard) {
+    if (!context.mayUse(shard) || context.messenger().silent().contains(shard)) {
+      unusable = Optional.of(shard);
+      return null;
+    }
+    Table copy = copies.get(shard);
+    if (copy == null) {
+      copy = shards.apply(shard).copy();
+      copies.put(shard, copy);
+      if (shards.apply(shard).isWhole()) {
+        wholeShards.add(shard);
+      }
+    }
+    return copy;
+  }
+
+  @Override
+  public long shardTime(int shard) {
+    return times.computeIfAbsent(
+        shard,
+        _ -> shards.apply(shard).shardTime().orElse(context.clocks().timeOf(shard, startMillis)));
+  }
+
+  long startMillis() {
+    return startMillis;
+  }
+
+  WriteBounds.Room room() {
+    return room;
+  }
+
+  boolean lacksData() {
+    return copies.keySet().stream().anyMatch(shard -> shards.apply(shard).lacksData());
+  }
+
+  /** Whether the run has changes of a request that was then taken out or refused. */
+  boolean isSpoiled() {
+    return spoiled;
+  }
+
+  /** Whether the copy of a shard was made under a lock of all its keys. */
+  boolean sawWhole(int shard) {
+    return wholeShards.contains(shard);
+  }
+
+  MergedTable table() {
+    return table;
+  }
+
+  List<BatchAnswer> answers() {
+    return answers;
+  }
+
+  List<Runnable> afterCommit() {
+    return executor.afterCommit();
+  }
+
+  /** The encoded effects for each of these shards, which include all that have any. */
+  SortedMap<Integer, Bytes> effects(Collection<Integer> of) {
+    SortedMap<Integer, List<ShardEffects.KeyWrite>> writes = executor.writes();
+    SortedMap<Integer, Bytes> effects = new TreeMap<>();
+    for (int shard : of) {
+      effects.put(
+          shard,
+          new ShardEffects(shardTime(shard), writes.getOrDefault(shard, List.of())).toBytes());
+    }
+    return effects;
+  }
+}

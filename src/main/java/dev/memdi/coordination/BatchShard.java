@@ -1,0 +1,138 @@
+package dev.memdi.coordination;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Key;
+import dev.memdi.api.Operation;
+import dev.memdi.api.WriteBounds;
+import dev.memdi.store.PublishedTable;
+import dev.memdi.store.transaction.CommitMessage;
+import dev.memdi.store.transaction.CommitReply;
+import dev.memdi.table.MemoryTable;
+import dev.memdi.table.StoredValue;
+import dev.memdi.table.Table;
+import dev.memdi.table.layered.FetchedRows;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What one batch knows of a shard: its lock, and where the batch reads its data. That is this
+ * node's replica if it is in the heap and agrees with the lock. Otherwise the rows are fetched from
+ * the shard's leader.
+ */
+final class BatchShard {
+  final int number;
+  private final CoordinatorHost host;
+  private final Map<Key, Long> locked = new LinkedHashMap<>(); // with their revisions
+  private OptionalLong shardTime = OptionalLong.empty(); // of the first lock
+  private OptionalLong wholeAt = OptionalLong.empty(); // the index of a lock of all keys
+  private WriteBounds.Room room = WriteBounds.Room.FREE;
+  private @Nullable FetchedRows fetched;
+  private boolean lacksView;
+  private boolean askedReplica;
+
+  BatchShard(int number, CoordinatorHost host) {
+    this.number = number;
+    this.host = host;
+  }
+
+  /** The shard's time when it was first locked; empty before that. */
+  OptionalLong shardTime() {
+    return shardTime;
+  }
+
+  boolean isWhole() {
+    return wholeAt.isPresent();
+  }
+
+  WriteBounds.Room room() {
+    return room;
+  }
+
+  List<Key> unlocked(Collection<Key> keys) {
+    return keys.stream().filter(key -> !locked.containsKey(key)).toList();
+  }
+
+  void locked(CommitMessage.Lock lock, CommitReply.Locked reply) {
+    for (int i = 0; i < lock.keys().size(); i++) {
+      locked.put(lock.keys().get(i), reply.revisions().get(i));
+    }
+    if (shardTime.isEmpty()) {
+      shardTime = OptionalLong.of(reply.shardTime());
+      room = reply.room();
+    }
+    if (lock.whole()) {
+      wholeAt = OptionalLong.of(reply.index());
+      fetched = null;
+    }
+  }
+
+  /** Whether a run has seen other revisions than the locked keys have. */
+  boolean differsFrom(Map<Key, Long> seen) {
+    return seen.entrySet().stream()
+        .anyMatch(key -> !key.getValue().equals(locked.getOrDefault(key.getKey(), key.getValue())));
+  }
+
+  /** Forgets the fetched rows, since they may be older than the lock. */
+  void forgetRows() {
+    fetched = null;
+  }
+
+  /** A table for one run. Its answers are worthless if the shard {@link #lacksData} afterwards. */
+  Table copy() {
+    Optional<PublishedTable> replica = fetched == null ? host.replica(number) : Optional.empty();
+    PublishedTable.View view = replica.map(PublishedTable::lookAgainSoon).orElse(null);
+    if (view == null && replica.isPresent() && !askedReplica) {
+      lacksView = true;
+      return new MemoryTable();
+    }
+    Optional<Table> local =
+        view == null || view.appliedIndex() < wholeAt.orElse(0) ? Optional.empty() : view.copy();
+    if (local.isPresent() && hasLockedRevisions(local.get())) {
+      return local.get();
+    }
+    fetched = fetched == null ? new FetchedRows() : fetched;
+    return fetched.table();
+  }
+
+  private boolean hasLockedRevisions(Table table) {
+    for (Map.Entry<Key, Long> key : locked.entrySet()) {
+      StoredValue stored = table.get(key.getKey());
+      long revision =
+          stored == null || stored.isDue(shardTime.orElseThrow()) ? 0 : stored.revision();
+      if (revision != key.getValue()) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  boolean lacksData() {
+    return lacksView || (fetched != null && fetched.hasMisses());
+  }
+
+  /** Gets the data that were lacking, and tells whether the shard has answered. */
+  void load(Consumer<Boolean> whenDone) {
+    FetchedRows rows = fetched;
+    if (rows == null) {
+      lacksView = false;
+      askedReplica = true;
+      host.askReplica(number, () -> whenDone.accept(true));
+      return;
+    }
+    host.submit(
+        number,
+        new Operation.Fetch(rows.takeQuery()),
+        CoordinatorLimits.LOCK_TIMEOUT,
+        outcome -> {
+          Optional<Bytes> answer = ShardMessenger.payload(outcome);
+          answer.ifPresent(rows::add);
+          whenDone.accept(answer.isPresent());
+        });
+  }
+}

@@ -1,0 +1,273 @@
+package dev.memdi.coordination;
+
+import dev.memdi.api.Ack;
+import dev.memdi.api.Answers;
+import dev.memdi.api.Burst;
+import dev.memdi.api.Clock;
+import dev.memdi.api.Consistency;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Request;
+import dev.memdi.command.Scripts;
+import dev.memdi.raft.DirectReads;
+import dev.memdi.routing.ShardSession;
+import dev.memdi.store.AnswerBatcher;
+import dev.memdi.store.AnswerDelivery;
+import dev.memdi.store.PublishedTable;
+import dev.memdi.store.StateMachine;
+import dev.memdi.store.StoreBounds;
+import dev.memdi.store.StoreListener;
+import dev.memdi.store.transaction.BatchId;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs a shard's {@link TransactionCoordinator} while this node leads the shard. Scripts may take
+ * long, so it is off the event loops.
+ */
+public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Command> {
+  /** How long the replica on this node may take to publish its table. */
+  private static final Duration REPLICA_TIMEOUT = Duration.ofMillis(100);
+
+  private static final Duration LOCK_CHECK = Duration.ofSeconds(2);
+
+  public sealed interface Command {}
+
+  /** Requests that the leader got at that shard time, and at that time of the node's clock. */
+  public record Arrived(Burst burst, long shardTime, long nanos, ActorRef<Answers> replyTo)
+      implements Command {}
+
+  /** Whether this node leads the shard from now on. */
+  public record Leads(boolean leads) implements Command {}
+
+  /** The shard has taken part in two-phase commit, so there may be something to complete. */
+  public record Used() implements Command {}
+
+  /** The keyspace was dropped. */
+  public record Stop() implements Command {}
+
+  private record Task(Runnable task) implements Command {}
+
+  private record Proceed() implements Command {}
+
+  private record CheckLock() implements Command {}
+
+  /** This node's access to one shard of the keyspace. */
+  public record ShardAccess(ActorRef<ShardSession.Command> session, DirectReads reads) {}
+
+  /**
+   * The surroundings of all coordinators of a keyspace on this node.
+   *
+   * @param firstShard the number of the keyspace's first shard in the cluster
+   */
+  public record Setup(
+      int firstShard,
+      List<ShardAccess> shards,
+      CoordinatorLimits limits,
+      Scripts scripts,
+      Clock clock,
+      AnswerDelivery delivery) {}
+
+  private final int home;
+  private final Setup setup;
+  private final TimerScheduler<Command> timers;
+  private final Host host = new Host();
+  private @Nullable TransactionCoordinator coordinator;
+  private boolean used;
+  private boolean proceeding;
+  private Optional<BatchId> lockedBy = Optional.empty(); // at the last check
+
+  private CoordinatorActor(
+      ActorContext<Command> context, TimerScheduler<Command> timers, int home, Setup setup) {
+    super(context);
+    this.timers = timers;
+    this.home = home;
+    this.setup = setup;
+  }
+
+  /**
+   * @param home the shard, counted within the keyspace
+   */
+  public static Behavior<Command> create(int home, Setup setup) {
+    return Behaviors.withTimers(
+        timers -> Behaviors.setup(context -> new CoordinatorActor(context, timers, home, setup)));
+  }
+
+  /** Sends {@link Used} when it is due, and passes everything on to {@code next}. */
+  public static StoreListener listener(ActorRef<Command> coordinator, StoreListener next) {
+    return new StoreListener() {
+      private boolean told;
+
+      @Override
+      public void applying(StateMachine state) {
+        next.applying(state);
+      }
+
+      @Override
+      public void applied(long firstIndex, long lastIndex, StateMachine state) {
+        tell(state);
+        next.applied(firstIndex, lastIndex, state);
+      }
+
+      @Override
+      public void flushed(StateMachine state) {
+        next.flushed(state);
+      }
+
+      @Override
+      public void installed(StateMachine state) {
+        tell(state);
+        next.installed(state);
+      }
+
+      private void tell(StateMachine state) {
+        if (!told && state.transactions().isUsed()) {
+          told = true;
+          coordinator.tell(new Used());
+        }
+      }
+    };
+  }
+
+  @Override
+  public Receive<Command> createReceive() {
+    return newReceiveBuilder()
+        .onMessage(Stop.class, _ -> Behaviors.stopped())
+        .onAnyMessage(this::receive)
+        .build();
+  }
+
+  /** A new coordinator is like a new leader's, so it can follow any fault. */
+  private Behavior<Command> receive(Command command) {
+    try {
+      on(command);
+    } catch (RuntimeException e) {
+      getContext().getLog().error("shard {}: the coordinator failed", setup.firstShard + home, e);
+      lead(coordinator != null);
+    }
+    return this;
+  }
+
+  private void on(Command command) {
+    TransactionCoordinator present = coordinator;
+    switch (command) {
+      case Arrived arrived when present != null -> {
+        present.add(arrived.burst, arrived.shardTime, arrived.nanos / 1_000_000, arrived.replyTo);
+        proceedSoon();
+      }
+      case Proceed _ -> {
+        proceeding = false;
+        Optional.ofNullable(present).ifPresent(TransactionCoordinator::proceed);
+      }
+      case Leads(boolean leads) -> lead(leads);
+      case Used _ -> {
+        used = true;
+        recover();
+      }
+      case Task(Runnable task) -> task.run();
+      case CheckLock _ -> checkLock();
+      case Arrived _, Stop _ -> {} // the edge repeats its requests at the next leader
+    }
+  }
+
+  private void lead(boolean leads) {
+    if (coordinator != null) {
+      coordinator.stop();
+    }
+    coordinator =
+        leads
+            ? new TransactionCoordinator(
+                home, setup.shards.size(), setup.limits, setup.scripts, host)
+            : null;
+    timers.cancel(CheckLock.class);
+    recover();
+  }
+
+  private void recover() {
+    if (used && coordinator != null) {
+      proceedSoon();
+      if (home != 0) {
+        timers.startTimerWithFixedDelay(CheckLock.class, new CheckLock(), LOCK_CHECK, LOCK_CHECK);
+      }
+    }
+  }
+
+  /** Behind the rest of the mailbox, so that all of it becomes one batch. */
+  private void proceedSoon() {
+    if (!proceeding) {
+      proceeding = true;
+      getContext().getSelf().tell(new Proceed());
+    }
+  }
+
+  /** If shard 0 has lost its log, it does not know of its old locks. Any request makes it begin. */
+  private void checkLock() {
+    Optional<BatchId> before = lockedBy;
+    lockedBy = host.replica(home).flatMap(PublishedTable::lockedBy);
+    if (lockedBy.isPresent() && lockedBy.equals(before)) {
+      var nothing = new Operation.Exec(new Operation.Steps(List.of(), List.of()), false);
+      host.submit(0, nothing, LOCK_CHECK, _ -> {});
+    }
+  }
+
+  private final class Host implements CoordinatorHost {
+    @Override
+    public void submit(
+        int shard, Operation operation, Duration timeout, Consumer<Outcome> whenDone) {
+      Request request = new Request(operation, Ack.QUORUM, Consistency.LINEARIZABLE, timeout);
+      setup.shards.get(shard).session.tell(new ShardSession.Submit(request, onThread(whenDone)));
+    }
+
+    @Override
+    public Optional<PublishedTable> replica(int shard) {
+      return setup.shards.get(shard).reads.table();
+    }
+
+    @Override
+    public void askReplica(int shard, Runnable then) {
+      var nothing = new Operation.GetMany(List.of());
+      setup
+          .shards
+          .get(shard)
+          .session
+          .tell(
+              new ShardSession.ReadOwnReplica(nothing, REPLICA_TIMEOUT, onThread(_ -> then.run())));
+    }
+
+    private Consumer<Outcome> onThread(Consumer<Outcome> callback) {
+      ActorRef<Command> self = getContext().getSelf();
+      return outcome -> self.tell(new Task(() -> callback.accept(outcome)));
+    }
+
+    @Override
+    public void schedule(Duration delay, Runnable task) {
+      timers.startSingleTimer(new Task(task), delay);
+    }
+
+    @Override
+    public void answer(Map<WaitingExec, Outcome> outcomes) {
+      var answers =
+          new AnswerBatcher(
+              setup.firstShard + home, StoreBounds.DEFAULT.pieceBytes(), setup.delivery);
+      outcomes.forEach(
+          (request, outcome) -> answers.add(request.replyTo, request.id.sequence(), outcome));
+      answers.send();
+    }
+
+    @Override
+    public long millis() {
+      return setup.clock.nanos() / 1_000_000;
+    }
+  }
+}

@@ -1,0 +1,24 @@
+package dev.memdi.coordination;
+
+import dev.memdi.command.Scripts;
+
+/**
+ * What the batches of one coordinator share.
+ *
+ * @param home its shard, counted within the keyspace
+ * @param shards the number of the keyspace's shards
+ */
+record CoordinatorContext(
+    int home,
+    int shards,
+    CoordinatorLimits limits,
+    Scripts scripts,
+    CoordinatorHost host,
+    ShardMessenger messenger,
+    ShardClocks clocks) {
+
+  /** Only one coordinator waits for a lock while it holds another, so there is no deadlock. */
+  boolean mayUse(int shard) {
+    return home == 0 || shard == home;
+  }
+}

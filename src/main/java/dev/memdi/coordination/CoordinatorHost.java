@@ -1,0 +1,31 @@
+package dev.memdi.coordination;
+
+import dev.memdi.api.Operation;
+import dev.memdi.api.Outcome;
+import dev.memdi.store.PublishedTable;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * What a {@link TransactionCoordinator} needs of its node. Shards are counted within the keyspace.
+ * Each callback runs later, on the coordinator's thread.
+ */
+interface CoordinatorHost {
+  /** Sends an operation to a shard's leader, and repeats it until the timeout. */
+  void submit(int shard, Operation operation, Duration timeout, Consumer<Outcome> whenDone);
+
+  /** The table of this node's replica of a shard; empty if the node has none. */
+  Optional<PublishedTable> replica(int shard);
+
+  /** Makes this node's replica publish its table, if it answers within a short time. */
+  void askReplica(int shard, Runnable then);
+
+  void schedule(Duration delay, Runnable task);
+
+  /** Sends the outcomes of requests to their edges. */
+  void answer(Map<WaitingExec, Outcome> outcomes);
+
+  long millis();
+}

@@ -1,0 +1,38 @@
+package dev.memdi.coordination;
+
+import java.time.Duration;
+
+/**
+ * The bounds of a coordinator.
+ *
+ * @param operationBytes the largest operation that a shard's log takes
+ * @param patience how long a request may wait before it is refused
+ */
+public record CoordinatorLimits(long operationBytes, Duration patience) {
+  /** Keys in other shards stay locked while a batch waits for one that does not answer. */
+  static final Duration LOCK_TIMEOUT = Duration.ofSeconds(1);
+
+  static final Duration PAUSE = Duration.ofMillis(50);
+  static final int MOST_REQUESTS = 1024;
+  static final long LONGEST_RUN_MILLIS = 20;
+
+  /** The lock of this round takes all shards whole, so that the next run is the last. */
+  static final int LAST_LOCK_ROUND = 3;
+
+  static final int MOST_FETCH_ROUNDS = 200;
+
+  /** A batch takes no further request once it has this size. */
+  long batchBytes() {
+    return operationBytes / 16;
+  }
+
+  /** The most that the keys, the changes and the answer of one request may take. */
+  long requestBytes() {
+    return operationBytes - 3 * batchBytes();
+  }
+
+  /** The size of the requests that may wait. */
+  long queueBytes() {
+    return 2 * operationBytes;
+  }
+}

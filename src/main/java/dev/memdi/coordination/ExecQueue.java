@@ -1,0 +1,112 @@
+package dev.memdi.coordination;
+
+import dev.memdi.api.Key;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Refusal;
+import dev.memdi.api.Step;
+import dev.memdi.store.transaction.BatchAnswer;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** The requests of a coordinator that have no answer yet, in the order of their arrival. */
+final class ExecQueue {
+  private final CoordinatorLimits limits;
+  private final Map<WaitingExec.Id, WaitingExec> waiting = new LinkedHashMap<>();
+  private long bytes;
+
+  ExecQueue(CoordinatorLimits limits) {
+    this.limits = limits;
+  }
+
+  boolean isEmpty() {
+    return waiting.isEmpty();
+  }
+
+  /** A request for which there is no room is dropped. Its edge repeats it. */
+  void add(WaitingExec request) {
+    WaitingExec same = waiting.get(request.id);
+    if (same != null) {
+      same.replyTo = request.replyTo;
+    } else if (bytes < limits.queueBytes()) {
+      waiting.put(request.id, request);
+      bytes += request.bytes;
+    }
+  }
+
+  /** Takes out the requests that have these answers. */
+  Map<WaitingExec, Outcome> remove(List<BatchAnswer> answers) {
+    Map<WaitingExec, Outcome> answered = new LinkedHashMap<>();
+    for (BatchAnswer answer : answers) {
+      WaitingExec request =
+          waiting.remove(new WaitingExec.Id(answer.incarnation(), answer.sequence()));
+      if (request != null) {
+        bytes -= request.bytes;
+        answered.put(request, answer.outcome());
+      }
+    }
+    return answered;
+  }
+
+  /**
+   * The requests for the next batch. All changes of a batch in one shard get one revision. So a
+   * request that tells revisions comes last, and no later one of the batch uses its keys.
+   */
+  List<WaitingExec> next(Set<Integer> silentShards, long nowMillis) {
+    List<WaitingExec> batch = new ArrayList<>();
+    List<WaitingExec> last = new ArrayList<>();
+    Set<Key> keysOfLast = new HashSet<>();
+    boolean lastIsOpen = false; // one of them may use any key
+    for (WaitingExec request : waiting.values()) {
+      if (batch.size() + last.size() == CoordinatorLimits.MOST_REQUESTS) {
+        break;
+      }
+      if (request.refusal.isEmpty()
+          && nowMillis - request.arrivedMillis > limits.patience().toMillis()) {
+        request.refusal = Optional.of(tooLate(request));
+      }
+      if (request.refusal.isPresent()) {
+        batch.add(request);
+      } else if (request.awaited.filter(silentShards::contains).isPresent()) {
+        continue;
+      } else if (!request.exec.needsRevisions()) {
+        batch.add(request);
+      } else if (!lastIsOpen && (last.isEmpty() || namesOtherKeys(request, keysOfLast))) {
+        last.add(request);
+        keysOfLast.addAll(request.exec.keys());
+        lastIsOpen = !namesItsKeys(request);
+      }
+    }
+    // Under load, the end of a batch is cut off. So those at the end go alone when they are oldest.
+    if (!last.isEmpty() && !batch.isEmpty() && isOverdue(last.getFirst(), batch.getFirst())) {
+      return last;
+    }
+    batch.addAll(last);
+    return batch;
+  }
+
+  private static boolean isOverdue(WaitingExec request, WaitingExec oldestOther) {
+    return oldestOther.arrivedMillis - request.arrivedMillis > CoordinatorLimits.LONGEST_RUN_MILLIS;
+  }
+
+  private static boolean namesOtherKeys(WaitingExec request, Set<Key> keys) {
+    return namesItsKeys(request) && request.exec.keys().stream().noneMatch(keys::contains);
+  }
+
+  private static boolean namesItsKeys(WaitingExec request) {
+    return request.exec.steps().steps().stream()
+        .noneMatch(step -> step instanceof Step.Script || step instanceof Step.Call);
+  }
+
+  private static Refusal tooLate(WaitingExec request) {
+    return request
+        .awaited
+        .<Refusal>map(shard ->
+            new Refusal.Unavailable("shard %d of the keyspace does not answer".formatted(shard)))
+        .orElse(new Refusal.Busy("the queue of scripts and transactions"));
+  }
+}

@@ -1,0 +1,116 @@
+package dev.memdi.coordination;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.ReplyValue;
+import dev.memdi.api.Result;
+import dev.memdi.store.transaction.BatchId;
+import dev.memdi.store.transaction.CommitMessage;
+import dev.memdi.store.transaction.CommitReply;
+import dev.memdi.store.transaction.TransactionCodec;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * Sends the messages of a coordinator to shards. After {@link #cancelAll}, it repeats nothing that
+ * was sent before, and passes on no reply to it.
+ */
+final class ShardMessenger {
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+  private final CoordinatorHost host;
+  private final Set<Integer> silent = new HashSet<>();
+  private final Map<Integer, BatchId> aborting = new HashMap<>();
+  private long generation;
+
+  ShardMessenger(CoordinatorHost host) {
+    this.host = host;
+  }
+
+  static Optional<Bytes> payload(Outcome outcome) {
+    return outcome instanceof Outcome.Done(Result.Replied(ReplyValue.Bulk(Bytes bytes)), _)
+        ? Optional.of(bytes)
+        : Optional.empty();
+  }
+
+  void cancelAll() {
+    generation++;
+    silent.clear();
+    aborting.clear();
+  }
+
+  /** A callback that does nothing after {@link #cancelAll}. */
+  <T> Consumer<T> unlessCancelled(Consumer<T> callback) {
+    long since = generation;
+    return value -> {
+      if (since == generation) {
+        callback.accept(value);
+      }
+    };
+  }
+
+  void later(Duration delay, Runnable task) {
+    Consumer<Runnable> guarded = unlessCancelled(Runnable::run);
+    host.schedule(delay, () -> guarded.accept(task));
+  }
+
+  /** The reply is empty if there was none in time. The message may then still be applied. */
+  void sendOnce(
+      int shard,
+      Operation.Coordination message,
+      Duration timeout,
+      Consumer<Optional<CommitReply>> reply) {
+    host.submit(
+        shard,
+        message,
+        timeout,
+        unlessCancelled(
+            outcome -> reply.accept(payload(outcome).map(TransactionCodec::readReply))));
+  }
+
+  /** Sends a message until the shard replies. */
+  void send(int shard, CommitMessage message, Consumer<CommitReply> whenDone) {
+    send(shard, TransactionCodec.operation(message), whenDone);
+  }
+
+  void send(int shard, Operation.Coordination message, Consumer<CommitReply> whenDone) {
+    sendOnce(
+        shard,
+        message,
+        TIMEOUT,
+        reply ->
+            reply.ifPresentOrElse(
+                whenDone,
+                () -> later(CoordinatorLimits.PAUSE, () -> send(shard, message, whenDone))));
+  }
+
+  /** The shards that have not answered since they last missed a timeout. */
+  Set<Integer> silent() {
+    return silent;
+  }
+
+  /** Drops the lock of this batch or an earlier one. Nothing needs to wait for that. */
+  void abort(int shard, BatchId id) {
+    if (aborting.put(shard, id) == null) {
+      sendAbort(shard, id);
+    }
+  }
+
+  private void sendAbort(int shard, BatchId id) {
+    send(
+        shard,
+        new CommitMessage.Release(id, Optional.empty()),
+        _ -> {
+          silent.remove(shard);
+          if (!aborting.remove(shard, id)) {
+            sendAbort(shard, aborting.getOrDefault(shard, id));
+          }
+        });
+  }
+}

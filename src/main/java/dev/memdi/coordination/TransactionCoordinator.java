@@ -1,0 +1,228 @@
+package dev.memdi.coordination;
+
+import dev.memdi.api.Answers;
+import dev.memdi.api.Burst;
+import dev.memdi.api.Key;
+import dev.memdi.api.Operation;
+import dev.memdi.api.OperationSize;
+import dev.memdi.api.Refusal;
+import dev.memdi.api.codec.BurstDecoder;
+import dev.memdi.api.codec.LoggedCommand;
+import dev.memdi.command.Scripts;
+import dev.memdi.store.transaction.BatchAnswer;
+import dev.memdi.store.transaction.BatchId;
+import dev.memdi.store.transaction.CommitDecision;
+import dev.memdi.store.transaction.CommitMessage;
+import dev.memdi.store.transaction.CommitReply;
+import dev.memdi.store.transaction.PendingRevisions;
+import dev.memdi.store.transaction.TransactionCodec;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.pekko.actor.typed.ActorRef;
+
+/**
+ * The coordinator of a shard during one leadership. It commits one batch of requests at a time.
+ *
+ * <pre>
+ *   Begin ─► complete the last decision ─┐
+ *        ┌───────────────────────────────┘
+ *        └► run and lock ─► Commit at the home ─► answer ─► Release at the others ─┐
+ *        ▲                                                                         │
+ *        └─────────────────────────────────────────────────────────────────────────┘
+ * </pre>
+ *
+ * <p>Every answer goes through the home's log, also a refusal. Only the log knows whether an
+ * earlier coordinator has executed the request.
+ */
+final class TransactionCoordinator {
+  private final CoordinatorContext context;
+  private final ShardMessenger messenger;
+  private final ExecQueue queue;
+  private long epoch; // 0 until it has begun
+  private long count;
+  private boolean busy;
+  private boolean pausing;
+  private boolean contended; // the last batch has met other writes
+  private List<BatchAnswer> amended = List.of();
+
+  TransactionCoordinator(
+      int home, int shards, CoordinatorLimits limits, Scripts scripts, CoordinatorHost host) {
+    this.messenger = new ShardMessenger(host);
+    this.queue = new ExecQueue(limits);
+    this.context =
+        new CoordinatorContext(
+            home, shards, limits, scripts, host, messenger, new ShardClocks(home));
+  }
+
+  /** Takes the requests of a burst, which arrived when the home had that time. */
+  void add(Burst burst, long shardTime, long arrivedMillis, ActorRef<Answers> replyTo) {
+    context.clocks().set(context.home(), shardTime, arrivedMillis);
+    for (BurstDecoder writes = new BurstDecoder(burst); writes.hasNext(); ) {
+      if (writes.next() instanceof LoggedCommand.Client write
+          && write.write() instanceof Operation.Exec exec) {
+        queue.add(new WaitingExec(write, exec, replyTo, arrivedMillis));
+      }
+    }
+  }
+
+  /** Begins if it has not, and starts a batch if requests wait and none is under way. */
+  void proceed() {
+    if (busy) {
+      return;
+    }
+    if (epoch == 0) {
+      begin(0);
+      return;
+    }
+    List<WaitingExec> requests = queue.next(messenger.silent(), context.host().millis());
+    if (!requests.isEmpty()) {
+      busy = true;
+      new Attempt(new BatchId(context.home(), epoch, ++count), requests).preparation.run();
+    } else if (!queue.isEmpty() && !pausing) { // they need a shard that does not answer
+      pausing = true;
+      messenger.later(
+          CoordinatorLimits.PAUSE,
+          () -> {
+            pausing = false;
+            proceed();
+          });
+    }
+  }
+
+  /** The leadership has ended. The next coordinator completes or aborts what is under way. */
+  void stop() {
+    messenger.cancelAll();
+  }
+
+  private void begin(long above) {
+    messenger.cancelAll();
+    busy = true;
+    pausing = false;
+    messenger.send(
+        context.home(),
+        new CommitMessage.Begin(context.home(), above),
+        reply -> {
+          CommitReply.Begun begun = (CommitReply.Begun) reply;
+          epoch = begun.epoch();
+          count = 0;
+          amended = List.of();
+          begun
+              .last()
+              .ifPresentOrElse(last -> release(last, this::dropOldLocks), this::dropOldLocks);
+        });
+  }
+
+  private void dropOldLocks() {
+    for (int shard = 0; shard < context.shards(); shard++) {
+      if (shard != context.home() && context.mayUse(shard)) {
+        messenger.abort(shard, new BatchId(context.home(), epoch, 0));
+      }
+    }
+    next();
+  }
+
+  /** Has all shards apply a decision. It never gives up, and nothing else is sent meanwhile. */
+  private void release(CommitDecision decision, Runnable then) {
+    Map<Integer, Long> applied = new HashMap<>(Map.of(context.home(), decision.index()));
+    Runnable endIfAll =
+        () -> {
+          if (applied.size() > decision.effects().size()) {
+            amended =
+                decision.provisional().stream()
+                    .map(answer -> answer.with(PendingRevisions.resolve(answer.outcome(), applied)))
+                    .toList();
+            answer(amended);
+            then.run();
+          }
+        };
+    decision
+        .effects()
+        .forEach((shard, effects) ->
+            messenger.send(
+                shard,
+                new CommitMessage.Release(decision.id(), Optional.of(effects)),
+                reply -> {
+                  applied.put(shard, ((CommitReply.Applied) reply).index());
+                  endIfAll.run();
+                }));
+    endIfAll.run();
+  }
+
+  private void answer(List<BatchAnswer> answers) {
+    context.host().answer(queue.remove(answers));
+  }
+
+  private void next() {
+    busy = false;
+    proceed();
+  }
+
+  /** One attempt to commit some requests. Those that it does not answer stay in the queue. */
+  private final class Attempt {
+    final BatchPreparation preparation;
+
+    Attempt(BatchId id, List<WaitingExec> requests) {
+      this.preparation = new BatchPreparation(context, id, requests, contended, this::prepared);
+    }
+
+    private void prepared(BatchPreparation.End end) {
+      contended = preparation.metChanges();
+      switch (end) {
+        case BatchPreparation.Prepared(BatchRun run, Map<Key, Long> checks) -> commit(run, checks);
+        case BatchPreparation.Aborted _ -> abort();
+        case BatchPreparation.Deposed(long byEpoch) -> begin(byEpoch);
+      }
+    }
+
+    private void commit(BatchRun run, Map<Key, Long> checks) {
+      Set<Integer> shards = new HashSet<>(preparation.asked());
+      shards.add(context.home());
+      var commit =
+          new CommitMessage.Commit(
+              preparation.id(), checks, run.effects(shards), run.answers(), amended);
+      Operation.Coordination encoded = TransactionCodec.operation(commit);
+      long size = OperationSize.of(encoded);
+      if (size > context.limits().operationBytes()) { // the run has only estimated it
+        var refusal =
+            new Refusal.TooLarge("the transaction", size, context.limits().operationBytes());
+        preparation.requests().forEach(request -> request.refusal = Optional.of(refusal));
+        messenger.later(CoordinatorLimits.PAUSE, this::abort);
+        return;
+      }
+      List<Runnable> afterCommit = run.afterCommit();
+      messenger.send(
+          context.home(),
+          encoded,
+          reply -> {
+            switch (reply) {
+              case CommitReply.Applied(long index) -> {
+                afterCommit.forEach(Runnable::run);
+                committed(commit, index);
+              }
+              case CommitReply.Rejected(List<BatchAnswer> settled) -> {
+                contended |= settled.isEmpty();
+                answer(settled);
+                abort();
+              }
+              case CommitReply.Fenced(long byEpoch) -> begin(byEpoch);
+              case CommitReply.Begun _, CommitReply.Locked _ ->
+                  throw new IllegalStateException("no reply to a commit: " + reply);
+            }
+          });
+    }
+
+    private void committed(CommitMessage.Commit commit, long index) {
+      answer(commit.answers().stream().filter(answer -> !answer.provisional()).toList());
+      release(commit.decisionAt(index), TransactionCoordinator.this::next);
+    }
+
+    private void abort() {
+      preparation.asked().forEach(shard -> messenger.abort(shard, preparation.id()));
+      next();
+    }
+  }
+}

@@ -1,0 +1,47 @@
+package dev.memdi.coordination;
+
+import dev.memdi.api.Answers;
+import dev.memdi.api.Operation;
+import dev.memdi.api.OperationSize;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Refusal;
+import dev.memdi.api.WriteBounds;
+import dev.memdi.api.codec.LoggedCommand;
+import dev.memdi.store.transaction.BatchAnswer;
+import java.util.Optional;
+import org.apache.pekko.actor.typed.ActorRef;
+
+/** A request at a coordinator, from its arrival until it is answered. */
+final class WaitingExec {
+  /** Tells a request from others, and finds its repetitions. */
+  record Id(long incarnation, long sequence) {}
+
+  final Id id;
+  final Operation.Exec exec;
+  final WriteBounds bounds;
+  final int bytes;
+  final long arrivedMillis;
+  private final long floor;
+  ActorRef<Answers> replyTo; // of the latest repetition
+
+  /** Its answer, if it must not run any more. */
+  Optional<Refusal> refusal = Optional.empty();
+
+  /** A shard that it needs, and that did not answer. */
+  Optional<Integer> awaited = Optional.empty();
+
+  WaitingExec(
+      LoggedCommand.Client write, Operation.Exec exec, ActorRef<Answers> replyTo, long nowMillis) {
+    this.id = new Id(write.incarnation(), write.sequence());
+    this.exec = exec;
+    this.bounds = write.bounds();
+    this.bytes = OperationSize.of(exec);
+    this.arrivedMillis = nowMillis;
+    this.floor = write.floor();
+    this.replyTo = replyTo;
+  }
+
+  BatchAnswer answer(Outcome outcome, boolean provisional) {
+    return new BatchAnswer(id.incarnation, floor, id.sequence, outcome, provisional);
+  }
+}

@@ -1,0 +1,137 @@
+package dev.memdi.routing;
+
+import dev.memdi.api.Assurance;
+import dev.memdi.api.CommandCall;
+import dev.memdi.api.HashSlot;
+import dev.memdi.api.Key;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Refusal;
+import dev.memdi.api.Request;
+import dev.memdi.api.Step;
+import dev.memdi.command.registry.DataCommands;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Sends operations to coordinators: scripts, and atomic operations on keys of several shards. The
+ * home of an operation is the shard of its keys if they share one, and else shard 0.
+ *
+ * @param sender submits a request to a shard
+ */
+record ExecRouting(int shards, Sender sender) {
+  interface Sender {
+    void send(int shard, Request request, Consumer<Outcome> whenDone);
+  }
+
+  /** Whether an operation must be atomic, and no shard can execute it alone. */
+  boolean isNeededFor(Operation operation) {
+    return switch (operation) {
+      case Operation.Exec _ -> true;
+      case Operation.Batch _ -> !isOfOneShard(operation.keys());
+      case Operation.Call(CommandCall call) -> !isOfOneShard(call.keys()) || hasFarPatterns(call);
+      case Operation.ReadEach each ->
+          !isOfOneShard(each.keys()) || each.reads().stream().anyMatch(this::isNeededFor);
+      case Operation.Steps all ->
+          !isOfOneShard(all.keys()) || all.steps().stream().anyMatch(this::mayLeaveItsShard);
+      default -> false;
+    };
+  }
+
+  private boolean mayLeaveItsShard(Step step) {
+    return switch (step) {
+      case Step.Script _ -> true;
+      case Step.Call(CommandCall call, _) -> hasFarPatterns(call);
+      case Step.OnStrings outer -> mayLeaveItsShard(outer.step());
+      case Step.AsOf outer -> mayLeaveItsShard(outer.step());
+      default -> false;
+    };
+  }
+
+  private boolean hasFarPatterns(CommandCall call) {
+    return DataCommands.refusePatterns(call, shards).isPresent();
+  }
+
+  private boolean isOfOneShard(List<Key> keys) {
+    if (keys.size() < 2 || shards == 1) {
+      return true;
+    }
+    int shard = shardOf(keys.getFirst());
+    return keys.stream().allMatch(key -> shardOf(key) == shard);
+  }
+
+  private int shardOf(Key key) {
+    return HashSlot.shardOf(HashSlot.of(key), shards);
+  }
+
+  /** Executes an operation for which a coordinator {@linkplain #isNeededFor is needed}. */
+  void submit(Request request, Consumer<Outcome> whenDone) {
+    switch (request.operation()) {
+      case Operation.Exec exec -> send(request, exec, whenDone);
+      case Operation.Steps steps -> send(request, new Operation.Exec(steps, true), whenDone);
+      case Operation.Batch batch ->
+          send(
+              request,
+              exec(List.of(new Step.Together(batch)), true),
+              outcome -> whenDone.accept(DataCommands.outcome(outcome)));
+      case Operation.Call(CommandCall call) ->
+          send(
+              request,
+              exec(List.of(new Step.Call(call, false)), false),
+              outcome -> whenDone.accept(ofRead(DataCommands.outcome(outcome))));
+      case Operation.ReadEach each -> readEach(request, each.reads(), whenDone);
+      default -> throw new IllegalArgumentException("no coordinator is needed");
+    }
+  }
+
+  private void readEach(Request request, List<Operation.Read> reads, Consumer<Outcome> whenDone) {
+    List<Step> steps = reads.stream().flatMap(read -> stepOf(read).stream()).toList();
+    if (steps.size() < reads.size()) {
+      whenDone.accept(new Outcome.Refused(new Refusal.CrossShard()));
+    } else {
+      send(request, exec(steps, true), outcome -> whenDone.accept(ofRead(outcome)));
+    }
+  }
+
+  private static Optional<Step> stepOf(Operation.Read read) {
+    return Optional.ofNullable(
+        switch (read) {
+          case Operation.Get(Key key) -> new Step.Look(key);
+          case Operation.Contains(Key key) -> new Step.Peek(key);
+          case Operation.Elements elements -> new Step.Inspect(elements);
+          case Operation.Call(CommandCall call) -> new Step.Call(call, false);
+          default -> null;
+        });
+  }
+
+  private static Operation.Exec exec(List<Step> steps, boolean needsRevisions) {
+    return new Operation.Exec(new Operation.Steps(List.of(), steps), needsRevisions);
+  }
+
+  /** A read has no effect, whatever has become of it. */
+  private static Outcome ofRead(Outcome outcome) {
+    return switch (outcome) {
+      case Outcome.Done done -> new Outcome.Done(done.result(), new Assurance.Linearizable());
+      case Outcome.Unknown(String why) -> new Outcome.Refused(new Refusal.Unavailable(why));
+      case Outcome.Refused _ -> outcome;
+    };
+  }
+
+  /** Only the coordinator of shard 0 may use other shards, so a script that strays goes there. */
+  private void send(Request original, Operation.Exec exec, Consumer<Outcome> whenDone) {
+    Request request = original.of(exec);
+    List<Key> keys = exec.keys();
+    int home = !keys.isEmpty() && isOfOneShard(keys) ? shardOf(keys.getFirst()) : 0;
+    sender.send(
+        home,
+        request,
+        outcome -> {
+          if (home != 0 && outcome instanceof Outcome.Refused(Refusal.CrossShard _)) {
+            sender.send(0, request, whenDone);
+          } else {
+            whenDone.accept(outcome);
+          }
+        });
+  }
+}

@@ -1,0 +1,135 @@
+package dev.memdi.store;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Cause;
+import dev.memdi.api.Key;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Refusal;
+import dev.memdi.api.Step;
+import dev.memdi.api.WriteBounds;
+import dev.memdi.command.ScriptKeys;
+import dev.memdi.command.Scripts;
+import dev.memdi.store.transaction.MergedTable;
+import dev.memdi.store.transaction.PendingRevisions;
+import dev.memdi.store.transaction.ShardEffects;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Executes the requests of a batch one after the other in a {@link MergedTable}, as a single shard
+ * would. It collects their effects, which only a commit brings into the shards.
+ */
+public final class BatchExecutor {
+  private final MergedTable table;
+  private final Scripts scripts;
+  private final BooleanSupplier mustStop;
+  private final History history = new History(Long.MAX_VALUE, 0, StoreRules.SOUND);
+  private final WriteExecutor executor;
+  private final List<Runnable> afterCommit = new ArrayList<>();
+  private long requests;
+
+  /** Ends a request whose result is of no use. */
+  private static final class Stopped extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    Stopped() {
+      super(null, null, false, false);
+    }
+  }
+
+  /**
+   * @param mustStop asked after each step of a script
+   */
+  public BatchExecutor(MergedTable table, Scripts scripts, BooleanSupplier mustStop) {
+    this.table = table;
+    this.scripts = scripts;
+    this.mustStop = mustStop;
+    this.executor = new WriteExecutor(StoreRules.SOUND, table, history, this::script);
+  }
+
+  /** Changed keys get {@link PendingRevisions}. A request that throws has changed nothing. */
+  public Outcome execute(Operation.Steps steps, WriteBounds bounds) {
+    int actions = afterCommit.size();
+    Outcome outcome;
+    try {
+      outcome = executor.execute(steps, bounds, PendingRevisions.FIRST + ++requests, 0);
+    } catch (RuntimeException | StackOverflowError e) {
+      executor.transaction().undoDownTo(0);
+      executor.transaction().publish();
+      String line = "ERR the request failed with an internal error (%s), and changed nothing";
+      outcome = new Outcome.Refused(Refusal.Invalid.ofCommand(line.formatted(e)));
+    }
+    if (outcome instanceof Outcome.Refused) {
+      afterCommit.subList(actions, afterCommit.size()).clear();
+    }
+    return outcome;
+  }
+
+  /** What the requests have changed, by shard. */
+  public SortedMap<Integer, List<ShardEffects.KeyWrite>> writes() {
+    Map<Key, List<Cause>> changed = new LinkedHashMap<>();
+    history.visit(
+        0,
+        (change, causes) ->
+            changed.computeIfAbsent(new Key(change.key()), _ -> new ArrayList<>()).addAll(causes));
+    SortedMap<Integer, List<ShardEffects.KeyWrite>> writes = new TreeMap<>();
+    changed.forEach((key, causes) ->
+        writes
+            .computeIfAbsent(table.shardOf(key), _ -> new ArrayList<>())
+            .add(table.writeOf(key, causes)));
+    return writes;
+  }
+
+  /** What scripts want done once the batch is committed. */
+  public List<Runnable> afterCommit() {
+    return afterCommit;
+  }
+
+  private Outcome script(Step.Script script) {
+    int actions = afterCommit.size();
+    Outcome outcome = scripts.run(script, new KeysOfScript(executor.transaction().size()));
+    if (outcome instanceof Outcome.Refused) {
+      afterCommit.subList(actions, afterCommit.size()).clear();
+    }
+    return outcome;
+  }
+
+  private final class KeysOfScript implements ScriptKeys {
+    private final int changesBefore;
+
+    KeysOfScript(int changesBefore) {
+      this.changesBefore = changesBefore;
+    }
+
+    /** As in Redis, full memory does not stop a script that has begun to write. */
+    @Override
+    public Outcome run(Step step) {
+      boolean needsRoom = executor.transaction().size() == changesBefore;
+      return checked(executor.steps().stepOfScript(step, needsRoom));
+    }
+
+    @Override
+    public List<Key> names(Bytes prefix, Optional<Key> after, int limit) {
+      return checked(table.names(prefix, after, limit));
+    }
+
+    @Override
+    public void afterCommit(Runnable action) {
+      afterCommit.add(action);
+    }
+
+    private <T> T checked(T result) {
+      if (mustStop.getAsBoolean()) {
+        throw new Stopped();
+      }
+      return result;
+    }
+  }
+}

@@ -1,0 +1,209 @@
+package dev.memdi.store;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Key;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.WriteBounds;
+import dev.memdi.store.transaction.BatchAnswer;
+import dev.memdi.store.transaction.BatchId;
+import dev.memdi.store.transaction.CommitDecision;
+import dev.memdi.store.transaction.CommitMessage;
+import dev.memdi.store.transaction.CommitReply;
+import dev.memdi.store.transaction.ParticipantState;
+import dev.memdi.store.transaction.ShardEffects;
+import dev.memdi.store.transaction.ShardLock;
+import dev.memdi.store.transaction.TransactionCodec;
+import dev.memdi.table.Elements;
+import dev.memdi.table.StoredValue;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A shard's side of two-phase commit: it applies the messages of coordinators.
+ *
+ * <p>A later batch of a home may drop the lock of an earlier one. That is safe, because no
+ * coordinator sends anything new until all shards have applied its home's last decision.
+ */
+final class Participant {
+  private final Sessions sessions;
+  private final WriteExecutor executor;
+  private final WriteTransaction transaction;
+  private ParticipantState state = ParticipantState.UNUSED;
+
+  Participant(Sessions sessions, WriteExecutor executor) {
+    this.sessions = sessions;
+    this.executor = executor;
+    this.transaction = executor.transaction();
+  }
+
+  ParticipantState state() {
+    return state;
+  }
+
+  void restore(ParticipantState restored) {
+    state = restored;
+  }
+
+  @Nullable ShardLock lock() {
+    return state.lock().orElse(null);
+  }
+
+  Outcome apply(Operation.Coordination write, WriteBounds.Room room, long index, long stamp) {
+    transaction.begin(WriteBounds.WIDEST, index, stamp);
+    transaction.noteCommands();
+    CommitReply reply =
+        switch (TransactionCodec.readMessage(write.message())) {
+          case CommitMessage.Begin begin -> begin(begin, index);
+          case CommitMessage.Lock lock -> lock(lock, room, index);
+          case CommitMessage.Commit commit -> commit(commit, index);
+          case CommitMessage.Release release -> release(release, index);
+        };
+    transaction.publish();
+    return WriteTransaction.done(TransactionCodec.result(reply));
+  }
+
+  /** An index grows with time, so the epoch also grows if the shard has lost its log. */
+  private CommitReply begin(CommitMessage.Begin begin, long index) {
+    long epoch = Math.max(index, Math.max(state.epoch(), begin.above()) + 1);
+    state = state.withEpoch(epoch).finishing(new BatchId(begin.home(), epoch, 0));
+    return new CommitReply.Begun(epoch, state.decision());
+  }
+
+  private CommitReply lock(CommitMessage.Lock lock, WriteBounds.Room room, long index) {
+    BatchId id = lock.id();
+    ShardLock held = lock();
+    if (held != null && held.id().isAfter(id)) {
+      return new CommitReply.Fenced(held.id().epoch());
+    }
+    if (state.hasFinished(id)) {
+      return new CommitReply.Fenced(state.finished().getOrDefault(id.home(), id).epoch());
+    }
+    ShardLock own =
+        held != null && held.id().equals(id) ? held : new ShardLock(id, List.of(), false);
+    List<Long> revisions = new ArrayList<>();
+    for (Key key : lock.keys()) {
+      if (!own.holds(key)) {
+        executor.removeIfDue(key);
+      }
+      revisions.add(revisionOf(key));
+    }
+    state = state.with(own.and(lock));
+    return new CommitReply.Locked(index, transaction.stamp(), room, revisions);
+  }
+
+  private CommitReply commit(CommitMessage.Commit commit, long index) {
+    BatchId id = commit.id();
+    Optional<CommitDecision> done = state.decision().filter(last -> last.id().equals(id));
+    if (done.isPresent()) {
+      return new CommitReply.Applied(done.get().index());
+    }
+    if (id.epoch() != state.epoch()) {
+      return new CommitReply.Fenced(state.epoch());
+    }
+    if (state.hasFinished(id)) {
+      return new CommitReply.Rejected(List.of());
+    }
+    state = state.finishing(id);
+    commit.amended().forEach(sessions::amend);
+    List<BatchAnswer> settled =
+        commit.answers().stream()
+            .filter(answer -> sessions.isSettled(answer.incarnation(), answer.sequence()))
+            .map(answer -> answer.with(keep(answer)))
+            .toList();
+    if (!settled.isEmpty() || !holds(commit.checks())) {
+      return new CommitReply.Rejected(settled);
+    }
+    commit.answers().forEach(this::keep);
+    Optional.ofNullable(commit.effects().get(id.home())).ifPresent(this::apply);
+    state = state.with(commit.decisionAt(index));
+    return new CommitReply.Applied(index);
+  }
+
+  /** Returns the outcome that the request has from now on, which may be an earlier one. */
+  private Outcome keep(BatchAnswer answer) {
+    return sessions.once(
+        answer.incarnation(),
+        answer.floor(),
+        answer.sequence(),
+        transaction.stamp(),
+        answer::outcome);
+  }
+
+  private boolean holds(Map<Key, Long> checks) {
+    for (Map.Entry<Key, Long> check : checks.entrySet()) {
+      executor.removeIfDue(check.getKey());
+      if (revisionOf(check.getKey()) != check.getValue()) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private CommitReply release(CommitMessage.Release release, long index) {
+    BatchId id = release.id();
+    ShardLock held = lock();
+    if (held != null && held.id().equals(id) && release.effects().isPresent()) {
+      apply(release.effects().get());
+      state = state.with(new ParticipantState.Released(id, index));
+    }
+    state = state.finishing(id);
+    return new CommitReply.Applied(
+        state.released().filter(last -> last.id().equals(id)).map(last -> last.index()).orElse(0L));
+  }
+
+  private void apply(Bytes encoded) {
+    ShardEffects effects = ShardEffects.read(encoded);
+    // All keys give up their collections first, since others may have got them by a rename.
+    effects.writes().forEach(write -> clear(write, effects.shardTime()));
+    for (ShardEffects.KeyWrite write : effects.writes()) {
+      StoredValue stored = write.stored();
+      Key key = new Key(stored.key());
+      if (stored.isRemoval()) {
+        transaction.remove(key, write.causes());
+        continue;
+      }
+      if (write.isNew()) {
+        stored = stored.withNumber(transaction.elements().create());
+      }
+      for (ShardEffects.ElementWrite element : write.elements()) {
+        apply(element, Bytes.wrap(Elements.prefix(stored.number())));
+      }
+      var _ = transaction.put(key, stored, stored.deadline(), write.causes());
+    }
+  }
+
+  private void clear(ShardEffects.KeyWrite write, long shardTime) {
+    StoredValue after = write.stored();
+    Key key = new Key(after.key());
+    StoredValue before = transaction.get(key);
+    if (before != null && before.isDue(shardTime)) {
+      executor.removeExpired(key, before); // a lock of the whole shard has left it
+    } else if (before != null
+        && before.isCollection()
+        && (write.isNew() || !after.isCollection() || after.number() != before.number())) {
+      transaction.remove(key, List.of());
+    }
+  }
+
+  private void apply(ShardEffects.ElementWrite write, Bytes prefix) {
+    ElementChanges elements = transaction.elements();
+    int after = transaction.size();
+    switch (write) {
+      case ShardEffects.ElementWrite.Put(Bytes place, Bytes value) ->
+          elements.put(after, prefix.concat(place).array(), value);
+      case ShardEffects.ElementWrite.Remove(Bytes place) ->
+          elements.remove(after, prefix.concat(place).array());
+      case ShardEffects.ElementWrite.RemoveRange(Bytes from, Bytes to) ->
+          elements.removeRange(after, prefix.concat(from).array(), prefix.concat(to).array());
+    }
+  }
+
+  private long revisionOf(Key key) {
+    StoredValue stored = transaction.get(key);
+    return stored == null ? 0 : stored.revision();
+  }
+}

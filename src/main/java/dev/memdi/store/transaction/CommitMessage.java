@@ -1,0 +1,54 @@
+package dev.memdi.store.transaction;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Key;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** What a coordinator writes into the log of a shard. Each message may be applied again. */
+public sealed interface CommitMessage {
+
+  /**
+   * Raises the epoch of the home shard, so that no earlier coordinator commits anything more.
+   *
+   * @param above an epoch that another shard knows
+   */
+  record Begin(int home, long above) implements CommitMessage {}
+
+  /** Locks keys, or the whole shard, in addition to what the batch has locked before. */
+  record Lock(BatchId id, List<Key> keys, boolean whole) implements CommitMessage {}
+
+  /**
+   * Commits a batch at its home, and unlocks the home.
+   *
+   * @param checks keys of the home that are not locked, with the revisions that they must have
+   * @param effects the encoded {@link ShardEffects} for the home and for each locked shard
+   * @param amended the final form of the previous decision's provisional answers
+   */
+  record Commit(
+      BatchId id,
+      Map<Key, Long> checks,
+      SortedMap<Integer, Bytes> effects,
+      List<BatchAnswer> answers,
+      List<BatchAnswer> amended)
+      implements CommitMessage {
+
+    /** The decision if the batch is committed at that index. */
+    public CommitDecision decisionAt(long index) {
+      SortedMap<Integer, Bytes> others = new TreeMap<>(effects);
+      others.remove(id.home());
+      return new CommitDecision(
+          id, index, others, answers.stream().filter(BatchAnswer::provisional).toList());
+    }
+  }
+
+  /**
+   * Unlocks a shard of this batch, or of an earlier one of the same home.
+   *
+   * @param effects to apply if the batch is committed; empty if it is aborted
+   */
+  record Release(BatchId id, Optional<Bytes> effects) implements CommitMessage {}
+}

@@ -1,0 +1,29 @@
+package dev.memdi.store.transaction;
+
+import dev.memdi.api.WriteBounds;
+import java.util.List;
+import java.util.Optional;
+
+/** A shard's reply to a {@link CommitMessage}. */
+public sealed interface CommitReply {
+
+  /** The coordinator has that epoch, and must first complete the last decision. */
+  record Begun(long epoch, Optional<CommitDecision> last) implements CommitReply {}
+
+  /** The keys are locked, and have these revisions; 0 for an absent key. */
+  record Locked(long index, long shardTime, WriteBounds.Room room, List<Long> revisions)
+      implements CommitReply {}
+
+  /** A commit or a release is done. Its changes have that revision. */
+  record Applied(long index) implements CommitReply {}
+
+  /**
+   * The batch is not committed, and never will be. A check has failed, or requests were settled.
+   *
+   * @param settled the requests that had an outcome before, with that outcome
+   */
+  record Rejected(List<BatchAnswer> settled) implements CommitReply {}
+
+  /** Another coordinator has begun, with at least that epoch. */
+  record Fenced(long epoch) implements CommitReply {}
+}

@@ -1,0 +1,199 @@
+package dev.memdi.store.transaction;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Cause;
+import dev.memdi.store.transaction.ShardEffects.ElementWrite;
+import dev.memdi.table.BPlusTree;
+import dev.memdi.table.Elements;
+import dev.memdi.table.MemoryTable;
+import dev.memdi.table.OrderedCells;
+import dev.memdi.table.StoredValue;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The elements of a {@link MergedTable}. Two shards may use the same number, so each of their
+ * collections gets another one here. It notes all changes, for the effects.
+ */
+final class MergedElements extends Elements implements OrderedCells {
+  /** The first number for a collection of a shard. New collections have lower ones. */
+  private static final long FIRST_OF_SHARDS = 1L << 60;
+
+  private static final int BYTES_PER_WRITE = 16;
+
+  /** Where the elements of a collection are, and their number there. */
+  private record Origin(Elements elements, long number) {
+    byte[] key(byte[] merged) {
+      return Elements.withNumber(merged, number);
+    }
+
+    /** The end of a range that starts in this collection. */
+    byte @Nullable [] end(byte[] from, byte @Nullable [] to) {
+      return to != null && to.length >= Long.BYTES && numberOf(to) == numberOf(from)
+          ? key(to)
+          : OrderedCells.behind(prefix(number));
+    }
+
+    OrderedCells cells() {
+      return elements.cells();
+    }
+  }
+
+  private final Elements created = new MemoryTable().elements();
+  private final List<Origin> ofShards = new ArrayList<>();
+  private final Map<Long, List<ElementWrite>> writes = new HashMap<>();
+  private long bytes;
+
+  /** Returns the number that a collection of a shard has here. */
+  long add(Elements ofShard, long number) {
+    ofShards.add(new Origin(ofShard, number));
+    return FIRST_OF_SHARDS + ofShards.size() - 1;
+  }
+
+  /** The write for the key of a collection, with the number that its shard knows. */
+  ShardEffects.KeyWrite writeOf(StoredValue stored, List<Cause> causes) {
+    long number = stored.number();
+    return new ShardEffects.KeyWrite(
+        stored.withNumber(origin(number).number),
+        causes,
+        number < FIRST_OF_SHARDS,
+        writes.getOrDefault(number, List.of()));
+  }
+
+  /** An upper bound for the size of all changes. */
+  long writtenBytes() {
+    return bytes;
+  }
+
+  @Override
+  public @Nullable StoredValue put(StoredValue stored) {
+    byte[] key = stored.key().array();
+    var _ = note(key, new ElementWrite.Put(place(key), stored.value()), stored.length());
+    Origin origin = origin(key);
+    return merged(origin.elements.put(withNumber(stored, origin.number)), key);
+  }
+
+  @Override
+  public @Nullable StoredValue remove(byte[] key) {
+    Origin origin = origin(key);
+    StoredValue before = origin.elements.remove(origin.key(key));
+    if (before != null) {
+      var _ = note(key, new ElementWrite.Remove(place(key)), 0);
+    }
+    return merged(before, key);
+  }
+
+  @Override
+  public Removed removeRange(byte[] from, byte[] to) {
+    Origin origin = origin(from);
+    Removed removed = origin.elements.removeRange(origin.key(from), origin.key(to));
+    if (removed.count() == 0) {
+      return removed;
+    }
+    var all = note(from, new ElementWrite.RemoveRange(place(from), place(to)), to.length);
+    int at = all.size() - 1;
+    return new Removed(
+        removed.count(),
+        removed.weight(),
+        () -> {
+          removed.undo().run();
+          all.subList(at, all.size()).clear(); // the later changes were undone before
+        });
+  }
+
+  /** A shard removes the elements by itself, when it applies the removal of their key. */
+  @Override
+  public void removeAll(long number) {
+    writes.remove(number);
+    if (number < FIRST_OF_SHARDS) {
+      created.removeAll(number);
+    }
+  }
+
+  @Override
+  public OrderedCells cells() {
+    return this;
+  }
+
+  @Override
+  public @Nullable StoredValue get(byte[] key) {
+    Origin origin = origin(key);
+    return merged(origin.cells().get(origin.key(key)), key);
+  }
+
+  @Override
+  public void scan(byte[] from, byte @Nullable [] to, BPlusTree.Visitor visitor) {
+    Origin origin = origin(from);
+    origin.cells().scan(origin.key(from), origin.end(from, to), merging(visitor, from));
+  }
+
+  @Override
+  public void scanBackward(byte[] from, byte @Nullable [] to, BPlusTree.Visitor visitor) {
+    Origin origin = origin(from);
+    origin.cells().scanBackward(origin.key(from), origin.end(from, to), merging(visitor, from));
+  }
+
+  @Override
+  public long rank(byte[] prefix, byte[] key) {
+    Origin origin = origin(prefix);
+    return origin.cells().rank(origin.key(prefix), origin.key(key));
+  }
+
+  @Override
+  public boolean isEmpty(byte[] prefix) {
+    Origin origin = origin(prefix);
+    return origin.cells().isEmpty(origin.key(prefix));
+  }
+
+  @Override
+  public long count(byte[] prefix) {
+    Origin origin = origin(prefix);
+    return origin.cells().count(origin.key(prefix));
+  }
+
+  @Override
+  public long totalWeight(byte[] prefix) {
+    Origin origin = origin(prefix);
+    return origin.cells().totalWeight(origin.key(prefix));
+  }
+
+  @Override
+  public void select(byte[] prefix, long[] ranks, BPlusTree.Visitor visitor) {
+    Origin origin = origin(prefix);
+    origin.cells().select(origin.key(prefix), ranks, merging(visitor, prefix));
+  }
+
+  private List<ElementWrite> note(byte[] key, ElementWrite write, int valueBytes) {
+    bytes += BYTES_PER_WRITE + key.length + valueBytes;
+    List<ElementWrite> all = writes.computeIfAbsent(numberOf(key), _ -> new ArrayList<>());
+    all.add(write);
+    return all;
+  }
+
+  private Origin origin(byte[] key) {
+    return origin(numberOf(key));
+  }
+
+  private Origin origin(long number) {
+    return number < FIRST_OF_SHARDS
+        ? new Origin(created, number)
+        : ofShards.get((int) (number - FIRST_OF_SHARDS));
+  }
+
+  private static Bytes place(byte[] key) {
+    return Bytes.wrap(Arrays.copyOfRange(key, Long.BYTES, key.length));
+  }
+
+  private static @Nullable StoredValue merged(@Nullable StoredValue stored, byte[] like) {
+    return stored == null ? null : withNumber(stored, numberOf(like));
+  }
+
+  private static BPlusTree.Visitor merging(BPlusTree.Visitor visitor, byte[] like) {
+    long number = numberOf(like);
+    return stored -> visitor.visit(withNumber(stored, number));
+  }
+}

@@ -1,0 +1,126 @@
+package dev.memdi.store.transaction;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Cause;
+import dev.memdi.api.codec.ByteReader;
+import dev.memdi.api.codec.ByteWriter;
+import dev.memdi.api.codec.MalformedBytesException;
+import dev.memdi.table.StoredValue;
+import java.util.List;
+
+/**
+ * What a batch changes in one shard. A shard can always apply it, since it holds results and no
+ * commands. The encoding is a stored format.
+ *
+ * @param shardTime the time at which the batch ran
+ */
+public record ShardEffects(long shardTime, List<KeyWrite> writes) {
+  private static final int REMOVAL = 0;
+  private static final int VALUE = 1;
+  private static final int OLD_COLLECTION = 2;
+  private static final int NEW_COLLECTION = 3;
+
+  private static final int PUT = 0;
+  private static final int REMOVE = 1;
+  private static final int REMOVE_RANGE = 2;
+
+  /**
+   * The final state of a key.
+   *
+   * @param stored its value, its collection or its removal; the revision means nothing
+   * @param isNew whether the shard must choose a number for the collection
+   * @param elements the changes of the collection, in order
+   */
+  public record KeyWrite(
+      StoredValue stored, List<Cause> causes, boolean isNew, List<ElementWrite> elements) {}
+
+  /** A change of a collection. A place is the part of an element, followed by its name. */
+  public sealed interface ElementWrite {
+    record Put(Bytes place, Bytes value) implements ElementWrite {}
+
+    record Remove(Bytes place) implements ElementWrite {}
+
+    record RemoveRange(Bytes from, Bytes to) implements ElementWrite {}
+  }
+
+  public Bytes toBytes() {
+    ByteWriter out = new ByteWriter(256);
+    out.putSigned(shardTime);
+    TransactionCodec.putAll(writes, out, write -> put(write, out));
+    return out.toBytes();
+  }
+
+  public static ShardEffects read(Bytes bytes) {
+    ByteReader in = new ByteReader(bytes);
+    return new ShardEffects(in.takeSigned(), in.takeList("keys", () -> takeKey(in)));
+  }
+
+  private static void put(KeyWrite write, ByteWriter out) {
+    StoredValue stored = write.stored;
+    out.putBytes(stored.key());
+    TransactionCodec.putAll(write.causes, out, cause -> out.putVarint(cause.code()));
+    if (stored.isRemoval()) {
+      out.putByte(REMOVAL);
+      return;
+    }
+    out.putByte(!stored.isCollection() ? VALUE : write.isNew ? NEW_COLLECTION : OLD_COLLECTION);
+    out.putBytes(stored.value());
+    out.putBoolean(stored.hasDeadline());
+    if (stored.hasDeadline()) {
+      out.putSigned(stored.deadline());
+    }
+    TransactionCodec.putAll(write.elements, out, element -> put(element, out));
+  }
+
+  private static void put(ElementWrite write, ByteWriter out) {
+    switch (write) {
+      case ElementWrite.Put(Bytes place, Bytes value) -> {
+        out.putByte(PUT);
+        out.putBytes(place);
+        out.putBytes(value);
+      }
+      case ElementWrite.Remove(Bytes place) -> {
+        out.putByte(REMOVE);
+        out.putBytes(place);
+      }
+      case ElementWrite.RemoveRange(Bytes from, Bytes to) -> {
+        out.putByte(REMOVE_RANGE);
+        out.putBytes(from);
+        out.putBytes(to);
+      }
+    }
+  }
+
+  private static KeyWrite takeKey(ByteReader in) {
+    Bytes key = in.takeBytes();
+    List<Cause> causes = List.copyOf(in.takeList("causes", () -> takeCause(in)));
+    long kind = in.takeUpTo(NEW_COLLECTION, "the kind of a write");
+    if (kind == REMOVAL) {
+      return new KeyWrite(StoredValue.removal(key, 0), causes, false, List.of());
+    }
+    StoredValue stored =
+        StoredValue.of(
+            key, in.takeBytes(), 0, in.takeBoolean() ? in.takeSigned() : StoredValue.NO_DEADLINE);
+    return new KeyWrite(
+        kind == VALUE
+            ? stored
+            : StoredValue.collectionOf(stored)
+                .orElseThrow(() -> new MalformedBytesException("no collection at key " + key)),
+        causes,
+        kind == NEW_COLLECTION,
+        in.takeList("elements", () -> takeElement(in)));
+  }
+
+  private static Cause takeCause(ByteReader in) {
+    int code = (int) in.takeUpTo(Integer.MAX_VALUE, "a cause");
+    return Cause.of(code).orElseThrow(() -> new MalformedBytesException("unknown cause " + code));
+  }
+
+  private static ElementWrite takeElement(ByteReader in) {
+    return switch ((int) in.takeUpTo(REMOVE_RANGE, "the kind of a change")) {
+      case PUT -> new ElementWrite.Put(in.takeBytes(), in.takeBytes());
+      case REMOVE -> new ElementWrite.Remove(in.takeBytes());
+      default -> new ElementWrite.RemoveRange(in.takeBytes(), in.takeBytes());
+    };
+  }
+}

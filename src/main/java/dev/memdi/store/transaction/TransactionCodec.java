@@ -1,0 +1,265 @@
+package dev.memdi.store.transaction;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Key;
+import dev.memdi.api.Operation;
+import dev.memdi.api.ReplyValue;
+import dev.memdi.api.Result;
+import dev.memdi.api.WriteBounds;
+import dev.memdi.api.codec.ByteReader;
+import dev.memdi.api.codec.ByteWriter;
+import dev.memdi.api.codec.MalformedBytesException;
+import dev.memdi.api.codec.OutcomeCodec;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * Encodes and decodes the messages and the state of two-phase commit. They are stored on disk, so
+ * tags never change. A message begins with its tag and its home.
+ */
+public final class TransactionCodec {
+  private static final int BEGIN = 1;
+  private static final int LOCK = 2;
+  private static final int COMMIT = 3;
+  private static final int RELEASE = 4;
+
+  private static final int BEGUN = 1;
+  private static final int LOCKED = 2;
+  private static final int APPLIED = 3;
+  private static final int REJECTED = 4;
+  private static final int FENCED = 5;
+
+  private TransactionCodec() {}
+
+  public static Operation.Coordination operation(CommitMessage message) {
+    ByteWriter out = new ByteWriter(256);
+    switch (message) {
+      case CommitMessage.Begin(int home, long above) -> {
+        out.putByte(BEGIN);
+        out.putVarint(home);
+        out.putVarint(above);
+      }
+      case CommitMessage.Lock(BatchId id, List<Key> keys, boolean whole) -> {
+        out.putByte(LOCK);
+        putLock(id, keys, whole, out);
+      }
+      case CommitMessage.Commit commit -> {
+        out.putByte(COMMIT);
+        commit.id().write(out);
+        putAll(
+            commit.checks().entrySet(),
+            out,
+            check -> {
+              out.putBytes(check.getKey().bytes());
+              out.putVarint(check.getValue());
+            });
+        putEffects(commit.effects(), out);
+        putAnswers(commit.answers(), out);
+        putAnswers(commit.amended(), out);
+      }
+      case CommitMessage.Release(BatchId id, Optional<Bytes> effects) -> {
+        out.putByte(RELEASE);
+        id.write(out);
+        putOptional(effects, out, out::putBytes);
+      }
+    }
+    return new Operation.Coordination(out.toBytes());
+  }
+
+  public static CommitMessage readMessage(Bytes message) {
+    ByteReader in = new ByteReader(message);
+    int tag = in.takeByte();
+    return switch (tag) {
+      case BEGIN -> new CommitMessage.Begin(takeShard(in), in.takeVarint());
+      case LOCK -> new CommitMessage.Lock(BatchId.read(in), takeKeys(in), in.takeBoolean());
+      case COMMIT ->
+          new CommitMessage.Commit(
+              BatchId.read(in), takeChecks(in), takeEffects(in), takeAnswers(in), takeAnswers(in));
+      case RELEASE -> new CommitMessage.Release(BatchId.read(in), takeOptional(in, in::takeBytes));
+      default -> throw new MalformedBytesException("unknown tag of a coordinator's message " + tag);
+    };
+  }
+
+  public static boolean isRelease(Bytes message) {
+    return message.at(0) == RELEASE;
+  }
+
+  static int homeOf(Bytes message) {
+    return takeShard(new ByteReader(message.array(), 1, message.length() - 1));
+  }
+
+  public static Result result(CommitReply reply) {
+    ByteWriter out = new ByteWriter();
+    switch (reply) {
+      case CommitReply.Begun(long epoch, Optional<CommitDecision> last) -> {
+        out.putByte(BEGUN);
+        out.putVarint(epoch);
+        putOptional(last, out, decision -> putDecision(decision, out));
+      }
+      case CommitReply.Locked locked -> {
+        out.putByte(LOCKED);
+        out.putVarint(locked.index());
+        out.putSigned(locked.shardTime());
+        out.putText(locked.room().name());
+        putAll(locked.revisions(), out, out::putVarint);
+      }
+      case CommitReply.Applied(long index) -> {
+        out.putByte(APPLIED);
+        out.putVarint(index);
+      }
+      case CommitReply.Rejected(List<BatchAnswer> settled) -> {
+        out.putByte(REJECTED);
+        putAnswers(settled, out);
+      }
+      case CommitReply.Fenced(long epoch) -> {
+        out.putByte(FENCED);
+        out.putVarint(epoch);
+      }
+    }
+    return new Result.Replied(ReplyValue.bulk(out.toBytes()));
+  }
+
+  public static CommitReply readReply(Bytes reply) {
+    ByteReader in = new ByteReader(reply);
+    int tag = in.takeByte();
+    return switch (tag) {
+      case BEGUN ->
+          new CommitReply.Begun(in.takeVarint(), takeOptional(in, () -> takeDecision(in)));
+      case LOCKED ->
+          new CommitReply.Locked(
+              in.takeVarint(),
+              in.takeSigned(),
+              WriteBounds.Room.valueOf(in.takeText()),
+              in.takeList("revisions", in::takeVarint));
+      case APPLIED -> new CommitReply.Applied(in.takeVarint());
+      case REJECTED -> new CommitReply.Rejected(takeAnswers(in));
+      case FENCED -> new CommitReply.Fenced(in.takeVarint());
+      default -> throw new MalformedBytesException("unknown tag of a shard's reply " + tag);
+    };
+  }
+
+  public static void write(ParticipantState state, ByteWriter out) {
+    out.putVarint(state.epoch());
+    putOptional(state.lock(), out, lock -> putLock(lock.id(), lock.keys(), lock.isWhole(), out));
+    putAll(state.finished().values(), out, id -> id.write(out));
+    putOptional(state.decision(), out, decision -> putDecision(decision, out));
+    putOptional(
+        state.released(),
+        out,
+        released -> {
+          released.id().write(out);
+          out.putVarint(released.index());
+        });
+  }
+
+  public static ParticipantState readState(ByteReader in) {
+    long epoch = in.takeVarint();
+    Optional<ShardLock> lock =
+        takeOptional(in, () -> new ShardLock(BatchId.read(in), takeKeys(in), in.takeBoolean()));
+    SortedMap<Integer, BatchId> finished = new TreeMap<>();
+    in.takeList("batches", () -> BatchId.read(in)).forEach(id -> finished.put(id.home(), id));
+    return new ParticipantState(
+        epoch,
+        lock,
+        finished,
+        takeOptional(in, () -> takeDecision(in)),
+        takeOptional(in, () -> new ParticipantState.Released(BatchId.read(in), in.takeVarint())));
+  }
+
+  private static void putLock(BatchId id, Collection<Key> keys, boolean whole, ByteWriter out) {
+    id.write(out);
+    putAll(keys, out, key -> out.putBytes(key.bytes()));
+    out.putBoolean(whole);
+  }
+
+  private static List<Key> takeKeys(ByteReader in) {
+    return in.takeList("keys", () -> new Key(in.takeBytes()));
+  }
+
+  private static Map<Key, Long> takeChecks(ByteReader in) {
+    Map<Key, Long> checks = new LinkedHashMap<>();
+    for (int left = in.takeCount("checks"); left > 0; left--) {
+      checks.put(new Key(in.takeBytes()), in.takeVarint());
+    }
+    return checks;
+  }
+
+  private static void putDecision(CommitDecision decision, ByteWriter out) {
+    decision.id().write(out);
+    out.putVarint(decision.index());
+    putEffects(decision.effects(), out);
+    putAnswers(decision.provisional(), out);
+  }
+
+  private static CommitDecision takeDecision(ByteReader in) {
+    return new CommitDecision(BatchId.read(in), in.takeVarint(), takeEffects(in), takeAnswers(in));
+  }
+
+  private static void putEffects(SortedMap<Integer, Bytes> effects, ByteWriter out) {
+    putAll(
+        effects.entrySet(),
+        out,
+        ofShard -> {
+          out.putVarint(ofShard.getKey());
+          out.putBytes(ofShard.getValue());
+        });
+  }
+
+  private static SortedMap<Integer, Bytes> takeEffects(ByteReader in) {
+    SortedMap<Integer, Bytes> effects = new TreeMap<>();
+    for (int left = in.takeCount("shards"); left > 0; left--) {
+      effects.put(takeShard(in), in.takeBytes());
+    }
+    return effects;
+  }
+
+  private static void putAnswers(List<BatchAnswer> answers, ByteWriter out) {
+    putAll(
+        answers,
+        out,
+        answer -> {
+          out.putLong(answer.incarnation());
+          out.putSigned(answer.sequence());
+          out.putSigned(answer.sequence() - answer.floor());
+          OutcomeCodec.write(answer.outcome(), out);
+          out.putBoolean(answer.provisional());
+        });
+  }
+
+  private static List<BatchAnswer> takeAnswers(ByteReader in) {
+    return in.takeList(
+        "answers",
+        () -> {
+          long incarnation = in.takeLong();
+          long sequence = in.takeSigned();
+          long floor = sequence - in.takeSigned();
+          return new BatchAnswer(
+              incarnation, floor, sequence, OutcomeCodec.read(in), in.takeBoolean());
+        });
+  }
+
+  static int takeShard(ByteReader in) {
+    return (int) in.takeUpTo(Integer.MAX_VALUE, "a shard");
+  }
+
+  static <T> void putAll(Collection<T> all, ByteWriter out, Consumer<T> each) {
+    out.putVarint(all.size());
+    all.forEach(each);
+  }
+
+  private static <T> void putOptional(Optional<T> value, ByteWriter out, Consumer<T> present) {
+    out.putBoolean(value.isPresent());
+    value.ifPresent(present);
+  }
+
+  private static <T> Optional<T> takeOptional(ByteReader in, Supplier<T> present) {
+    return in.takeBoolean() ? Optional.of(present.get()) : Optional.empty();
+  }
+}
