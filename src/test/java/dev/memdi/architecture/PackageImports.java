@@ -21,6 +21,7 @@ record PackageImports(String name, List<String> mayImport) {
           row("api"),
           row("compression"),
           row("lua"),
+          row("script", "api", "access", "command", "lua"),
           row("engine"),
           row("command", "api"),
           row("json", "api"),

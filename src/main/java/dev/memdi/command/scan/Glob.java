@@ -28,6 +28,15 @@ public final class Glob {
     return Bytes.wrap(Arrays.copyOf(pattern, end));
   }
 
+  /** About the most comparisons that {@link #matches} needs. A star at the end repeats nothing. */
+  public long work(Bytes text) {
+    int star = 0;
+    while (star < pattern.length && pattern[star] != '*') {
+      star++;
+    }
+    return (long) pattern.length + (long) text.length() * Math.max(1, pattern.length - star);
+  }
+
   public boolean matches(Bytes text) {
     int at = 0;
     int in = 0;

@@ -1,0 +1,158 @@
+package dev.memdi.script;
+
+import dev.memdi.api.Assurance;
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Refusal;
+import dev.memdi.api.ReplyValue;
+import dev.memdi.api.Result;
+import dev.memdi.api.SizeEstimate;
+import dev.memdi.command.CommandException;
+import dev.memdi.command.ScriptKeys;
+import dev.memdi.lua.LuaError;
+import dev.memdi.lua.LuaLimitException;
+import dev.memdi.lua.LuaLimits;
+import dev.memdi.lua.LuaState;
+import dev.memdi.lua.LuaTable;
+import dev.memdi.lua.LuaValues;
+import dev.memdi.lua.library.StandardLibrary;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Compiles and runs the scripts and functions of one node. Thread-safe. A thread that runs one
+ * needs the stack that the limits name.
+ */
+public final class LuaScripts {
+  /** The bytes of text in each cache. A syntax tree takes about ten times as much. */
+  private static final int CACHED_BYTES = 4 << 20;
+
+  private static final int BYTES_OF_ENTRY = 128;
+  private static final int STACK_OF_ANY_THREAD = 1 << 20;
+
+  final ScriptHost host;
+  final LongSupplier nanoTime;
+  final RecentValues<Bytes> cursors = new RecentValues<>(CACHED_BYTES);
+
+  private final RecentValues<CompiledScript> scripts = new RecentValues<>(CACHED_BYTES);
+  private final RecentValues<FunctionLibrary> libraries = new RecentValues<>(CACHED_BYTES);
+  private final LuaLimits limits;
+  private final long replyBytes;
+
+  /** {@code replyBytes} bounds a reply, as {@link SizeEstimate} counts it. */
+  public LuaScripts(LuaLimits limits, long replyBytes, ScriptHost host, LongSupplier nanoTime) {
+    this.limits = limits;
+    this.replyBytes = replyBytes;
+    this.host = host;
+    this.nanoTime = nanoTime;
+  }
+
+  /** The name of a text: its SHA-1 in lower case. */
+  public static String sha(Bytes text) {
+    try {
+      return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-1").digest(text.array()));
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every JDK has SHA-1", e);
+    }
+  }
+
+  /** A script that was compiled lately. That does not tell whether it is loaded. */
+  public Optional<CompiledScript> cached(String sha) {
+    return scripts.get(sha);
+  }
+
+  /** Throws {@link CommandException} for an invalid text. */
+  public CompiledScript compile(Bytes text) {
+    String sha = sha(text);
+    return scripts
+        .get(sha)
+        .filter(known -> known.text().equals(text)) // SHA-1 has collisions
+        .orElseGet(() ->
+            scripts.put(sha, CompiledScript.of(sha, text), (long) BYTES_OF_ENTRY + text.length()));
+  }
+
+  /** Runs a library's text to learn its functions. Throws {@link CommandException}. */
+  public FunctionLibrary library(Bytes text) {
+    String sha = sha(text);
+    return libraries
+        .get(sha)
+        .filter(known -> known.text().equals(text))
+        .orElseGet(() -> {
+          FunctionLibrary library =
+              FunctionLibrary.of(text, limits.withStackBytes(STACK_OF_ANY_THREAD));
+          long entries =
+              library.functions().stream()
+                  .mapToLong(entry ->
+                      (long) BYTES_OF_ENTRY
+                          + entry.name().length()
+                          + entry.description().map(Bytes::length).orElse(0))
+                  .sum();
+          return libraries.put(sha, library, text.length() + entries);
+        });
+  }
+
+  public Outcome eval(CompiledScript script, ScriptRequest request, ScriptKeys keys) {
+    return execute(
+        RedisLibrary.OF_SCRIPTS,
+        script.sha(),
+        request,
+        keys,
+        run -> {
+          run.begin(script.declaresFlags(), script.flags());
+          run.lua.setGlobal("KEYS", run.strings(request.keys()));
+          run.lua.setGlobal("ARGV", run.strings(request.args()));
+          return run.lua.call(script.chunk().function());
+        });
+  }
+
+  public Outcome call(
+      FunctionLibrary library, String function, ScriptRequest request, ScriptKeys keys) {
+    return execute(
+        RedisLibrary.OF_LOADING,
+        function,
+        request,
+        keys,
+        run -> {
+          FunctionRegistry registry = FunctionRegistry.load(run.lua, library.chunk());
+          FunctionLibrary.Entry entry = registry.entry(function);
+          if (entry == null) {
+            throw new CommandException("ERR Function not found");
+          }
+          run.begin(true, entry.flags());
+          run.lua.setGlobals(RedisLibrary.OF_FUNCTIONS);
+          return run.lua.call(
+              registry.callback(entry), run.strings(request.keys()), run.strings(request.args()));
+        });
+  }
+
+  private interface Body {
+    @Nullable Object run(ScriptRun run);
+  }
+
+  private Outcome execute(
+      LuaTable globals, String name, ScriptRequest request, ScriptKeys keys, Body body) {
+    LuaState lua = StandardLibrary.newState(globals, limits);
+    ScriptRun run = new ScriptRun(lua, request, keys, this);
+    try {
+      ReplyValue reply;
+      try {
+        Object result = LuaValues.first(body.run(run));
+        reply = new ScriptReplies(lua, run.isResp3, replyBytes).reply(result, 1);
+      } catch (LuaError e) {
+        reply = new ScriptReplies(lua, run.isResp3, replyBytes).failure(e.value(), name);
+      }
+      return new Outcome.Done(new Result.Replied(reply), new Assurance.Linearizable());
+    } catch (CommandException e) {
+      return new Outcome.Refused(e.refusal());
+    } catch (ScriptAbort e) {
+      return new Outcome.Refused(e.refusal);
+    } catch (LuaLimitException e) {
+      return new Outcome.Refused(
+          Refusal.Invalid.ofCommand("ERR " + e.getMessage() + ". It changed nothing"));
+    }
+  }
+}

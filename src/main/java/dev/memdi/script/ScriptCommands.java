@@ -1,0 +1,219 @@
+package dev.memdi.script;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.CollectionType;
+import dev.memdi.api.CommandCall;
+import dev.memdi.api.ReplyValue;
+import dev.memdi.api.Step;
+import dev.memdi.command.CommandContext;
+import dev.memdi.command.CommandException;
+import dev.memdi.command.DataCommand;
+import dev.memdi.command.Words;
+import dev.memdi.command.registry.DataCommands;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Finds, checks and runs the commands of a script. */
+final class ScriptCommands {
+  private enum Need {
+    NOTHING,
+    LISTING,
+    KEY,
+    FLUSHING,
+    CHANNEL
+  }
+
+  private interface Action {
+    ReplyValue run(ScriptRun run, Words in);
+  }
+
+  /** A command that is not among the {@link DataCommands}. */
+  private record Row(int arity, Need need, Action action) {}
+
+  private static final int LONGEST_NAME = 32;
+  private static final Map<String, Row> ROWS = new TreeMap<>();
+
+  /** The commands of Redis and memdi that concern a connection or a server. */
+  private static final List<String> FORBIDDEN =
+      List.of(
+          ("acl asking auth bgrewriteaof bgsave client cluster command config debug discard eval"
+                  + " eval_ro evalsha evalsha_ro exec failover fcall fcall_ro function hello lastsave"
+                  + " latency module monitor multi psubscribe psync pubsub punsubscribe quit readonly"
+                  + " readwrite replconf replicaof reset role save script shutdown slaveof slowlog"
+                  + " ssubscribe subscribe sunsubscribe swapdb sync unsubscribe unwatch waitaof watch")
+              .split(" "));
+
+  static {
+    ROWS.put("ping", new Row(-1, Need.NOTHING, (_, in) -> ping(in)));
+    ROWS.put("echo", new Row(2, Need.NOTHING, (_, in) -> ReplyValue.bulk(in.word(1))));
+    ROWS.put("time", new Row(1, Need.NOTHING, (_, in) -> time(in.epochMillis())));
+    ROWS.put("select", new Row(2, Need.NOTHING, ScriptCommands::select));
+    ROWS.put("info", new Row(-1, Need.NOTHING, (_, _) -> info()));
+    ROWS.put("wait", new Row(3, Need.NOTHING, (_, in) -> waitForReplicas(in)));
+    ROWS.put("publish", new Row(3, Need.CHANNEL, (run, in) -> publish(run, in, false)));
+    ROWS.put("spublish", new Row(3, Need.CHANNEL, (run, in) -> publish(run, in, true)));
+    ROWS.put("keys", new Row(2, Need.LISTING, (run, in) -> new ScriptScans(run).keys(in)));
+    ROWS.put("scan", new Row(-2, Need.LISTING, (run, in) -> new ScriptScans(run).scan(in)));
+    ROWS.put("dbsize", new Row(1, Need.LISTING, (run, _) -> new ScriptScans(run).size()));
+    ROWS.put("randomkey", new Row(1, Need.LISTING, (run, _) -> new ScriptScans(run).randomKey()));
+    ROWS.put("flushdb", new Row(-1, Need.FLUSHING, (run, in) -> new ScriptScans(run).flush(in)));
+    ROWS.put("flushall", new Row(-1, Need.FLUSHING, (run, in) -> new ScriptScans(run).flush(in)));
+    ROWS.put("hscan", elementScan(CollectionType.HASH));
+    ROWS.put("sscan", elementScan(CollectionType.SET));
+    ROWS.put("zscan", elementScan(CollectionType.SORTED_SET));
+  }
+
+  private ScriptCommands() {}
+
+  private static Row elementScan(CollectionType type) {
+    return new Row(-3, Need.KEY, (run, in) -> new ScriptScans(run).elements(in, type));
+  }
+
+  /** Throws {@link CommandException} for an error that the script may catch. */
+  static ReplyValue run(ScriptRun run, List<Bytes> words) {
+    run.lua.step(50);
+    String name = name(words);
+    Row row = ROWS.get(name);
+    if (row == null) {
+      return onKeys(run, name, words);
+    }
+    checkArity(row.arity(), words);
+    checkRights(
+        allows(run.request.rights(), row.need(), words),
+        row.need() == Need.CHANNEL ? "channel" : "key");
+    checkWrite(run, row.need() == Need.CHANNEL || row.need() == Need.FLUSHING, words);
+    var context = new CommandContext.InShard(run.database, run.request.epochMillis(), 0);
+    return row.action().run(run, new Words(name, words, context));
+  }
+
+  /** For {@code acl_check_cmd}. Words that name no key need no right. */
+  static boolean isAllowed(ScriptRun run, List<Bytes> words) {
+    run.lua.step(100);
+    String name = name(words);
+    Row row = ROWS.get(name);
+    if (row != null || FORBIDDEN.contains(name)) {
+      return row != null && allows(run.request.rights(), row.need(), words);
+    }
+    DataCommand command = find(words, "ERR Invalid command passed to redis.acl_check_cmd()");
+    List<Integer> positions =
+        command.keys().find(words).stream().map(use -> use.position()).toList();
+    return positions.isEmpty()
+        || run.request.rights().allow(new CommandCall(words, positions, run.database, 0, 0, 0));
+  }
+
+  private static ReplyValue onKeys(ScriptRun run, String name, List<Bytes> words) {
+    if (FORBIDDEN.contains(name)) {
+      throw new CommandException("ERR This Redis command is not allowed from script");
+    }
+    DataCommand command = find(words, "ERR Unknown Redis command called from script");
+    checkArity(command.arity(), words);
+    Step.Call step =
+        command.step(words, run.database, run.request.epochMillis(), run.random.nextLong());
+    checkRights(run.request.rights().allow(step.call()), "key");
+    checkWrite(run, step.writes(), words);
+    if (name.startsWith("xread")) {
+      checkNoBlock(words);
+    }
+    return run.step(step).replied(0);
+  }
+
+  private static String name(List<Bytes> words) {
+    return words.getFirst().length() > LONGEST_NAME
+        ? ""
+        : Words.latin1(words.getFirst()).toLowerCase(Locale.ROOT);
+  }
+
+  private static DataCommand find(List<Bytes> words, String unknown) {
+    try {
+      return DataCommands.of(words);
+    } catch (CommandException e) {
+      throw new CommandException(unknown);
+    }
+  }
+
+  private static boolean allows(ScriptRights rights, Need need, List<Bytes> words) {
+    return switch (need) {
+      case NOTHING -> true;
+      case LISTING -> !rights.read().isEmpty();
+      case FLUSHING -> !rights.changeable().isEmpty();
+      case KEY -> words.size() < 2 || rights.read().contains(words.get(1));
+      case CHANNEL -> words.size() < 2 || rights.publish().contains(words.get(1));
+    };
+  }
+
+  private static void checkArity(int arity, List<Bytes> words) {
+    if (arity >= 0 ? words.size() != arity : words.size() < -arity) {
+      throw new CommandException("ERR Wrong number of args calling Redis command from script");
+    }
+  }
+
+  private static void checkRights(boolean allowed, String target) {
+    if (!allowed) {
+      throw new CommandException("ERR ACL failure in script: No permissions to access a " + target);
+    }
+  }
+
+  private static void checkWrite(ScriptRun run, boolean writes, List<Bytes> words) {
+    if (writes && run.isReadOnly) {
+      throw new CommandException("ERR Write commands are not allowed from read-only scripts.");
+    } else if (writes) {
+      run.retain(words);
+    }
+  }
+
+  private static void checkNoBlock(List<Bytes> words) {
+    for (int at = 1; at < words.size(); at++) {
+      switch (name(words.subList(at, at + 1))) {
+        case "group" -> at += 2;
+        case "streams" -> at = words.size();
+        case "block" ->
+            throw new CommandException(
+                "ERR "
+                    + words.getFirst().utf8()
+                    + " command is not allowed with BLOCK option from scripts");
+        default -> {}
+      }
+    }
+  }
+
+  private static ReplyValue ping(Words in) {
+    if (in.size() > 2) {
+      throw CommandException.arity("ping");
+    }
+    return in.size() == 1 ? new ReplyValue.Simple("PONG") : ReplyValue.bulk(in.word(1));
+  }
+
+  private static ReplyValue time(long millis) {
+    return ReplyValue.array(
+        ReplyValue.text(Long.toString(millis / 1000)),
+        ReplyValue.text(Long.toString(millis % 1000 * 1000)));
+  }
+
+  private static ReplyValue select(ScriptRun run, Words in) {
+    run.database = in.database(1, "SELECT");
+    return ReplyValue.OK;
+  }
+
+  private static ReplyValue info() {
+    String text =
+        "# Server\r\nredis_version:"
+            + RedisLibrary.VERSION
+            + "\r\n\r\n# Replication\r\nrole:master\r\n";
+    return new ReplyValue.Verbatim(Bytes.utf8("txt"), Bytes.utf8(text));
+  }
+
+  /** No replica has the writes of a script before it ends. */
+  private static ReplyValue waitForReplicas(Words in) {
+    var _ = in.integer(1);
+    var _ = in.integer(2, 0, Long.MAX_VALUE, "ERR timeout is negative");
+    return ReplyValue.integer(0);
+  }
+
+  private static ReplyValue publish(ScriptRun run, Words in, boolean sharded) {
+    ScriptHost host = run.scripts.host;
+    run.keys.afterCommit(() -> host.publish(sharded, in.word(1), in.word(2)));
+    return ReplyValue.integer(run.timed(() -> host.subscribers(sharded, in.word(1))));
+  }
+}

@@ -1,0 +1,18 @@
+package dev.memdi.script;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Refusal;
+import dev.memdi.api.Step;
+import java.util.Optional;
+
+/** The services of a node that scripts need besides keys. Several threads call it. */
+public interface ScriptHost {
+  /** The refusal of a step that is over a limit of the node, such as the length of keys. */
+  Optional<Refusal> refuse(Step step);
+
+  /** The reply to {@code PUBLISH}. */
+  long subscribers(boolean sharded, Bytes channel);
+
+  /** Sends a message, after the script's writes are committed. */
+  void publish(boolean sharded, Bytes channel, Bytes message);
+}

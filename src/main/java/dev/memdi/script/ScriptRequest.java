@@ -1,0 +1,47 @@
+package dev.memdi.script;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.command.CommandException;
+import dev.memdi.command.Numbers;
+import dev.memdi.command.Words;
+import java.util.List;
+import java.util.Locale;
+
+/** The input of one run. With the same data, a second run does the same. */
+public record ScriptRequest(
+    List<Bytes> keys,
+    List<Bytes> args,
+    boolean isReadOnly,
+    int database,
+    long epochMillis,
+    long seed,
+    ScriptRights rights) {
+  /** From the words of {@code EVAL} or its kin. Throws {@link CommandException}. */
+  public static ScriptRequest of(
+      List<Bytes> words, int database, long epochMillis, long seed, ScriptRights rights) {
+    String name = Words.latin1(words.getFirst()).toLowerCase(Locale.ROOT);
+    if (words.size() < 3) {
+      throw CommandException.arity(name);
+    }
+    long count =
+        Numbers.integer(words.get(2))
+            .orElseThrow(() ->
+                name.startsWith("fcall")
+                    ? new CommandException("ERR Bad number of keys provided")
+                    : CommandException.notAnInteger());
+    if (count < 0 || count > words.size() - 3) {
+      throw new CommandException(
+          "ERR Number of keys can't be "
+              + (count < 0 ? "negative" : "greater than number of args"));
+    }
+    int firstArg = 3 + (int) count;
+    return new ScriptRequest(
+        words.subList(3, firstArg),
+        words.subList(firstArg, words.size()),
+        name.endsWith("_ro"),
+        database,
+        epochMillis,
+        seed,
+        rights);
+  }
+}

@@ -1,0 +1,132 @@
+package dev.memdi.script;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Refusal;
+import dev.memdi.api.ReplyValue;
+import dev.memdi.api.Step;
+import dev.memdi.command.CommandException;
+import dev.memdi.command.ScriptKeys;
+import dev.memdi.command.StepAnswers;
+import dev.memdi.lua.LuaState;
+import dev.memdi.lua.LuaTable;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One run of a script: its way to the keys, and the bounds on its work there. */
+final class ScriptRun {
+  private static final Logger LOG = LoggerFactory.getLogger(ScriptRun.class);
+  private static final int STEPS_PER_COMMAND = 100;
+  private static final int MOST_LINES = 100;
+  private static final int LONGEST_LINE = 1024;
+
+  /** A short command can do much work that the steps of Lua do not show. */
+  private static final long MOST_SECONDS = 5;
+
+  final LuaState lua;
+  final ScriptRequest request;
+  final ScriptKeys keys;
+  final LuaScripts scripts;
+  final SplittableRandom random;
+  int database;
+  boolean isResp3;
+  boolean isReadOnly;
+
+  private long nanosInCommands;
+  private int lines;
+
+  ScriptRun(LuaState lua, ScriptRequest request, ScriptKeys keys, LuaScripts scripts) {
+    this.lua = lua;
+    this.request = request;
+    this.keys = keys;
+    this.scripts = scripts;
+    this.random = new SplittableRandom(request.seed());
+    this.database = request.database();
+  }
+
+  /** Applies the flags of the script, and makes this run the context of its builtins. */
+  void begin(boolean declaresFlags, Set<ScriptFlag> flags) {
+    boolean noWrites = flags.contains(ScriptFlag.NO_WRITES);
+    if (request.isReadOnly() && declaresFlags && !noWrites) {
+      throw new CommandException(
+          "ERR Can not execute a script with write flag using *_ro command.");
+    }
+    isReadOnly = request.isReadOnly() || noWrites;
+    lua.seedRandom(random.nextInt());
+    lua.setHost(this);
+  }
+
+  CommandValues values() {
+    return new CommandValues(lua, isResp3);
+  }
+
+  LuaTable strings(List<Bytes> words) {
+    return values().array(words.stream().map(ReplyValue::bulk).toList());
+  }
+
+  /**
+   * Runs a step. Throws {@link CommandException} for errors that Redis has too, and else aborts.
+   */
+  StepAnswers step(Step step) {
+    Outcome outcome =
+        scripts
+            .host
+            .refuse(step)
+            .<Outcome>map(Outcome.Refused::new)
+            .orElseGet(() -> timed(() -> keys.run(step)));
+    if (outcome instanceof Outcome.Refused(Refusal refusal)) {
+      String line = CommandException.line(refusal);
+      boolean isOfRedis =
+          refusal.isOfTheData()
+              || (refusal instanceof Refusal.Invalid
+                  && !line.equals(CommandException.TOO_MUCH_WORK));
+      throw isOfRedis ? new CommandException(refusal) : new ScriptAbort(refusal);
+    }
+    if (outcome instanceof Outcome.Unknown(String why)) {
+      throw new ScriptAbort(new Refusal.Unavailable(why));
+    }
+    return new StepAnswers(outcome);
+  }
+
+  <T> T timed(Supplier<T> work) {
+    lua.step(STEPS_PER_COMMAND);
+    long start = scripts.nanoTime.getAsLong();
+    T result = work.get();
+    nanosInCommands += scripts.nanoTime.getAsLong() - start;
+    if (nanosInCommands > MOST_SECONDS * 1_000_000_000) {
+      throw new ScriptAbort(
+          Refusal.Invalid.ofCommand(
+              "ERR the script's commands need more than "
+                  + MOST_SECONDS
+                  + " seconds: do less in one call. It changed nothing"));
+    }
+    return result;
+  }
+
+  /** Counts words that stay in memory until the commit. */
+  void retain(List<Bytes> words) {
+    lua.retain(words.stream().mapToLong(word -> 32L + word.length()).sum());
+  }
+
+  /** A script may run several times, so only the run that commits logs. */
+  void log(int level, @Nullable Object[] parts) {
+    if (++lines > MOST_LINES) {
+      return;
+    }
+    StringBuilder line = new StringBuilder();
+    for (int i = 0; i < parts.length && line.length() < LONGEST_LINE; i++) {
+      String part = Objects.requireNonNullElse(lua.toText(parts[i]), "");
+      line.append(' ').append(part, 0, Math.min(part.length(), LONGEST_LINE - line.length()));
+    }
+    String text = ScriptReplies.line(line.toString()).replaceAll("\\p{Cntrl}", " ");
+    keys.afterCommit(() ->
+        (level == 3 ? LOG.atWarn() : level == 2 ? LOG.atInfo() : LOG.atDebug())
+            .log("script:{}", text));
+  }
+}
