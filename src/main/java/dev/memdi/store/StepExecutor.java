@@ -287,8 +287,11 @@ final class StepExecutor {
     List<Cause> causes = copy.move() ? Causes.RENAME_TO : Causes.COPY_TO;
     if (!from.isCollection()) {
       transaction.put(copy.to(), from, from.shiftedDeadline(shift), causes);
-    } else if (collections.copy(copy.to(), from, shift, causes) instanceof Outcome.Refused large) {
-      return large;
+    } else {
+      Outcome.@Nullable Refused tooLarge = collections.copy(copy.to(), from, shift, causes);
+      if (tooLarge != null) {
+        return tooLarge;
+      }
     }
     if (copy.move()) {
       transaction.remove(copy.from(), Causes.RENAME_FROM);

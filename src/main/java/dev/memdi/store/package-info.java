@@ -7,6 +7,7 @@
  *   Replicator ─ Apply, Read, Install ─► Store ─► StateMachine
  *   edges ◄───── Answers, Changes ─────────┤       ├─ Sessions       outcomes, for repeated writes
  *   log ◄─────── Burst (Expire) ───────────┘       ├─ WriteExecutor  one write, all or nothing
+ *                                                  ├─ Participant    locks, for coordinators
  *                                                  ├─ Table          keys, values, collections
  *                                                  └─ History        latest changes, for watches
  *
