@@ -106,7 +106,8 @@ final class BatchPreparation {
   }
 
   private BatchShard shard(int number) {
-    return shards.computeIfAbsent(number, _ -> new BatchShard(number, context.host()));
+    return shards.computeIfAbsent(
+        number, _ -> new BatchShard(number, context.host(), context.rules()));
   }
 
   private WriteBounds.Room room() {
@@ -146,7 +147,7 @@ final class BatchPreparation {
             locks.put(number, new CommitMessage.Lock(id, unlocked, whole));
           }
         });
-    if (locks.isEmpty()) {
+    if (locks.isEmpty() || (lockRounds > 0 && !context.rules().locksNewKeys())) {
       whenDone.accept(new Prepared(run, Map.of()));
       return;
     }
@@ -191,7 +192,7 @@ final class BatchPreparation {
     boolean valid = run.room() == room();
     for (Map.Entry<Integer, Map<Key, Long>> read : run.table().revisions().entrySet()) {
       BatchShard shard = shard(read.getKey());
-      if (shard.differsFrom(read.getValue())) {
+      if (shard.differsFrom(read.getValue()) && context.rules().runsAgainAfterChange()) {
         metChanges = true;
         valid = false;
       }

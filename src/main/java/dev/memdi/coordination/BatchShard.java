@@ -7,6 +7,7 @@ import dev.memdi.api.WriteBounds;
 import dev.memdi.store.PublishedTable;
 import dev.memdi.store.transaction.CommitMessage;
 import dev.memdi.store.transaction.CommitReply;
+import dev.memdi.store.transaction.CommitRules;
 import dev.memdi.table.MemoryTable;
 import dev.memdi.table.StoredValue;
 import dev.memdi.table.Table;
@@ -28,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 final class BatchShard {
   final int number;
   private final CoordinatorHost host;
+  private final CommitRules rules;
   private final Map<Key, Long> locked = new LinkedHashMap<>(); // with their revisions
   private OptionalLong shardTime = OptionalLong.empty(); // of the first lock
   private OptionalLong wholeAt = OptionalLong.empty(); // the index of a lock of all keys
@@ -36,9 +38,10 @@ final class BatchShard {
   private boolean lacksView;
   private boolean askedReplica;
 
-  BatchShard(int number, CoordinatorHost host) {
+  BatchShard(int number, CoordinatorHost host, CommitRules rules) {
     this.number = number;
     this.host = host;
+    this.rules = rules;
   }
 
   /** The shard's time when it was first locked; empty before that. */
@@ -93,7 +96,7 @@ final class BatchShard {
     }
     Optional<Table> local =
         view == null || view.appliedIndex() < wholeAt.orElse(0) ? Optional.empty() : view.copy();
-    if (local.isPresent() && hasLockedRevisions(local.get())) {
+    if (local.isPresent() && (hasLockedRevisions(local.get()) || !rules.avoidsReplicasBehind())) {
       return local.get();
     }
     fetched = fetched == null ? new FetchedRows() : fetched;

@@ -18,6 +18,7 @@ import dev.memdi.store.StateMachine;
 import dev.memdi.store.StoreBounds;
 import dev.memdi.store.StoreListener;
 import dev.memdi.store.transaction.BatchId;
+import dev.memdi.store.transaction.CommitRules;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -76,6 +77,7 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
       List<ShardAccess> shards,
       CoordinatorLimits limits,
       Scripts scripts,
+      CommitRules rules,
       Clock clock,
       AnswerDelivery delivery) {}
 
@@ -188,7 +190,7 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
     coordinator =
         leads
             ? new TransactionCoordinator(
-                home, setup.shards.size(), setup.limits, setup.scripts, host)
+                home, setup.shards.size(), setup.limits, setup.scripts, setup.rules, host)
             : null;
     timers.cancel(CheckLock.class);
     recover();

@@ -1,6 +1,7 @@
 package dev.memdi.coordination;
 
 import dev.memdi.command.Scripts;
+import dev.memdi.store.transaction.CommitRules;
 
 /**
  * What the batches of one coordinator share.
@@ -13,6 +14,7 @@ record CoordinatorContext(
     int shards,
     CoordinatorLimits limits,
     Scripts scripts,
+    CommitRules rules,
     CoordinatorHost host,
     ShardMessenger messenger,
     ShardClocks clocks) {

@@ -14,6 +14,7 @@ import dev.memdi.store.transaction.BatchId;
 import dev.memdi.store.transaction.CommitDecision;
 import dev.memdi.store.transaction.CommitMessage;
 import dev.memdi.store.transaction.CommitReply;
+import dev.memdi.store.transaction.CommitRules;
 import dev.memdi.store.transaction.PendingRevisions;
 import dev.memdi.store.transaction.TransactionCodec;
 import java.util.HashMap;
@@ -50,12 +51,17 @@ final class TransactionCoordinator {
   private List<BatchAnswer> amended = List.of();
 
   TransactionCoordinator(
-      int home, int shards, CoordinatorLimits limits, Scripts scripts, CoordinatorHost host) {
+      int home,
+      int shards,
+      CoordinatorLimits limits,
+      Scripts scripts,
+      CommitRules rules,
+      CoordinatorHost host) {
     this.messenger = new ShardMessenger(host);
     this.queue = new ExecQueue(limits);
     this.context =
         new CoordinatorContext(
-            home, shards, limits, scripts, host, messenger, new ShardClocks(home));
+            home, shards, limits, scripts, rules, host, messenger, new ShardClocks(home));
   }
 
   /** Takes the requests of a burst, which arrived when the home had that time. */
@@ -112,13 +118,14 @@ final class TransactionCoordinator {
           amended = List.of();
           begun
               .last()
+              .filter(_ -> context.rules().completesLastDecision())
               .ifPresentOrElse(last -> release(last, this::dropOldLocks), this::dropOldLocks);
         });
   }
 
   private void dropOldLocks() {
     for (int shard = 0; shard < context.shards(); shard++) {
-      if (shard != context.home() && context.mayUse(shard)) {
+      if (shard != context.home() && context.mayUse(shard) && context.rules().dropsOldLocks()) {
         messenger.abort(shard, new BatchId(context.home(), epoch, 0));
       }
     }
@@ -130,7 +137,7 @@ final class TransactionCoordinator {
     Map<Integer, Long> applied = new HashMap<>(Map.of(context.home(), decision.index()));
     Runnable endIfAll =
         () -> {
-          if (applied.size() > decision.effects().size()) {
+          if (applied.size() - 1 == context.rules().awaitedReleases(decision.effects().size())) {
             amended =
                 decision.provisional().stream()
                     .map(answer -> answer.with(PendingRevisions.resolve(answer.outcome(), applied)))

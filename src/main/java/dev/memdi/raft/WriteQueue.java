@@ -130,7 +130,7 @@ final class WriteQueue {
 
   /** A write that meets a lock must be repeated, and an edge that has its answer would not. */
   private boolean mayBeLocked() {
-    return table.appliedIndex() < mayLockUntil || table.lockedBy().isPresent();
+    return table.appliedIndex() < mayLockUntil || table.delaysAcks();
   }
 
   private static boolean isRelease(Burst burst) {

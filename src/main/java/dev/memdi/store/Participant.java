@@ -29,12 +29,14 @@ import org.jspecify.annotations.Nullable;
  * coordinator sends anything new until all shards have applied its home's last decision.
  */
 final class Participant {
+  private final StoreRules rules;
   private final Sessions sessions;
   private final WriteExecutor executor;
   private final WriteTransaction transaction;
   private ParticipantState state = ParticipantState.UNUSED;
 
-  Participant(Sessions sessions, WriteExecutor executor) {
+  Participant(StoreRules rules, Sessions sessions, WriteExecutor executor) {
+    this.rules = rules;
     this.sessions = sessions;
     this.executor = executor;
     this.transaction = executor.transaction();
@@ -60,7 +62,7 @@ final class Participant {
           case CommitMessage.Begin begin -> begin(begin, index);
           case CommitMessage.Lock lock -> lock(lock, room, index);
           case CommitMessage.Commit commit -> commit(commit, index);
-          case CommitMessage.Release release -> release(release, index);
+          case CommitMessage.Release release -> release(release, room, index);
         };
     transaction.publish();
     return WriteTransaction.done(TransactionCodec.result(reply));
@@ -79,7 +81,7 @@ final class Participant {
     if (held != null && held.id().isAfter(id)) {
       return new CommitReply.Fenced(held.id().epoch());
     }
-    if (state.hasFinished(id)) {
+    if (state.hasFinished(id) && rules.refusesLateLocks()) {
       return new CommitReply.Fenced(state.finished().getOrDefault(id.home(), id).epoch());
     }
     ShardLock own =
@@ -101,13 +103,12 @@ final class Participant {
     if (done.isPresent()) {
       return new CommitReply.Applied(done.get().index());
     }
-    if (id.epoch() != state.epoch()) {
+    if (id.epoch() != state.epoch() && rules.fencesOldEpochs()) {
       return new CommitReply.Fenced(state.epoch());
     }
-    if (state.hasFinished(id)) {
+    if (id.epoch() == state.epoch() && state.hasFinished(id)) {
       return new CommitReply.Rejected(List.of());
     }
-    state = state.finishing(id);
     commit.amended().forEach(sessions::amend);
     List<BatchAnswer> settled =
         commit.answers().stream()
@@ -115,11 +116,14 @@ final class Participant {
             .map(answer -> answer.with(keep(answer)))
             .toList();
     if (!settled.isEmpty() || !holds(commit.checks())) {
+      state = rules.finishesRejected() ? state.finishing(id) : state;
       return new CommitReply.Rejected(settled);
     }
-    commit.answers().forEach(this::keep);
+    if (rules.keepsAnswers()) {
+      commit.answers().forEach(this::keep);
+    }
     Optional.ofNullable(commit.effects().get(id.home())).ifPresent(this::apply);
-    state = state.with(commit.decisionAt(index));
+    state = state.finishing(id).with(commit.decisionAt(index));
     return new CommitReply.Applied(index);
   }
 
@@ -143,14 +147,15 @@ final class Participant {
     return true;
   }
 
-  private CommitReply release(CommitMessage.Release release, long index) {
+  private CommitReply release(CommitMessage.Release release, WriteBounds.Room room, long index) {
     BatchId id = release.id();
     ShardLock held = lock();
-    if (held != null && held.id().equals(id) && release.effects().isPresent()) {
+    if (release.effects().isPresent()
+        && rules.appliesRelease(held != null && held.id().equals(id), room)) {
       apply(release.effects().get());
       state = state.with(new ParticipantState.Released(id, index));
     }
-    state = state.finishing(id);
+    state = state.finishing(held == null ? id : rules.endedByRelease(id, held.id()));
     return new CommitReply.Applied(
         state.released().filter(last -> last.id().equals(id)).map(last -> last.index()).orElse(0L));
   }

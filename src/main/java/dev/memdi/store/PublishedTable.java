@@ -36,6 +36,7 @@ public final class PublishedTable {
   private volatile boolean wanted;
   private volatile int wantedFor; // further changes; a lost update does no harm
   private volatile @Nullable BatchId lockedBy;
+  private volatile boolean delaysAcks;
   private volatile long footprint;
   private volatile long appliedIndex;
   private volatile long replaysFrom = NO_REPLAY;
@@ -49,6 +50,7 @@ public final class PublishedTable {
     private final Table.Cached table;
     private final @Nullable ShardLock lock;
     private final StoreBounds bounds;
+    private final StoreRules rules;
 
     private View(StateMachine state, StoreBounds bounds) {
       this.appliedIndex = state.appliedIndex();
@@ -56,6 +58,7 @@ public final class PublishedTable {
       this.table = state.cached();
       this.lock = state.transactions().lock().orElse(null);
       this.bounds = bounds;
+      this.rules = state.rules();
     }
 
     /** A table that the caller may change; empty if the data are in a storage engine. */
@@ -75,7 +78,7 @@ public final class PublishedTable {
      */
     public @Nullable Outcome read(
         Operation.Read read, long shardTime, boolean hidesDue, Assurance assurance) {
-      if (lock != null && !hidesDue && lock.blocks(read)) {
+      if (lock != null && !hidesDue && lock.blocks(read) && rules.waitsForLock(read)) {
         return null;
       }
       Result result = read(read, shardTime, hidesDue);
@@ -199,6 +202,11 @@ public final class PublishedTable {
     return Optional.ofNullable(lockedBy);
   }
 
+  /** Whether a write may meet a lock, at {@link #appliedIndex} or later. */
+  public boolean delaysAcks() {
+    return delaysAcks;
+  }
+
   /** The approximate heap size of the table, which is that of its delta if it has an engine. */
   public long footprint() {
     return footprint;
@@ -231,6 +239,7 @@ public final class PublishedTable {
   void changed(StateMachine state, StoreBounds bounds) {
     footprint = state.footprint();
     lockedBy = state.transactions().lock().map(ShardLock::id).orElse(null); // before the index
+    delaysAcks = lockedBy != null && state.rules().locksDelayAcks();
     appliedIndex = state.appliedIndex();
     int further = wantedFor;
     if (further > 0) {

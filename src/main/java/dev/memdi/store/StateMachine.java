@@ -72,7 +72,7 @@ public final class StateMachine implements WaitedKeys.Source {
     this.sessions = new Sessions(rules);
     this.history = new History(historyBytes, 1, rules);
     this.executor = new WriteExecutor(rules, table, history);
-    this.participant = new Participant(sessions, executor);
+    this.participant = new Participant(rules, sessions, executor);
   }
 
   /** Changes the size of the history, to at most that many bytes. */
@@ -154,15 +154,19 @@ public final class StateMachine implements WaitedKeys.Source {
     return participant.state();
   }
 
+  StoreRules rules() {
+    return rules;
+  }
+
   /** Whether an operation must wait for a coordinator. */
   boolean isLocked(Operation operation) {
     ShardLock lock = participant.lock();
-    return lock != null && lock.blocks(operation);
+    return lock != null && lock.blocks(operation) && rules.waitsForLock(operation);
   }
 
   private boolean isLocked(Key key) {
     ShardLock lock = participant.lock();
-    return lock != null && lock.holds(key);
+    return lock != null && lock.holds(key) && rules.keepsLockedKeys();
   }
 
   /** The index of the last applied entry; 0 before the first. */
@@ -270,7 +274,7 @@ public final class StateMachine implements WaitedKeys.Source {
   public ShardSnapshot capture(int chunkBytes) {
     List<ShardSnapshot.Row> sessionRows = new ArrayList<>();
     if (participant.state().isUsed()) {
-      sessionRows.add(new ShardSnapshot.Transactions(participant.state()));
+      sessionRows.add(new ShardSnapshot.Transactions(rules.inSnapshot(participant.state())));
     }
     if (rules.snapshotsIncludeSessions()) {
       for (long incarnation : sessions.closed()) {

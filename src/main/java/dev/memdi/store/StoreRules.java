@@ -1,6 +1,7 @@
 package dev.memdi.store;
 
 import dev.memdi.api.Outcome;
+import dev.memdi.store.transaction.CommitRules;
 import dev.memdi.table.StoredValue;
 
 /**
@@ -8,7 +9,7 @@ import dev.memdi.table.StoredValue;
  * Production uses {@link #SOUND}. A simulation breaks one rule at a time, to prove that its checks
  * find the bug.
  */
-public interface StoreRules {
+public interface StoreRules extends CommitRules {
   StoreRules SOUND = new StoreRules() {};
 
   /** A repeated sequence number is answered with its stored outcome and not applied again. */

@@ -131,6 +131,7 @@ public final class ShardSpawner {
         new CoordinatorLimits(
             parts.settings().limits().sessionPendingBytes(), timeout.minus(timeout.dividedBy(5))),
         Scripts.NONE,
+        parts.storeRules(),
         parts.clock(),
         sender::send);
   }

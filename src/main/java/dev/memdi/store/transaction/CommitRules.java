@@ -1,0 +1,90 @@
+package dev.memdi.store.transaction;
+
+import dev.memdi.api.Operation;
+import dev.memdi.api.WriteBounds;
+
+/**
+ * The safety rules of two-phase commit: one method for each, with the property that it ensures. A
+ * simulation breaks one rule at a time, to prove that its checks find the bug.
+ */
+public interface CommitRules {
+  /** Only its coordinator reads or changes a locked key, and a shard has one lock at a time. */
+  default boolean waitsForLock(Operation operation) {
+    return true;
+  }
+
+  /** A locked key does not expire, so it keeps the revision that the batch has seen. */
+  default boolean keepsLockedKeys() {
+    return true;
+  }
+
+  /** A write that is acknowledged before it is applied never meets a lock. */
+  default boolean locksDelayAcks() {
+    return true;
+  }
+
+  /** A batch that is over takes no lock, so no release is applied twice. */
+  default boolean refusesLateLocks() {
+    return true;
+  }
+
+  /** No batch commits after a later coordinator has begun. */
+  default boolean fencesOldEpochs() {
+    return true;
+  }
+
+  /** A rejected batch never commits, even if its message arrives again. */
+  default boolean finishesRejected() {
+    return true;
+  }
+
+  /** A commit keeps the outcomes of its requests, so a repeated request does not run again. */
+  default boolean keepsAnswers() {
+    return true;
+  }
+
+  /** Effects are applied once: while their batch holds the lock, and even if there is no room. */
+  default boolean appliesRelease(boolean holdsLock, WriteBounds.Room room) {
+    return holdsLock;
+  }
+
+  /** A release ends its own batch, and no later one. */
+  default BatchId endedByRelease(BatchId released, BatchId holder) {
+    return released;
+  }
+
+  /** A snapshot has the lock and the decision. */
+  default ParticipantState inSnapshot(ParticipantState state) {
+    return state;
+  }
+
+  /** A new coordinator has all shards apply the last decision. */
+  default boolean completesLastDecision() {
+    return true;
+  }
+
+  /** A coordinator drops the locks that nobody else will release. */
+  default boolean dropsOldLocks() {
+    return true;
+  }
+
+  /** A batch runs again if a key has changed between its run and its lock. */
+  default boolean runsAgainAfterChange() {
+    return true;
+  }
+
+  /** A batch reads no replica that is behind its lock. */
+  default boolean avoidsReplicasBehind() {
+    return true;
+  }
+
+  /** Keys that only a later run touches are locked too. */
+  default boolean locksNewKeys() {
+    return true;
+  }
+
+  /** A decision is replaced only when all its shards have applied it. */
+  default int awaitedReleases(int sent) {
+    return sent;
+  }
+}
