@@ -12,6 +12,9 @@ public final class CommandException extends RuntimeException {
   public static final String TOO_MUCH_WORK =
       "ERR this command needs too much work at once, and changed nothing: use smaller ranges or counts, of at most 50000 elements";
 
+  /** A part of the error of a command that has a bug. */
+  public static final String INTERNAL = "failed with an internal error";
+
   private final transient @Nullable Refusal refusal;
 
   /** The line starts with the error code, such as {@code ERR}. */

@@ -96,7 +96,7 @@ public final class LuaArgs extends Activation {
     String name = callee == null ? "?" : callee.name();
     int shown = callee != null && callee.isMethod() ? index - 1 : index;
     return lua.error(
-        shown == 0
+        shown == 0 && index == 1
             ? "calling '" + name + "' on bad self (" + problem + ")"
             : "bad argument #" + shown + " to '" + name + "' (" + problem + ")");
   }

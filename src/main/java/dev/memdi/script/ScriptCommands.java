@@ -10,10 +10,11 @@ import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.Words;
 import dev.memdi.command.registry.DataCommands;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.Set;
 
 /** Finds, checks and runs the commands of a script. */
 final class ScriptCommands {
@@ -33,11 +34,11 @@ final class ScriptCommands {
   private record Row(int arity, Need need, Action action) {}
 
   private static final int LONGEST_NAME = 32;
-  private static final Map<String, Row> ROWS = new TreeMap<>();
+  private static final Map<String, Row> ROWS = new HashMap<>();
 
   /** The commands of Redis and memdi that concern a connection or a server. */
-  private static final List<String> FORBIDDEN =
-      List.of(
+  private static final Set<String> FORBIDDEN =
+      Set.of(
           ("acl asking auth bgrewriteaof bgsave client cluster command config debug discard eval"
                   + " eval_ro evalsha evalsha_ro exec failover fcall fcall_ro function hello lastsave"
                   + " latency module monitor multi psubscribe psync pubsub punsubscribe quit readonly"

@@ -27,7 +27,7 @@ final class ScriptRun {
   private static final int LONGEST_LINE = 1024;
 
   /** A short command can do much work that the steps of Lua do not show. */
-  private static final long MOST_SECONDS = 5;
+  private static final long MOST_SECONDS = 2;
 
   final LuaState lua;
   final ScriptRequest request;
@@ -81,17 +81,21 @@ final class ScriptRun {
             .<Outcome>map(Outcome.Refused::new)
             .orElseGet(() -> timed(() -> keys.run(step)));
     if (outcome instanceof Outcome.Refused(Refusal refusal)) {
-      String line = CommandException.line(refusal);
-      boolean isOfRedis =
-          refusal.isOfTheData()
-              || (refusal instanceof Refusal.Invalid
-                  && !line.equals(CommandException.TOO_MUCH_WORK));
-      throw isOfRedis ? new CommandException(refusal) : new ScriptAbort(refusal);
+      throw isOfRedis(refusal) ? new CommandException(refusal) : new ScriptAbort(refusal);
     }
     if (outcome instanceof Outcome.Unknown(String why)) {
       throw new ScriptAbort(new Refusal.Unavailable(why));
     }
     return new StepAnswers(outcome);
+  }
+
+  private static boolean isOfRedis(Refusal refusal) {
+    if (refusal instanceof Refusal.Invalid invalid && invalid.commandError().isPresent()) {
+      String line = invalid.commandError().get();
+      return !line.equals(CommandException.TOO_MUCH_WORK)
+          && !line.contains(CommandException.INTERNAL);
+    }
+    return refusal.isOfTheData();
   }
 
   <T> T timed(Supplier<T> work) {

@@ -123,8 +123,9 @@ final class CommandKeys implements Keys {
       throw e;
     } catch (RuntimeException e) {
       String line =
-          "ERR '%s' failed with an internal error (%s), and changed nothing"
-              .formatted(call.words().getFirst(), e.getClass().getSimpleName());
+          "ERR '%s' %s (%s), and changed nothing"
+              .formatted(
+                  call.words().getFirst(), CommandException.INTERNAL, e.getClass().getSimpleName());
       return new Result.Failed(Refusal.Invalid.ofCommand(line));
     }
   }

@@ -59,15 +59,22 @@ final class JsonLibrary {
     all.put("encode_invalid_numbers", JsonLibrary::invalidNumbers);
     all.put(
         "encode_max_depth",
-        (_, args, s) ->
-            (double) (s.encodeDepth = integer(upTo(1, args), 1, s.encodeDepth, 1, MOST)));
+        (_, args, s) -> {
+          s.encodeDepth = integer(upTo(1, args), 1, s.encodeDepth, 1, MOST);
+          return (double) s.encodeDepth;
+        });
     all.put(
         "decode_max_depth",
-        (_, args, s) ->
-            (double) (s.decodeDepth = integer(upTo(1, args), 1, s.decodeDepth, 1, MOST)));
+        (_, args, s) -> {
+          s.decodeDepth = integer(upTo(1, args), 1, s.decodeDepth, 1, MOST);
+          return (double) s.decodeDepth;
+        });
     all.put(
         "encode_number_precision",
-        (_, args, s) -> (double) (s.precision = integer(upTo(1, args), 1, s.precision, 1, 14)));
+        (_, args, s) -> {
+          s.precision = integer(upTo(1, args), 1, s.precision, 1, 14);
+          return (double) s.precision;
+        });
     all.put(
         "encode_keep_buffer", (_, args, s) -> s.keepsBuffer = flag(upTo(1, args), s.keepsBuffer));
     all.put(

@@ -1,0 +1,223 @@
+package dev.memdi.script;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.memdi.access.Prefixes;
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Refusal;
+import dev.memdi.api.ReplyValue;
+import dev.memdi.command.CommandException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class LuaScriptsTest {
+  private static final String LIBRARY =
+      """
+      #!lua name="counters"
+      local calls = 0
+      redis.register_function('add', function(keys, args) return redis.call('incrby', keys[1], args[1]) end)
+      redis.register_function{function_name = 'Peek', flags = {'no-writes'}, description = 'reads',
+        callback = function(keys, args) calls = calls + 1 return {calls, redis.pcall(args[1], keys[1])} end}
+      """;
+
+  private final ScriptedShard shard = new ScriptedShard(2_000_000);
+
+  @Test
+  void ownErrorIsReplyThatKeepsEarlierWrites() {
+    String text = "redis.call('set', KEYS[1], ARGV[1])\nredis.call('lpush', KEYS[1], 1)";
+    assertThat(shard.command("EVAL", text, "1", "k", "v"))
+        .isEqualTo(
+            "-WRONGTYPE Operation against a key holding the wrong kind of value script: %s, on @user_script:2.",
+            LuaScripts.sha(Bytes.utf8(text)));
+    assertThat(shard.eval("return redis.call('get', 'k')")).isEqualTo("$1 v");
+  }
+
+  @Test
+  void limitsAndRefusalsOfMemdiPassPcall() {
+    assertThat(shard.eval("while true do pcall(function() while true do end end) end"))
+        .startsWith("refused ERR the script needs more than 2000000 steps");
+    assertThat(shard.eval("pcall(redis.pcall, 'setrange', 'k', 2000000, 'x')"))
+        .startsWith("refused ERR")
+        .contains("over the limit");
+    assertThat(
+            shard.eval(
+                "redis.call('sadd', 's', 1) pcall(redis.pcall, 'srandmember', 's', -900000)"))
+        .startsWith("refused ERR");
+    shard.check = _ -> Optional.of(Refusal.Busy.FULL);
+    assertThat(shard.eval("pcall(redis.pcall, 'set', 'k', 1)")).startsWith("refused OOM");
+    shard.check = _ -> Optional.of(Refusal.Invalid.ofCommand(CommandException.TOO_MUCH_WORK));
+    assertThat(shard.eval("pcall(redis.pcall, 'get', 'k')"))
+        .startsWith("refused ERR this command needs too much");
+  }
+
+  @Test
+  void exceptionOfTheKeysPassesPcall() {
+    shard.check =
+        _ -> {
+          throw new IllegalStateException("stopped");
+        };
+    assertThatThrownBy(() -> shard.eval("pcall(redis.pcall, 'get', 'k')")).hasMessage("stopped");
+  }
+
+  @Test
+  void workInCommandsIsBounded() {
+    shard.nanosPerStep = 100_000_000;
+    assertThat(shard.eval("for i = 1, 20 do redis.call('get', 'k') end")).isEqualTo("$-1");
+    assertThat(shard.eval("for i = 1, 21 do redis.pcall('get', 'k') end"))
+        .startsWith("refused ERR the script's commands need more");
+    shard.nanosPerStep = 0;
+    assertThat(
+            shard.eval(
+                "local s = ('x'):rep(1e6) for i = 1, 20 do redis.call('publish', 'c', s) end"))
+        .contains("refused", "bytes of memory");
+    assertThat(
+            shard.eval(
+                "redis.call('set', ('a'):rep(9000), 1) redis.pcall('keys', '*' .. ('a'):rep(4000) .. 'b')"))
+        .contains("refused", "steps");
+  }
+
+  @Test
+  void replyIsBoundedInDepthAndSize() {
+    assertThat(shard.eval("local a = {} a[1] = a return a"))
+        .isEqualTo("*1 ".repeat(ReplyValue.DEEPEST - 1) + "-ERR reached lua stack limit");
+    assertThat(shard.eval("local s = ('x'):rep(1e6) return {s, s, s, s, s}"))
+        .startsWith("refused ERR the script's reply");
+    assertThat(shard.eval("local a = {} a[1] = a a[2] = a return a")).startsWith("refused ERR");
+  }
+
+  @Test
+  void rightsHoldForEachCall() {
+    shard.eval(
+        "redis.call('mset', 'r:1', 1, 'w:1', 1, 'both:1', 1, 'secret', 1) redis.call('rpush', 'r:l', 1)");
+    shard.rights =
+        new ScriptRights(prefixes("r:", "both:"), prefixes("w:", "both:"), prefixes("news"));
+    for (String denied :
+        List.of(
+            "'get', 'secret'",
+            "'set', 'r:1', 1",
+            "'incr', 'w:1'",
+            "'mget', 'r:1', 'w:1'",
+            "'sort', 'r:l', 'get', 'sec*'",
+            "'hscan', 'w:1', 0",
+            "'publish', 'other', 1")) {
+      assertThat(shard.eval("return redis.pcall(" + denied + ")"))
+          .startsWith("-ERR ACL failure in script");
+      assertThat(shard.eval("return redis.acl_check_cmd(" + denied + ")")).isEqualTo("$-1");
+    }
+    assertThat(
+            shard.eval(
+                "return {redis.acl_check_cmd('set', 'w:1', 1), redis.call('incr', 'both:1'), redis.call('dbsize'), redis.call('keys', '*1')}"))
+        .isEqualTo("*4 :1 :2 :3 *2 $6 both:1 $3 r:1");
+    assertThat(shard.eval("return redis.call('flushall')")).isEqualTo("+OK");
+    shard.rights = ScriptRights.ALL;
+    assertThat(shard.eval("return redis.call('keys', '*')"))
+        .isEqualTo("*4 $3 r:1 $3 r:l $6 secret $3 w:1");
+  }
+
+  @Test
+  void readOnlyScriptNeitherWritesNorPublishes() {
+    for (String write : List.of("'set', 'k', 1", "'publish', 'c', 1", "'flushdb'")) {
+      String text = "return redis.pcall(" + write + ")";
+      assertThat(
+              List.of(
+                  shard.command("eval_ro", text, "0"),
+                  shard.eval("#!lua flags=no-writes\n" + text)))
+          .containsOnly("-ERR Write commands are not allowed from read-only scripts.");
+    }
+    assertThat(shard.command("EVAL_RO", "#!lua\nreturn 1", "0"))
+        .startsWith("refused ERR Can not execute");
+  }
+
+  @Test
+  void messagesWaitForTheCommit() {
+    assertThat(shard.eval("return {redis.call('publish', 'c', 1), redis.call('spublish', 'd', 2)}"))
+        .isEqualTo("*2 :2 :1");
+    assertThat(shard.published).isEmpty();
+    shard.afterCommit.forEach(Runnable::run);
+    assertThat(shard.published).containsExactly("false c 1", "true d 2");
+    shard.afterCommit.clear();
+    shard.eval("for i = 1, 500 do redis.log(redis.LOG_DEBUG, i) end");
+    assertThat(shard.afterCommit).hasSize(100);
+  }
+
+  @Test
+  void timeAndChanceComeFromTheRequest() {
+    shard.eval("for i = 1, 99 do redis.call('sadd', 's', i) redis.call('set', i, 1) end");
+    String text =
+        "return {math.random(1e9), redis.call('srandmember', 's', 5), redis.call('randomkey'), redis.call('scan', 0), redis.call('time')}";
+    String first = shard.eval(text);
+    assertThat(shard.eval(text)).isEqualTo(first).endsWith("1700000000 $6 123000");
+    shard.seed++;
+    assertThat(shard.eval(text)).isNotEqualTo(first);
+  }
+
+  @Test
+  void scansFindEverythingWhileTheScriptDeletes() {
+    assertThat(
+            shard.eval(
+                """
+                for i = 1, 300 do redis.call('set', 'k' .. i, 1) redis.call('sadd', 's', i) end
+                redis.call('select', 1) redis.call('set', 'k', 1) redis.call('select', 0)
+                local function drain(scan, remove)
+                  local cursor, count = 0, 0
+                  repeat
+                    local page = scan(cursor)
+                    cursor = tostring(tonumber(page[1]))
+                    for _, name in ipairs(page[2]) do count = count + remove(name) end
+                  until cursor == '0'
+                  return count
+                end
+                return {
+                  drain(function(at) return redis.call('scan', at, 'type', 'string') end, function(key) return redis.call('del', key) end),
+                  drain(function(at) return redis.call('sscan', 's', at) end, function(name) return redis.call('srem', 's', name) end),
+                  redis.call('dbsize')}
+                """))
+        .isEqualTo("*3 :300 :300 :0");
+    assertThat(shard.eval("redis.pcall('scan', 5)")).contains("refused", "start again");
+  }
+
+  @Test
+  void blockingCommandAnswersAtOnce() {
+    assertThat(shard.eval("return redis.call('blpop', 'l', 0) == false")).isEqualTo(":1");
+    assertThat(shard.eval("return redis.pcall('xread', 'block', 0, 'streams', 's', '$')"))
+        .isEqualTo("-ERR xread command is not allowed with BLOCK option from scripts");
+    assertThat(shard.eval("return redis.call('xread', 'streams', 'block', '$')")).isEqualTo("$-1");
+  }
+
+  @Test
+  void functionsFollowTheirFlagsAndKeepNoVariables() {
+    assertThat(shard.call(LIBRARY, "FCALL", "add", "1", "k", "5")).isEqualTo(":5");
+    assertThat(shard.call(LIBRARY, "FCALL_RO", "add", "1", "k", "5"))
+        .startsWith("refused ERR Can not");
+    assertThat(shard.call(LIBRARY, "FCALL_RO", "peek", "1", "k", "get")).isEqualTo("*2 :1 $1 5");
+    assertThat(shard.call(LIBRARY, "FCALL", "Peek", "1", "k", "del"))
+        .startsWith("*2 :1 -ERR Write");
+    assertThat(shard.call(LIBRARY, "FCALL", "none", "0"))
+        .isEqualTo("refused ERR Function not found");
+    FunctionLibrary library = shard.scripts.library(Bytes.utf8(LIBRARY));
+    assertThat(library.name()).isEqualTo("counters");
+    assertThat(library.functions())
+        .extracting(FunctionLibrary.Entry::name)
+        .containsExactly("add", "Peek");
+    assertThat(shard.call("#!lua name=x\nwhile true do end", "FCALL", "f", "0"))
+        .endsWith("FUNCTION LOAD timeout");
+  }
+
+  @Test
+  void cacheDropsWhatWasUsedLongestAgo() {
+    List<CompiledScript> compiled = new ArrayList<>();
+    for (int i = 0; i < 5; i++) {
+      compiled.add(shard.scripts.compile(Bytes.utf8("return " + i + " ".repeat(1_000_000))));
+      assertThat(shard.scripts.cached(compiled.getFirst().sha())).containsSame(compiled.getFirst());
+    }
+    assertThat(shard.scripts.cached(compiled.get(1).sha())).isEmpty();
+  }
+
+  private static Prefixes prefixes(String... names) {
+    return new Prefixes(Stream.of(names).map(Bytes::utf8).toList());
+  }
+}

@@ -1,0 +1,140 @@
+package dev.memdi.script;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Key;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Refusal;
+import dev.memdi.api.Result;
+import dev.memdi.api.Step;
+import dev.memdi.api.WriteBounds;
+import dev.memdi.api.codec.BurstEncoder;
+import dev.memdi.command.CommandException;
+import dev.memdi.command.ScriptKeys;
+import dev.memdi.command.registry.DataCommands;
+import dev.memdi.edge.resp.protocol.ReplyWriter;
+import dev.memdi.lua.LuaLimits;
+import dev.memdi.store.StateMachine;
+import dev.memdi.store.StoreRules;
+import io.netty.buffer.UnpooledByteBufAllocator;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** Runs scripts on one shard without a coordinator, so nothing is undone. Characters are bytes. */
+final class ScriptedShard implements ScriptKeys, ScriptHost {
+  static final int REPLY_BYTES = 4 << 20;
+  private static final WriteBounds BOUNDS = new WriteBounds(1 << 20, 32 << 20);
+
+  final List<Runnable> afterCommit = new ArrayList<>();
+  final List<String> published = new ArrayList<>();
+  final LuaScripts scripts;
+  ScriptRights rights = ScriptRights.ALL;
+  Function<Step, Optional<Refusal>> check = _ -> Optional.empty();
+  long nanosPerStep;
+  long seed = 7;
+  int version = 2;
+
+  private final StateMachine state = new StateMachine(0, 1 << 16, StoreRules.SOUND);
+  private long nanos;
+
+  ScriptedShard() {
+    this(LuaLimits.DEFAULT.steps());
+  }
+
+  ScriptedShard(long steps) {
+    scripts =
+        new LuaScripts(new LuaLimits(steps, 16 << 20, 1 << 20), REPLY_BYTES, this, () -> nanos);
+  }
+
+  /** The reply on the wire, with spaces for line breaks. A refusal starts with {@code refused}. */
+  String eval(String text, String... args) {
+    return command(
+        Stream.concat(Stream.of("EVAL", text, "0"), Stream.of(args)).toArray(String[]::new));
+  }
+
+  String command(String... words) {
+    return show(
+        () -> scripts.eval(scripts.compile(ScriptReplies.bytes(words[1])), request(words), this));
+  }
+
+  String call(String library, String... words) {
+    return show(() ->
+        scripts.call(
+            scripts.library(ScriptReplies.bytes(library)), words[1], request(words), this));
+  }
+
+  private ScriptRequest request(String... words) {
+    return ScriptRequest.of(
+        Stream.of(words).map(ScriptReplies::bytes).toList(), 0, 1_700_000_000_123L, seed, rights);
+  }
+
+  private String show(Supplier<Outcome> run) {
+    try {
+      Outcome outcome = run.get();
+      if (outcome instanceof Outcome.Refused(Refusal refusal)) {
+        return "refused " + CommandException.line(refusal);
+      }
+      ReplyWriter out = new ReplyWriter(version);
+      out.value(((Result.Replied) ((Outcome.Done) outcome).result()).value());
+      String wire =
+          out.toBuffer(new UnpooledByteBufAllocator(false)).toString(StandardCharsets.ISO_8859_1);
+      return wire.substring(0, wire.length() - 2).replace("\r\n", " ");
+    } catch (CommandException e) {
+      return "refused " + e.line();
+    }
+  }
+
+  @Override
+  public Outcome run(Step step) {
+    nanos += nanosPerStep;
+    long index = state.appliedIndex() + 1;
+    BurstEncoder encoder = new BurstEncoder(1, BOUNDS);
+    encoder.add(index, new Operation.Steps(List.of(), List.of(step)));
+    List<Outcome> outcomes = new ArrayList<>();
+    state.apply(
+        index,
+        0,
+        List.of(encoder.build(index)),
+        new StateMachine.OutcomeListener() {
+          @Override
+          public void answered(int burst, long sequence, Outcome outcome) {
+            outcomes.add(outcome);
+          }
+
+          @Override
+          public void expired(long untilMillis) {}
+        });
+    return DataCommands.outcome(outcomes.getFirst());
+  }
+
+  @Override
+  public List<Key> names(Bytes prefix, Optional<Key> after, int limit) {
+    Result.Page page = (Result.Page) state.read(new Operation.Names(prefix, after, limit), 0);
+    return page.entries().stream().map(Result.Entry::key).toList();
+  }
+
+  @Override
+  public void afterCommit(Runnable action) {
+    afterCommit.add(action);
+  }
+
+  @Override
+  public Optional<Refusal> refuse(Step step) {
+    return check.apply(step);
+  }
+
+  @Override
+  public long subscribers(boolean sharded, Bytes channel) {
+    return sharded ? 1 : 2;
+  }
+
+  @Override
+  public void publish(boolean sharded, Bytes channel, Bytes message) {
+    published.add(sharded + " " + channel.utf8() + " " + message.utf8());
+  }
+}
