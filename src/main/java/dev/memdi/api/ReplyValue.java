@@ -75,6 +75,11 @@ public sealed interface ReplyValue {
     public Blocked {
       retry = List.copyOf(retry);
     }
+
+    /** Whether the keys are in several shards. Then {@code seen} is above all true revisions. */
+    public boolean spansShards() {
+      return seen.index() >= 1L << 62;
+    }
   }
 
   /** How the protocol writes an aggregate. Snapshots have the ordinals, so they never change. */

@@ -16,9 +16,11 @@ import dev.memdi.api.Result;
 import dev.memdi.api.Step;
 import dev.memdi.client.protocol.ChangesQuestion;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -31,6 +33,9 @@ import org.jspecify.annotations.Nullable;
  * A Redis command of a network client. A blocking one is a series of attempts, with polls for a
  * change of its keys in between. Each attempt is a numbered write, so it takes an element exactly
  * once, whichever nodes it reaches. A wait never ends during an attempt. Thread-safe.
+ *
+ * <p>An attempt over several shards tells no revision. So the call asks each shard for its present
+ * one, and then tries again.
  */
 final class RemoteCall {
   private static final long PAUSE_MILLIS = 100;
@@ -44,6 +49,8 @@ final class RemoteCall {
 
   // guarded by this; no callback runs under the lock
   private final Set<Key> polled = new HashSet<>();
+  private final Map<Key, Long> reached = new HashMap<>(); // by their shards before the last attempt
+  private final Map<Key, Long> seen = new HashMap<>(); // revisions at which the keys had nothing
   private ReplyValue.@Nullable Blocked blocked; // by the last attempt that found nothing
   private @Nullable Outcome ending; // unless an attempt in flight finds something
   private boolean attempting = true;
@@ -118,6 +125,11 @@ final class RemoteCall {
       synchronized (this) {
         isFirst = blocked == null;
         blocked = now;
+        if (now.spansShards()) {
+          seen.putAll(reached);
+        } else {
+          keys().forEach(key -> seen.put(key, now.seen().index()));
+        }
       }
       if (isFirst && now.timeoutMillis() > 0) {
         Outcome nothing = new Outcome.Done(new Result.Replied(now.otherwise()), assurance);
@@ -148,10 +160,7 @@ final class RemoteCall {
     synchronized (this) {
       attempting = false;
       end = ending;
-      keyPositions.stream()
-          .map(at -> new Key(words.get(at)))
-          .filter(polled::add)
-          .forEach(unpolled::add);
+      keys().stream().filter(polled::add).forEach(unpolled::add);
     }
     if (end == null) {
       unpolled.forEach(key -> poll(key, 0));
@@ -160,14 +169,19 @@ final class RemoteCall {
     }
   }
 
-  private synchronized long seen() {
-    return blocked == null ? 0 : blocked.seen().index();
+  private List<Key> keys() {
+    return keyPositions.stream().map(at -> new Key(words.get(at))).toList();
+  }
+
+  /** -1 if it is not known, so that a poll asks for the present revision. */
+  private synchronized long seen(Key key) {
+    return seen.getOrDefault(key, -1L);
   }
 
   private void poll(Key key, long from) {
     int shard = HashSlot.shardOf(HashSlot.of(key), backend.shards());
     backend.ask(
-        ChangesQuestion.ofKey(shard, key, Math.max(from, seen() + 1)),
+        ChangesQuestion.ofKey(shard, key, Math.max(from, seen(key) + 1)),
         changes -> changed(key, changes),
         why -> end(new Outcome.Refused(why)));
   }
@@ -179,8 +193,12 @@ final class RemoteCall {
         polled.remove(key); // the poll after the attempt starts at what that has seen
         return;
       }
-      if (changes.gap() || changes.events().stream().anyMatch(e -> e.revision().index() > seen())) {
+      if (isNews(changes, seen(key))) {
         polled.remove(key);
+        reached.put(key, changes.next() - 1);
+        if (!seen.containsKey(key) && !reached.keySet().containsAll(keys())) {
+          return;
+        }
         attempting = true;
         retry = blocked.retry();
       }
@@ -193,6 +211,12 @@ final class RemoteCall {
     backend.submit(
         new Request(usual.operation(), usual.ack(), Consistency.LINEARIZABLE, usual.timeout()),
         this::answered);
+  }
+
+  private static boolean isNews(Changes changes, long seen) {
+    return seen < 0
+        ? changes.next() > 0
+        : changes.gap() || changes.events().stream().anyMatch(it -> it.revision().index() > seen);
   }
 
   private void end(Outcome end) {

@@ -151,6 +151,11 @@ public final class DirectReads {
     return current == null ? Optional.empty() : Optional.of(current.publishedTable);
   }
 
+  /** The last index that this node's replica has applied; -1 if there is no replica. */
+  public long appliedIndex() {
+    return table().map(PublishedTable::appliedIndex).orElse(-1L);
+  }
+
   /** How many linearizable reads were answered. */
   long served() {
     return served.sum();

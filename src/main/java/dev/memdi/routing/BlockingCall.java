@@ -4,6 +4,7 @@ import dev.memdi.api.Ack;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.CommandCall;
 import dev.memdi.api.Consistency;
+import dev.memdi.api.HashSlot;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
@@ -14,6 +15,7 @@ import dev.memdi.api.Step;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.KeySpec;
 import dev.memdi.command.registry.DataCommands;
+import dev.memdi.raft.DirectReads;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,6 +23,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,12 +38,30 @@ public final class BlockingCall {
 
   static final Refusal TIMED_OUT = new Refusal.Unavailable("the wait has timed out");
 
+  /** This node's access to the shards of a keyspace, for a call that waits in several of them. */
+  record KeyShards(List<ActorRef<ShardSession.Command>> sessions, List<DirectReads> reads) {
+
+    ActorRef<ShardSession.Command> sessionOf(Key key) {
+      return sessions.get(shardOf(key));
+    }
+
+    /** A revision that the key's shard has reached; -1 if this node has no replica of it. */
+    long reached(Key key) {
+      return reads.get(shardOf(key)).appliedIndex();
+    }
+
+    private int shardOf(Key key) {
+      return HashSlot.shardOf(HashSlot.of(key), sessions.size());
+    }
+  }
+
   private final Step.Call step;
   private final Request request;
   private final DataCommand command;
   private final List<Key> keys = new ArrayList<>(1);
   private Consumer<Outcome> whenDone;
   private Supplier<Optional<Refusal>> guard = Optional::empty;
+  private @Nullable KeyShards shards;
   private Runnable whenWaiting = () -> {};
   private volatile Runnable whenEnding = () -> {};
   private volatile @Nullable Refusal ending;
@@ -170,6 +191,16 @@ public final class BlockingCall {
     return step.writes()
         ? new Operation.Steps(List.of(), List.of(new Step.Call(call, true)))
         : new Operation.Call(call);
+  }
+
+  /** Its keys are in several of these shards, so a coordinator must run its attempts. */
+  void span(KeyShards ofKeyspace) {
+    shards = ofKeyspace;
+  }
+
+  /** Null if all its keys are in one shard. */
+  @Nullable KeyShards shards() {
+    return shards;
   }
 
   Optional<Refusal> refusal() {

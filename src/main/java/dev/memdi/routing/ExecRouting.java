@@ -105,12 +105,20 @@ record ExecRouting(int shards, Sender sender) {
         });
   }
 
+  /** An attempt of a blocking command, as the coordinator of shard 0 takes it. */
+  static Request ofAttempt(Request attempt) {
+    return attempt.of(
+        attempt.operation() instanceof Operation.Call(CommandCall call)
+            ? exec(List.of(new Step.Call(call, false)), false)
+            : new Operation.Exec((Operation.Steps) attempt.operation(), false));
+  }
+
   private static Operation.Exec exec(List<Step> steps, boolean needsRevisions) {
     return new Operation.Exec(new Operation.Steps(List.of(), steps), needsRevisions);
   }
 
   /** A read has no effect, whatever has become of it. */
-  private static Outcome ofRead(Outcome outcome) {
+  static Outcome ofRead(Outcome outcome) {
     return switch (outcome) {
       case Outcome.Done done -> new Outcome.Done(done.result(), new Assurance.Linearizable());
       case Outcome.Unknown(String why) -> new Outcome.Refused(new Refusal.Unavailable(why));

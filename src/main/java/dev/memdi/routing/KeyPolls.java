@@ -1,13 +1,17 @@
 package dev.memdi.routing;
 
+import dev.memdi.api.Changes;
 import dev.memdi.api.Key;
+import dev.memdi.raft.ReplicaRefs;
+import dev.memdi.raft.ShardReplica;
 import dev.memdi.raft.core.log.Peer;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BiConsumer;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The keys whose next change a {@link ShardSession} waits for, each with the first revision that
@@ -19,8 +23,10 @@ final class KeyPolls {
   private final Map<Key, Long> keys = new LinkedHashMap<>();
   private final Set<Key> unsent = new LinkedHashSet<>();
   private Optional<Peer> asked = Optional.empty();
+  private @Nullable ActorRef<Changes> replyTo; // the same for all polls
 
-  void add(Key key, long from) {
+  void add(Key key, long from, ActorRef<Changes> answersTo) {
+    replyTo = answersTo;
     if (from < keys.getOrDefault(key, Long.MAX_VALUE)) {
       keys.put(key, from);
       unsent.add(key);
@@ -43,12 +49,12 @@ final class KeyPolls {
   }
 
   /** Sends the polls that this leader does not have yet. */
-  void send(Peer leader, BiConsumer<Peer, Map<Key, Long>> sender) {
+  void send(Peer leader, ReplicaRefs refs) {
     if (!keys.isEmpty() && asked.filter(leader::equals).isEmpty()) {
       asked = Optional.of(leader);
       unsent.addAll(keys.keySet());
     }
-    while (!unsent.isEmpty()) {
+    while (replyTo != null && !unsent.isEmpty()) {
       Map<Key, Long> some = new LinkedHashMap<>();
       int bytes = 0;
       for (var each = unsent.iterator(); each.hasNext() && bytes < MESSAGE_BYTES; each.remove()) {
@@ -56,7 +62,7 @@ final class KeyPolls {
         some.put(key, keys.getOrDefault(key, 1L));
         bytes += key.bytes().length() + Long.BYTES;
       }
-      sender.accept(leader, some);
+      refs.replica(leader).tell(new ShardReplica.AwaitKeys(some, replyTo));
     }
   }
 }

@@ -21,6 +21,7 @@ import dev.memdi.api.Step;
 import dev.memdi.api.WriteBounds.Room;
 import dev.memdi.command.registry.DataCommands;
 import dev.memdi.raft.DirectReads;
+import dev.memdi.routing.BlockingCall.KeyShards;
 import dev.memdi.routing.OutcomeCollector.Part;
 import java.time.Duration;
 import java.util.List;
@@ -130,13 +131,20 @@ public final class ShardRouter implements Router {
   @Override
   public void block(BlockingCall call) {
     Request request = call.request();
+    boolean spans = hasCoordinators() && coordinators.isNeededFor(request.operation());
     if (keyspace.isLeaderless()
         || FeatureCheck.ofKeyspace(keyspace, request).isPresent()
-        || refuseAcrossShards(request.operation()).isPresent()) {
+        || (!spans && refuseAcrossShards(request.operation()).isPresent())) {
       submit(request, call::complete); // which refuses it
       return;
     }
-    var session = sessions.get(shardOf(request.operation().keys().getFirst()));
+    var session = sessions.get(spans ? 0 : shardOf(request.operation().keys().getFirst()));
+    if (spans) {
+      call.span(new KeyShards(sessions, reads));
+    }
+    if (spans && request.operation() instanceof Operation.Read) {
+      call.observe(whenDone -> outcome -> whenDone.accept(ExecRouting.ofRead(outcome)));
+    }
     call.observe(whenDone -> answer(request, whenDone));
     call.whenEnding(() -> session.tell(new ShardSession.EndWait(call)));
     session.tell(new ShardSession.Block(call));

@@ -24,6 +24,7 @@ import dev.memdi.raft.ReplicaRefs;
 import dev.memdi.raft.Replicator;
 import dev.memdi.raft.ShardReplica;
 import dev.memdi.raft.core.log.Peer;
+import dev.memdi.routing.BlockingCall.KeyShards;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -36,6 +37,7 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends this node's operations on one shard to the shard's leader, in bursts, and repeats them
@@ -84,6 +86,11 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
   /** The keyspace of that name was dropped, and this shard with it. */
   public record Dropped(String keyspace) implements Command {}
 
+  /** The session of shard 0 has a call that waits for a key of this shard. */
+  private record PollKey(Key key, long from, ActorRef<Changes> replyTo) implements Command {}
+
+  private record EndPoll(Key key) implements Command {}
+
   private record Ended() implements Command {}
 
   private record Answered(Answers answers) implements Command {}
@@ -119,6 +126,7 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
   private final ActorRef<Answers> answersTo;
   private final ActorRef<RejectedBurst> rejectionsTo;
   private final KeyPolls polls = new KeyPolls();
+  private final KeyPolls pollsOfFirstShard = new KeyPolls();
   private final WaitingCalls calls;
   private final ActorRef<Changes> changesTo;
   private boolean checking; // the timer for LEADER_CHECK runs
@@ -154,7 +162,7 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
     this.answersTo = context.messageAdapter(Answers.class, Answered::new);
     this.rejectionsTo = context.messageAdapter(RejectedBurst.class, Rejected::new);
     this.changesTo = context.messageAdapter(Changes.class, KeysChanged::new);
-    this.calls = new WaitingCalls(new CallsHost(), pending, polls, clock, waiting);
+    this.calls = new WaitingCalls(new CallsHost(), pending, clock, waiting);
   }
 
   /**
@@ -186,6 +194,11 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
       case Submit submit -> submit(submit);
       case Block block -> calls.add(block.call());
       case EndWait end -> calls.end(end.call());
+      case PollKey poll -> {
+        pollsOfFirstShard.add(poll.key(), poll.from(), poll.replyTo());
+        flushSoon();
+      }
+      case EndPoll end -> pollsOfFirstShard.remove(end.key());
       case KeysChanged(Changes changes) ->
           changes.events().forEach(event -> calls.changed(event.key(), event.revision().index()));
       case Due due -> due.task().run();
@@ -251,16 +264,15 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
       Peer replica = search.hasReplica() ? self : search.leader().orElseGet(search::someNode);
       refs.replicator(replica).tell(new Replicator.ReadLocal(local.get(), answersTo));
     }
-    if (!checking && polls.any().isPresent()) {
+    if (!checking && anyPolled().isPresent()) {
       checking = true;
       timers.startSingleTimer(polls, new Due(this::checkPolls), LEADER_CHECK);
     }
     if (search.leader().isEmpty()) {
       return;
     }
-    polls.send(
-        search.leader().get(),
-        (leader, keys) -> refs.replica(leader).tell(new ShardReplica.AwaitKeys(keys, changesTo)));
+    polls.send(search.leader().get(), refs);
+    pollsOfFirstShard.send(search.leader().get(), refs);
     ActorRef<Replicator.Command> replicator = refs.replicator(search.leader().get());
     for (WriteBursts.WriteBurst burst : pending.writeBursts(now)) {
       sender.send(
@@ -282,9 +294,9 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
   private void checkPolls() {
     checking = false;
     if (++checks % CHECKS_PER_POLL == 0) {
-      polls.repeat();
+      repeatPolls();
     }
-    Optional<Key> key = polls.any();
+    Optional<Key> key = anyPolled();
     if (key.isPresent() && search.leaderOfReplica().isEmpty()) {
       Operation probe = new Operation.Contains(key.get());
       submit(
@@ -294,7 +306,35 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
     sendWaiting();
   }
 
+  private Optional<Key> anyPolled() {
+    Optional<Key> own = polls.any();
+    return own.isPresent() ? own : pollsOfFirstShard.any();
+  }
+
+  private void repeatPolls() {
+    polls.repeat();
+    pollsOfFirstShard.repeat();
+  }
+
   private final class CallsHost implements WaitingCalls.Host {
+    @Override
+    public void poll(@Nullable KeyShards shards, Key key, long from) {
+      if (shards == null || shards.sessionOf(key).equals(getContext().getSelf())) {
+        polls.add(key, from, changesTo);
+      } else {
+        shards.sessionOf(key).tell(new PollKey(key, from, changesTo));
+      }
+    }
+
+    @Override
+    public void endPoll(@Nullable KeyShards shards, Key key) {
+      if (shards == null || shards.sessionOf(key).equals(getContext().getSelf())) {
+        polls.remove(key);
+      } else {
+        shards.sessionOf(key).tell(new EndPoll(key));
+      }
+    }
+
     @Override
     public void flushSoon() {
       ShardSession.this.flushSoon();
@@ -334,7 +374,7 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
   private void leaderChanged(LeaderChange change) {
     if (search.replicaReported(change, clock.nanos())) {
       pending.sendAllAgain(); // whatever node is asked next
-      polls.repeat();
+      repeatPolls();
       sendWaiting();
     }
   }

@@ -14,6 +14,7 @@ import dev.memdi.api.Step;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.registry.DataCommands;
+import dev.memdi.routing.BlockingCall.KeyShards;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -34,6 +35,9 @@ import org.jspecify.annotations.Nullable;
  * that. While the latter is higher, the queue is <i>awake</i>, and its first calls make attempts.
  * Otherwise {@link KeyPolls} asks the leader for the next change. So no change is missed, in
  * whatever order answers arrive.
+ *
+ * <p>Calls with keys in several shards wait in the session of shard 0, whose coordinator runs their
+ * attempts. The revisions of a queue are always those of its key's shard.
  */
 final class WaitingCalls {
   /** The services of the session. */
@@ -42,6 +46,11 @@ final class WaitingCalls {
     void flushSoon();
 
     void sendWaiting();
+
+    /** Asks for the next change of a key. {@code shards} is null for a key of this session. */
+    void poll(@Nullable KeyShards shards, Key key, long from);
+
+    void endPoll(@Nullable KeyShards shards, Key key);
 
     /** Runs a task on the session's thread. It replaces an earlier one with that key. */
     void schedule(Object key, Duration delay, Runnable task);
@@ -52,11 +61,12 @@ final class WaitingCalls {
   private static final class Waiter {
     final BlockingCall call;
     final long sinceNanos;
-    final Map<Queue, Long> queues = new LinkedHashMap<>(2); // their changes before the attempt
+    final Map<Queue, Long> queues = new LinkedHashMap<>(2); // revisions before the attempt
     ReplyValue.@Nullable Blocked blocked; // by the last attempt that found nothing
     @Nullable Assurance assurance; // of that attempt
     long sequence; // of the attempt in flight, or 0
     boolean busy; // with an attempt, or with the pause after one
+    boolean stalled; // one of its shards does not answer, so others need not wait for it
 
     Waiter(BlockingCall call, long sinceNanos) {
       this.call = call;
@@ -71,6 +81,7 @@ final class WaitingCalls {
     final List<Waiter> untried = new ArrayList<>(); // they arrived while it was awake
     long empty = -1; // until an attempt has found nothing; a new replica is at revision 0
     long changed = -1;
+    boolean tried; // an attempt has found nothing, if only at an unknown revision
     int served; // since it woke up; so many attempts may be in flight
 
     Queue(Key key, Object kind) {
@@ -93,20 +104,19 @@ final class WaitingCalls {
 
   private final Host host;
   private final PendingRequests pending;
-  private final KeyPolls polls;
   private final Clock clock;
   private final LongAdder waiting;
   private final Map<BlockingCall, Waiter> waiters = new LinkedHashMap<>();
   private final Map<Key, Map<Object, Queue>> queues = new LinkedHashMap<>();
   private final SequencedSet<Queue> touched = new LinkedHashSet<>();
+  private @Nullable KeyShards shards; // from the first call over several shards on
 
   /**
    * @param waiting counts the calls that have found nothing
    */
-  WaitingCalls(Host host, PendingRequests pending, KeyPolls polls, Clock clock, LongAdder waiting) {
+  WaitingCalls(Host host, PendingRequests pending, Clock clock, LongAdder waiting) {
     this.host = host;
     this.pending = pending;
-    this.polls = polls;
     this.clock = clock;
     this.waiting = waiting;
   }
@@ -115,6 +125,7 @@ final class WaitingCalls {
   void add(BlockingCall call) {
     Waiter waiter = new Waiter(call, clock.nanos());
     waiters.put(call, waiter);
+    shards = call.shards() == null ? shards : call.shards();
     Object kind = call.kind();
     boolean behind = false;
     for (Key key : call.keys()) {
@@ -162,7 +173,7 @@ final class WaitingCalls {
 
   /** The leader reports that a key may have changed at that revision. */
   void changed(Key key, long revision) {
-    polls.remove(key);
+    host.endPoll(shards, key);
     for (Queue queue : queues.getOrDefault(key, Map.of()).values()) {
       queue.changed = Math.max(queue.changed, revision);
       touch(queue);
@@ -232,15 +243,19 @@ final class WaitingCalls {
       Queue queue = touched.removeFirst();
       if (queue.isAwake()) {
         int most = Math.clamp(queue.served, 1, MOST_IN_FLIGHT);
-        queue.waiters.stream().limit(most).toList().forEach(this::attempt);
+        queue.waiters.stream()
+            .filter(it -> !it.stalled)
+            .limit(most)
+            .toList()
+            .forEach(this::attempt);
         queue.untried.removeIf(waiter -> waiter.busy || !queue.waiters.contains(waiter));
         continue;
       }
       queue.served = 0;
       queue.untried.stream().filter(each -> each.blocked == null).toList().forEach(this::attempt);
       queue.untried.clear();
-      if (queue.empty >= 0 && !queue.waiters.isEmpty()) {
-        polls.add(queue.key, queue.empty + 1);
+      if (queue.tried && !queue.waiters.isEmpty()) {
+        host.poll(shards, queue.key, queue.empty + 1);
       }
     }
   }
@@ -262,6 +277,8 @@ final class WaitingCalls {
     }
     Request request =
         blocked == null ? call.request() : call.retry(blocked.retry(), clock.epochMillis());
+    KeyShards spanned = call.shards();
+    request = spanned == null ? request : ExecRouting.ofAttempt(request);
     Optional<Refusal> refusal = blocked == null ? Optional.empty() : call.refusal();
     if (refusal.isEmpty()) {
       refusal = pending.add(request.within(FOREVER), clock.nanos(), it -> answered(waiter, it));
@@ -272,20 +289,27 @@ final class WaitingCalls {
     }
     waiter.busy = true;
     waiter.sequence = pending.lastSequence();
-    waiter.queues.replaceAll((queue, _) -> queue.changed);
+    waiter.queues.replaceAll(
+        (queue, _) -> Math.max(queue.changed, spanned == null ? -1 : spanned.reached(queue.key)));
     host.flushSoon();
   }
 
   private void answered(Waiter waiter, Outcome ofAttempt) {
+    Outcome outcome = BlockingCall.ofStep(ofAttempt);
+    waiter.stalled =
+        waiter.sequence != 0
+            && waiter.call.shards() != null
+            && outcome instanceof Outcome.Refused(Refusal.Unavailable why)
+            && !why.equals(BlockingCall.CANCELLED);
     waiter.busy = false;
     waiter.sequence = 0;
-    Outcome outcome = BlockingCall.ofStep(ofAttempt);
     switch (outcome) {
       case Outcome.Done(Result.Replied(ReplyValue.Blocked blocked), Assurance assurance) -> {
         waiter.assurance = assurance;
         foundNothing(waiter, blocked);
       }
       case Outcome.Done(Result.Many _, _) -> {} // it was withdrawn in time
+      case Outcome.Refused _ when waiter.stalled -> pause(waiter);
       case Outcome.Refused(Refusal refusal) when waitsOn(waiter, refusal) -> {}
       default -> {
         waiter.queues.keySet().forEach(queue -> queue.served++);
@@ -303,9 +327,11 @@ final class WaitingCalls {
   private void foundNothing(Waiter waiter, ReplyValue.Blocked blocked) {
     boolean isFirst = waiter.blocked == null;
     waiter.blocked = blocked;
-    long seen = blocked.seen().index();
-    waiter.queues.forEach(
-        (queue, before) -> queue.empty = Math.max(queue.empty, Math.max(seen, before)));
+    long seen = waiter.call.shards() == null ? blocked.seen().index() : -1;
+    waiter.queues.forEach((queue, before) -> {
+      queue.empty = Math.max(queue.empty, Math.max(seen, before));
+      queue.tried = true;
+    });
     if (isFirst) {
       waiting.increment();
       waiter.call.beginsToWait();
@@ -331,14 +357,7 @@ final class WaitingCalls {
       return refusal.equals(BlockingCall.CANCELLED);
     }
     if (refusal instanceof Refusal.Busy busy && !busy.isLackOfRoom()) {
-      waiter.busy = true;
-      host.schedule(
-          waiter,
-          PAUSE,
-          () -> {
-            waiter.busy = false;
-            waiter.queues.keySet().forEach(this::touch);
-          });
+      pause(waiter);
       return true;
     }
     // as in Redis, a key of another type wakes nobody, but it fails a call that another key wakes
@@ -351,6 +370,20 @@ final class WaitingCalls {
     }
     wrong.forEach(it -> it.empty = Math.max(it.empty, waiter.queues.getOrDefault(it, 0L)));
     return true;
+  }
+
+  private void pause(Waiter waiter) {
+    waiter.busy = true;
+    host.schedule(
+        waiter,
+        PAUSE,
+        () -> {
+          waiter.busy = false;
+          waiter.queues.keySet().forEach(this::touch);
+          if (waiter.stalled) {
+            attempt(waiter);
+          }
+        });
   }
 
   private static boolean isOtherType(Refusal refusal, Key key) {
@@ -380,7 +413,7 @@ final class WaitingCalls {
       ofKey.remove(queue.kind);
       if (ofKey.isEmpty()) {
         queues.remove(queue.key);
-        polls.remove(queue.key);
+        host.endPoll(shards, queue.key);
       }
     }
     if (waiter.blocked != null) {

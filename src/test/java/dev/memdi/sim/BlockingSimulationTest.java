@@ -2,9 +2,12 @@ package dev.memdi.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Key;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.routing.BlockingCall;
+import dev.memdi.routing.Router;
 import dev.memdi.sim.engine.FaultKind;
 import dev.memdi.sim.engine.FaultPlan;
 import dev.memdi.sim.engine.FaultScript;
@@ -35,6 +38,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("long")
 class BlockingSimulationTest {
   private static final Scenario SCENARIO = Scenario.threeNodes().ofOneShard();
+  private static final Scenario SEVERAL_SHARDS = Scenario.threeNodes().ofShards(3);
 
   static LongStream seeds() {
     return Seeds.any(1, 3);
@@ -50,6 +54,12 @@ class BlockingSimulationTest {
   @MethodSource("seeds")
   void onDisk(long seed) {
     run(seed, SCENARIO.onDisk(), false);
+  }
+
+  @ParameterizedTest(name = "seed {0}")
+  @MethodSource("seeds")
+  void overSeveralShards(long seed) {
+    run(seed, seed % 2 == 0 ? SEVERAL_SHARDS.onDisk() : SEVERAL_SHARDS, false);
   }
 
   @Test
@@ -74,11 +84,13 @@ class BlockingSimulationTest {
           }
         };
     assertCaught(SCENARIO.with(Bug.of("misses changes", bent)), false, "sleeps beside");
+    assertCaught(SEVERAL_SHARDS.with(Bug.of("misses changes", bent)), false, "sleeps beside");
   }
 
   @Test
   void aTimeoutThatIgnoresTheAttemptInFlightIsNoticed() {
     assertCaught(SCENARIO, true, "is lost");
+    assertCaught(SEVERAL_SHARDS, true, "is lost");
   }
 
   private static void assertCaught(Scenario scenario, boolean impatient, String check) {
@@ -104,7 +116,7 @@ class BlockingSimulationTest {
       Queues queues = new Queues(world, cluster, gateway, impatient);
       Nemesis nemesis =
           new Nemesis(world, cluster::start)
-              .target(() -> cluster.leaderOf(0))
+              .target(() -> cluster.leaderOf(world.random().nextInt(scenario.shards())))
               .mayCrash(node -> node != gateway && cluster.mayDie(node));
       List<String> names = world.nodes().stream().map(SimNode::name).toList();
       FaultPlan plan =
@@ -117,7 +129,8 @@ class BlockingSimulationTest {
       queues.play();
       for (int kills = 0; kills < 2 || queues.acknowledged.size() < 100; ) {
         world.run(Duration.ofSeconds(5));
-        SimNode leader = cluster.leaderOf(0).filter(cluster::mayDie).orElse(null);
+        SimNode leader =
+            cluster.leaderOf(kills % scenario.shards()).filter(cluster::mayDie).orElse(null);
         if (leader != null) {
           leader.kill();
           world.run(Duration.ofSeconds(2));
@@ -153,6 +166,7 @@ class BlockingSimulationTest {
    */
   private static final class Queues {
     private static final List<String> GROUPS = List.of("a", "b");
+    private static final List<String> STREAMS = List.of("stream", "events");
 
     private final World world;
     private final Cluster cluster;
@@ -174,8 +188,16 @@ class BlockingSimulationTest {
       this.impatient = impatient;
       this.clients = new QueueClients(world);
       this.random = world.random().split();
-      GROUPS.forEach(
-          group -> clients.call(this.gateway, "XGROUP CREATE stream " + group + " 0 MKSTREAM"));
+      Router router = this.gateway.routers().byDefault();
+      for (List<String> pair : List.of(List.of("high", "low"), STREAMS)) {
+        assertThat(pair.stream().map(key -> router.shardOf(new Key(Bytes.utf8(key)))).distinct())
+            .hasSize(Math.min(2, router.shards()));
+      }
+      for (String group : GROUPS) {
+        STREAMS.forEach(key ->
+            clients.call(this.gateway, "XGROUP CREATE %s %s 0 MKSTREAM".formatted(key, group)));
+      }
+      consume(this.gateway, "", "BLPOP low 0.2");
       for (int i = 0; i < 2; i++) {
         consume(this.gateway, "", "BLPOP high low 0");
         consume(this.gateway, "", "BRPOP low high 0.05");
@@ -196,7 +218,7 @@ class BlockingSimulationTest {
         consume(life, "", "BLMOVE jobs %s LEFT RIGHT 0".formatted(name));
         consume(life, "", "BLMOVE jobs %s LEFT RIGHT 0.3".formatted(name));
         for (String group : GROUPS) {
-          String read = "XREADGROUP GROUP %s %s COUNT 2 BLOCK %d STREAMS stream >";
+          String read = "XREADGROUP GROUP %s %s COUNT 2 BLOCK %d STREAMS stream events > >";
           consume(life, group, read.formatted(group, name, group.equals("a") ? 0 : 400));
         }
       }
@@ -248,12 +270,16 @@ class BlockingSimulationTest {
         case 0 -> push("RPUSH high " + element, List.of(element));
         case 1 -> push("LPUSH low %s %1$s+".formatted(element), List.of(element, element + "+"));
         case 2 -> push("RPUSH jobs %s %1$s+".formatted(element), List.of(element, element + "+"));
-        case 3 -> push("XADD stream * f " + element, GROUPS.stream().map(element::concat).toList());
+        case 3 ->
+            push(
+                "XADD %s * f %s".formatted(STREAMS.get(count % 2), element),
+                GROUPS.stream().map(element::concat).toList());
         default -> { // neither a timeout nor a later push hides a lost wake-up here
           String key = "reply" + count;
           Cluster.Life life = anyLife();
           sleepers.put(key, life);
-          var _ = clients.block(life, "BLPOP " + key + " 0", _ -> sleepers.remove(key));
+          String keys = random.nextBoolean() ? key : "unused%d %s".formatted(count % 3, key);
+          var _ = clients.block(life, "BLPOP " + keys + " 0", _ -> sleepers.remove(key));
           world.schedule(
               Duration.ofNanos(random.nextLong(1L << (20 + random.nextInt(12)))),
               () -> push("RPUSH " + key + " x", List.of()));
@@ -291,7 +317,7 @@ class BlockingSimulationTest {
       consumers.forEach((name, life) -> {
         List<String> taken = new ArrayList<>(read("LRANGE " + name + " 0 -1"));
         for (String group : GROUPS) {
-          read("XREADGROUP GROUP %s %s STREAMS stream 0".formatted(group, name))
+          read("XREADGROUP GROUP %s %s STREAMS stream events 0 0".formatted(group, name))
               .forEach(element -> taken.add(element + group));
         }
         kept.addAll(taken);

@@ -75,7 +75,11 @@ record Scenario(
   }
 
   Scenario ofOneShard() {
-    return new Scenario(nodes, replicas, 1, clients, trouble, durability, beside, bug, tables);
+    return ofShards(1);
+  }
+
+  Scenario ofShards(int count) {
+    return new Scenario(nodes, replicas, count, clients, trouble, durability, beside, bug, tables);
   }
 
   /** Returns this scenario with a log on each node's disk, and with disk faults. */

@@ -74,7 +74,7 @@ public final class WaitedKeys {
             Key key = new Key(change.key());
             if (change.revision() >= fresh.getOrDefault(key, Long.MAX_VALUE) && helps(causes)) {
               fresh.remove(key);
-              tell(replyTo, key, change.revision());
+              tell(replyTo, key, source.appliedIndex()); // so no later change is told again
             }
           });
     }
