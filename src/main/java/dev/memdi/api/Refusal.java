@@ -63,7 +63,8 @@ public sealed interface Refusal {
   record CrossShard() implements Refusal {
     @Override
     public String message() {
-      return "the keys of a batch must lie in one shard: give them a common {hash tag}";
+      return "the keys are in different shards, and the keyspace has no leaders or a node has an"
+          + " earlier version: give them a common {hash tag}";
     }
   }
 

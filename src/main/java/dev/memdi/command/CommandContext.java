@@ -60,8 +60,16 @@ public interface CommandContext {
     return new CommandException(Refusal.Invalid.needsLeader("this command"));
   }
 
-  /** Throws unless the keys lie in one shard. */
-  default void inOneShard(List<Key> keys) {
+  /** Whether a command can use keys of any shards atomically. */
+  default boolean allowsAnyKeys() {
+    return true;
+  }
+
+  /** Throws unless the keys can be used together atomically. */
+  default void requireTogether(List<Key> keys) {
+    if (allowsAnyKeys()) {
+      return;
+    }
     int shard = shardOf(keys.getFirst());
     if (keys.stream().anyMatch(key -> shardOf(key) != shard)) {
       throw new CommandException(new Refusal.CrossShard());

@@ -73,9 +73,7 @@ public final class CommandException extends RuntimeException {
     return switch (refusal) {
       case Refusal.NotAnInteger _ -> "ERR value is not an integer or out of range";
       case Refusal.Overflow _ -> "ERR increment or decrement would overflow";
-      case Refusal.CrossShard _ ->
-          "CROSSSLOT Keys in request are in different shards: give them a common {hash tag},"
-              + " or use a keyspace with one shard";
+      case Refusal.CrossShard _ -> "CROSSSLOT " + refusal.message();
       case Refusal.Busy busy when busy.equals(Refusal.Busy.FULL) ->
           "OOM command not allowed when used memory > 'maxmemory'."; // clients search for this text
       case Refusal.Busy busy when busy.isLackOfRoom() -> "OOM " + busy.message();

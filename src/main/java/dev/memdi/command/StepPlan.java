@@ -6,7 +6,7 @@ import dev.memdi.api.Step;
 import java.util.List;
 import java.util.function.Function;
 
-/** The steps of a command, each within one shard, and the reply to their outcomes. */
+/** The steps of a command, and the reply to their outcomes. */
 public record StepPlan(List<Step> steps, Function<StepAnswers, ReplyValue> reply) {
   public static StepPlan one(Step step, Function<StepAnswers, ReplyValue> reply) {
     return new StepPlan(List.of(step), reply);

@@ -67,9 +67,7 @@ public final class CommandSubmission {
           new Refusal.Invalid(
               "the command has %d keys, and may have %d".formatted(keys.size(), mostKeys)));
     }
-    return keys.stream().mapToInt(router::shardOf).distinct().count() > 1
-        ? Optional.of(new Refusal.CrossShard())
-        : FeatureCheck.ofCluster(router, operation);
+    return FeatureCheck.ofCluster(router, operation);
   }
 
   private static Outcome unblocked(Outcome outcome) {

@@ -13,6 +13,7 @@ import dev.memdi.command.registry.DataCommands;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Sends operations to coordinators: scripts, and atomic operations on keys of several shards. The
@@ -20,9 +21,37 @@ import java.util.function.Consumer;
  *
  * @param sender submits a request to a shard
  */
-record ExecRouting(int shards, Sender sender) {
+public record ExecRouting(int shards, Sender sender) {
   interface Sender {
     void send(int shard, Request request, Consumer<Outcome> whenDone);
+  }
+
+  /** Whether the steps of one command need a coordinator to be atomic. */
+  public static boolean isNeededFor(List<Step> steps, Router router) {
+    Step first = steps.isEmpty() ? null : steps.getFirst();
+    if (steps.size() == 1 && (first instanceof Step.Make || first instanceof Step.Look)) {
+      return false; // most commands by far
+    }
+    Key home = null;
+    for (Step step : steps) {
+      if (mayLeaveItsShard(step, router.shards())) {
+        return true;
+      }
+      for (Key key : step.keys()) {
+        if (home == null) {
+          home = key;
+        } else if (!key.equals(home) && router.shardOf(key) != router.shardOf(home)) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  /** The same for a transaction, whose checks may be in other shards than its steps. */
+  public static boolean isNeededFor(Operation.Steps all, Router router) {
+    Stream<Step> checks = all.checks().stream().map(check -> new Step.Peek(check.key()));
+    return isNeededFor(Stream.concat(checks, all.steps().stream()).toList(), router);
   }
 
   /** Whether an operation must be atomic, and no shard can execute it alone. */
@@ -30,26 +59,28 @@ record ExecRouting(int shards, Sender sender) {
     return switch (operation) {
       case Operation.Exec _ -> true;
       case Operation.Batch _ -> !isOfOneShard(operation.keys());
-      case Operation.Call(CommandCall call) -> !isOfOneShard(call.keys()) || hasFarPatterns(call);
+      case Operation.Call(CommandCall call) ->
+          !isOfOneShard(call.keys()) || hasFarPatterns(call, shards);
       case Operation.ReadEach each ->
           !isOfOneShard(each.keys()) || each.reads().stream().anyMatch(this::isNeededFor);
       case Operation.Steps all ->
-          !isOfOneShard(all.keys()) || all.steps().stream().anyMatch(this::mayLeaveItsShard);
+          !isOfOneShard(all.keys())
+              || all.steps().stream().anyMatch(step -> mayLeaveItsShard(step, shards));
       default -> false;
     };
   }
 
-  private boolean mayLeaveItsShard(Step step) {
+  private static boolean mayLeaveItsShard(Step step, int shards) {
     return switch (step) {
       case Step.Script _ -> true;
-      case Step.Call(CommandCall call, _) -> hasFarPatterns(call);
-      case Step.OnStrings outer -> mayLeaveItsShard(outer.step());
-      case Step.AsOf outer -> mayLeaveItsShard(outer.step());
+      case Step.Call(CommandCall call, _) -> hasFarPatterns(call, shards);
+      case Step.OnStrings outer -> mayLeaveItsShard(outer.step(), shards);
+      case Step.AsOf outer -> mayLeaveItsShard(outer.step(), shards);
       default -> false;
     };
   }
 
-  private boolean hasFarPatterns(CommandCall call) {
+  private static boolean hasFarPatterns(CommandCall call, int shards) {
     return DataCommands.refusePatterns(call, shards).isPresent();
   }
 

@@ -35,8 +35,7 @@ public final class KeyCommands {
 
   public static List<DataCommand> rows() {
     return List.of(
-        write("del", -2, KeyCommands::del, "Deletes keys; atomic for the keys of one shard")
-            .keys(DELETED),
+        write("del", -2, KeyCommands::del, "Deletes keys").keys(DELETED),
         write("unlink", -2, KeyCommands::del, "The same as DEL").keys(DELETED).fast(),
         read("exists", -2, KeyCommands::exists, "Returns how many of the keys exist")
             .keys(KeySpec.range(1, -1, 1, KeySpec.Access.READ))
@@ -50,18 +49,12 @@ public final class KeyCommands {
                 KeyCommands::type,
                 "Returns the type of a key: string, hash, set, or none if it does not exist")
             .fast(),
-        write("rename", 3, KeyCommands::rename, "Renames a key within its shard").keys(MOVED),
-        write(
-                "renamenx",
-                3,
-                KeyCommands::renamenx,
-                "Renames a key within its shard if the new name does not exist")
+        write("rename", 3, KeyCommands::rename, "Renames a key").keys(MOVED),
+        write("renamenx", 3, KeyCommands::renamenx, "Renames a key if the new name does not exist")
             .keys(MOVED)
             .fast(),
         update("move", 3, KeyCommands::moveToDatabase, "Moves a key to another database").fast(),
-        write("copy", -3, KeyCommands::copy, "Copies a key within its shard; DB, REPLACE")
-            .keys(FROM_TO)
-            .denyOom());
+        write("copy", -3, KeyCommands::copy, "Copies a key; DB, REPLACE").keys(FROM_TO).denyOom());
   }
 
   /** Commands that Redis does not have. */
@@ -140,7 +133,7 @@ public final class KeyCommands {
   private static Step move(Words in, boolean replace) {
     Key from = in.key(1);
     Key to = in.key(2);
-    in.context().inOneShard(List.of(from, to));
+    in.context().requireTogether(List.of(from, to));
     return new Step.Copy(from, to, true, replace);
   }
 
@@ -175,7 +168,7 @@ public final class KeyCommands {
     if (copy.from().equals(copy.to())) {
       throw new CommandException("ERR source and destination objects are the same");
     }
-    in.context().inOneShard(copy.keys());
+    in.context().requireTogether(copy.keys());
     return StepPlan.one(copy, StepAnswers::oneIfHeld);
   }
 

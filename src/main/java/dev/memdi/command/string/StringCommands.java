@@ -71,10 +71,8 @@ public final class StringCommands {
                 "Returns the values of keys; atomic for the keys of one shard")
             .keys(KeySpec.range(1, -1, 1, KeySpec.Access.READ))
             .fast(),
-        write("mset", -3, StringCommands::mset, "Sets keys; atomic for the keys of one shard")
-            .keys(PAIRS)
-            .denyOom(),
-        write("msetnx", -3, StringCommands::msetnx, "Sets keys of one shard if none of them exists")
+        write("mset", -3, StringCommands::mset, "Sets keys").keys(PAIRS).denyOom(),
+        write("msetnx", -3, StringCommands::msetnx, "Sets keys if none of them exists")
             .keys(PAIRS)
             .denyOom(),
         write(
@@ -160,11 +158,12 @@ public final class StringCommands {
                 IntStream.range(0, answers.size()).mapToObj(answers::valueIfString).toList()));
   }
 
-  /** Sets several keys; atomic for the keys of one shard. */
+  /** Sets several keys; shard by shard where they can't be used together. */
   private static StepPlan mset(Words in) {
     Map<Integer, List<Operation.Change>> shards = new TreeMap<>();
+    boolean together = in.context().allowsAnyKeys();
     for (Operation.Set set : pairs(in)) {
-      int shard = in.context().shardOf(set.key());
+      int shard = together ? 0 : in.context().shardOf(set.key());
       shards.computeIfAbsent(shard, _ -> new ArrayList<>()).add(set);
     }
     if (shards.size() > 1) {
@@ -183,7 +182,7 @@ public final class StringCommands {
   private static StepPlan msetnx(Words in) {
     List<Operation.Set> sets = pairs(in);
     List<Key> keys = sets.stream().map(Operation.Set::key).toList();
-    in.context().inOneShard(keys);
+    in.context().requireTogether(keys);
     List<Operation.Check> checks =
         keys.stream().map(key -> new Operation.Check(key, Condition.ABSENT)).toList();
     Step step = new Step.Together(new Operation.Batch(checks, List.copyOf(sets)));

@@ -19,6 +19,7 @@ import dev.memdi.edge.resp.protocol.ReplyWriter;
 import dev.memdi.edge.resp.protocol.RequestQueue;
 import dev.memdi.edge.resp.protocol.WireRequest;
 import dev.memdi.routing.BlockingCall;
+import dev.memdi.routing.ExecRouting;
 import dev.memdi.routing.Router;
 import io.netty.channel.ChannelHandlerContext;
 import java.util.ArrayList;
@@ -204,7 +205,9 @@ final class CommandPipeline {
       Router.@Nullable Glance[] glances,
       ReplyWriter out,
       List<Supplier<Reply>> waiting) {
-    Outcome outcome = waiting.isEmpty() ? glance(keyed.steps(), batch.options(), glances) : null;
+    boolean coordinated = needsCoordinator(keyed.steps());
+    Outcome outcome =
+        waiting.isEmpty() && !coordinated ? glance(keyed.steps(), batch.options(), glances) : null;
     if (outcome != null) {
       writeReply(keyed.replyTo(new StepAnswers(outcome)), out);
       return;
@@ -213,9 +216,17 @@ final class CommandPipeline {
     if (refusal.isPresent()) { // checked here, or the router would refuse the whole batch
       waiting.add(() -> Reply.error(CommandException.line(refusal.get())));
     } else {
-      int number = batch.add(keyed.steps());
+      int number = coordinated ? batch.addForCoordinator(keyed.steps()) : batch.add(keyed.steps());
       waiting.add(() -> keyed.replyTo(batch.answers(number)));
     }
+  }
+
+  /** A client that accepts stale reads gets {@code MGET} and {@code EXISTS} shard by shard. */
+  private boolean needsCoordinator(List<Step> steps) {
+    return ExecRouting.isNeededFor(steps, client.router())
+        && backend.usesCoordinators(client)
+        && (client.readsAtLeaders()
+            || !steps.stream().allMatch(s -> s instanceof Step.Look || s instanceof Step.Peek));
   }
 
   private void runAlone(Plan plan, ReplyWriter out) {

@@ -63,14 +63,17 @@ class SortPatternsTest {
   }
 
   @Test
-  void withSeveralShardsAPatternNeedsTheTagOfTheKey() {
+  void patternsReachKeysOfAllShards() {
     try (RawRespClient client = RespNode.sharedOne().raw(0)) {
       client.call("RPUSH", "{sorted}k", "1");
       client.call("SET", "{sorted}w1", "found");
       assertThat(client.call("SORT", "{sorted}k", "BY", "no", "GET", "#", "GET", "{sorted}w*"))
           .contains("found");
-      for (String pattern : List.of("w*", "{other}*", "*{sorted}", "{sorted*}")) {
-        assertThat(client.call("SORT_RO", "{sorted}k", "BY", pattern)).startsWith("-CROSSSLOT");
+      for (String pattern : List.of("sorted*", "{unsorted}*", "*{sorted}", "{sorted*}")) {
+        String key = pattern.replace('*', '1');
+        client.call("SET", key, "far");
+        assertThat(client.call("SORT_RO", "{sorted}k", "GET", pattern)).isEqualTo("[far]");
+        client.call("DEL", key);
       }
       client.write("SET {sorted}w1 newer\r\nSORT_RO {sorted}k GET {sorted}w*\r\n");
       assertThat(client.read()).isEqualTo("+OK");

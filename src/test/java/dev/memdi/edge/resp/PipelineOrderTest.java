@@ -106,7 +106,7 @@ class PipelineOrderTest {
               "LINDEX {order}a x",
               "LRANGE {order}b 0 -1",
               "EXEC",
-              "LMOVE " + job + " " + queue + " LEFT LEFT");
+              "LMOVE " + job + " " + queue + " LEFT UP");
       client.write(String.join("\r\n", pipeline) + "\r\n");
       assertThat(pipeline.stream().map(_ -> client.read().replaceAll("(-[A-Z]+) [^,]*", "$1")))
           .containsExactly(
@@ -120,7 +120,7 @@ class PipelineOrderTest {
               "+QUEUED",
               "+QUEUED",
               "[1, -ERR, [1, x]]",
-              "-CROSSSLOT, or use a keyspace with one shard");
+              "-ERR");
     }
   }
 

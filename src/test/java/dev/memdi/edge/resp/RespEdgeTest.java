@@ -115,19 +115,20 @@ class RespEdgeTest {
   }
 
   @Test
-  void atomicCommandsAcrossShardsAreRefused() {
+  void atomicCommandsUseKeysOfSeveralShards() {
     try (Jedis jedis = nodes.jedis(0)) {
       assertThat(shards("key0", "key1")).hasSize(2);
-      refused("CROSSSLOT", () -> jedis.msetnx("key0", "1", "key1", "2"));
-      jedis.set("key0", "1");
-      refused("CROSSSLOT", () -> jedis.rename("key0", "key1"));
-      refused("CROSSSLOT", () -> jedis.copy("key0", "key1", true));
+      assertThat(jedis.msetnx("key0", "1", "key1", "2")).isEqualTo(1);
+      assertThat(jedis.rename("key0", "key1")).isEqualTo("OK");
+      assertThat(jedis.msetnx("key0", "3", "key1", "3")).isZero();
+      assertThat(jedis.mget("key0", "key1")).containsExactly(null, "1");
+      assertThat(jedis.copy("key1", "key0", true)).isTrue();
       Transaction transaction = jedis.multi();
-      transaction.set("key0", "2");
-      transaction.set("key1", "2");
-      refused("CROSSSLOT", transaction::exec);
-      assertThat(jedis.get("key0")).isEqualTo("1");
-      assertThat(jedis.get("key1")).isNull();
+      transaction.incr("key0");
+      transaction.decr("key1");
+      assertThat(transaction.exec()).containsExactly(2L, 0L);
+      assertThat(jedis.del("key0", "key1")).isEqualTo(2);
+      refused("ERR no such key", () -> jedis.rename("key0", "key1"));
     }
   }
 

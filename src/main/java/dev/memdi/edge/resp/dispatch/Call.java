@@ -62,6 +62,12 @@ public record Call(
     return client.leadersHave(level);
   }
 
+  /** Clients of Redis Cluster expect that a command stays in its slot. */
+  @Override
+  public boolean allowsAnyKeys() {
+    return !redirects() && backend.usesCoordinators(client);
+  }
+
   @Override
   public boolean readsAtLeaders() {
     return client.readsAtLeaders();

@@ -2,9 +2,11 @@ package dev.memdi.edge.resp.dispatch;
 
 import dev.memdi.access.Access;
 import dev.memdi.api.Clock;
+import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
 import dev.memdi.config.LiveSettings;
 import dev.memdi.config.Settings;
+import dev.memdi.edge.resp.client.Client;
 import dev.memdi.edge.resp.client.Clients;
 import dev.memdi.edge.resp.client.SessionNumbers;
 import dev.memdi.edge.resp.cluster.Redirection;
@@ -35,5 +37,14 @@ public record RespBackend(
   /** The current settings. */
   public Settings settings() {
     return live.get();
+  }
+
+  /**
+   * Whether work over several shards goes to a coordinator. A node that has not joined its cluster
+   * can't know yet. It assumes so, since the router's refusal is better than a write in parts.
+   */
+  public boolean usesCoordinators(Client client) {
+    return client.leadersHave(ClusterView.Node.TRANSACTIONS)
+        || (!client.router().keyspace().isLeaderless() && !topology.hasJoined());
   }
 }

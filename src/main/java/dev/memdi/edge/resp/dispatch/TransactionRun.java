@@ -19,27 +19,30 @@ import dev.memdi.edge.resp.plan.Errors;
 import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Reply;
 import dev.memdi.edge.resp.protocol.ReplyWriter;
+import dev.memdi.routing.ExecRouting;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * One {@code EXEC}. The steps of all commands are one write to one shard. Commands without steps
- * run in order after it has succeeded. Only a read of all keys, such as {@code DBSIZE}, runs first
- * if it was queued before the writes. Runs on the connection's thread.
+ * One {@code EXEC}. The steps of all commands are one atomic write. Commands without steps run in
+ * order after it has succeeded. Only a read of all keys, such as {@code DBSIZE}, runs first if it
+ * was queued before the writes. Runs on the connection's thread.
  */
 public final class TransactionRun {
   private final List<Call> calls;
   private final WatchedKeys watched;
   private final Client client;
+  private final RespBackend backend;
   private final List<Plan> plans = new ArrayList<>(); // by command; each becomes its reply
   private long listed; // bytes in the replies to reads of all keys
 
-  private TransactionRun(List<Call> calls, Client client) {
+  private TransactionRun(List<Call> calls, Client client, RespBackend backend) {
     this.calls = calls;
     this.watched = client.watched();
     this.client = client;
+    this.backend = backend;
     calls.forEach(call -> plans.add(plan(call)));
   }
 
@@ -63,7 +66,7 @@ public final class TransactionRun {
     }
     List<Bytes> keys = calls.stream().flatMap(call -> call.keys().stream()).toList();
     backend.redirection().check(keys, client, false);
-    return new TransactionRun(calls, client).readFirst(0);
+    return new TransactionRun(calls, client, backend).readFirst(0);
   }
 
   /** {@code SELECT} runs only after the write, but the keys behind it are in its database. */
@@ -134,12 +137,20 @@ public final class TransactionRun {
         return finish(new ArrayList<>());
       }
       // a check, even one that always holds, makes the steps atomic
-      checks = List.of(new Operation.Check(steps.getFirst().keys().getFirst(), Condition.ALWAYS));
+      checks =
+          steps.stream()
+              .flatMap(step -> step.keys().stream())
+              .limit(1) // a script may have no key
+              .map(key -> new Operation.Check(key, Condition.ALWAYS))
+              .toList();
     }
+    Operation.Steps all = new Operation.Steps(checks, steps);
+    boolean coordinated =
+        backend.usesCoordinators(client) && ExecRouting.isNeededFor(all, client.router());
     CommandBatch.Options options = client.options();
     Request request =
         new Request(
-            new Operation.Steps(checks, steps),
+            coordinated ? new Operation.Exec(all, false) : all,
             options.ack(),
             Consistency.LINEARIZABLE,
             options.timeout());

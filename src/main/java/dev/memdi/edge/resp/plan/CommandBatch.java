@@ -17,6 +17,7 @@ import dev.memdi.routing.Router;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -24,11 +25,15 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Commands that are executed together, with one write and one read for each shard. Keys that the
  * batch reads but does not change are read without a log entry.
+ *
+ * <p>Adjacent commands for a coordinator are one operation. It begins when the commands before it
+ * are done, and those after it wait for it.
  */
 public final class CommandBatch {
   /**
@@ -42,7 +47,7 @@ public final class CommandBatch {
     }
   }
 
-  /** The steps that go to one shard as one operation, by their numbers. */
+  /** The steps that go to one shard or to a coordinator as one operation, by their numbers. */
   private final class ShardSteps implements Consumer<Outcome> {
     final int shard;
     final boolean reads;
@@ -82,6 +87,7 @@ public final class CommandBatch {
     }
   }
 
+  private static final int COORDINATOR = -1; // in place of a shard
   private static final int USUAL_STEPS = 6;
   private static final int USUAL_COMMANDS = 16;
   private static final Outcome[] NO_OUTCOMES = {};
@@ -93,7 +99,10 @@ public final class CommandBatch {
   private int commands;
   private int readSteps; // steps that only read
   private Outcome[] outcomes = NO_OUTCOMES; // by step; safe to read once waiting is 0
-  private final AtomicInteger waiting = new AtomicInteger(1);
+  private final AtomicInteger waiting = new AtomicInteger();
+  private @Nullable BitSet coordinated; // by step; most batches have none
+  private int submitted; // steps
+  private int splitAt; // the step before which a refused operation of a coordinator is split
   private Runnable whenDone = () -> {};
 
   public CommandBatch(Router router, Options options) {
@@ -119,6 +128,15 @@ public final class CommandBatch {
     return commands++;
   }
 
+  /** Like {@link #add}, for a command whose steps a coordinator must execute. */
+  public int addForCoordinator(List<Step> ofCommand) {
+    if (coordinated == null) {
+      coordinated = new BitSet();
+    }
+    coordinated.set(steps.size(), steps.size() + ofCommand.size());
+    return add(ofCommand);
+  }
+
   /** The outcomes of a command's steps; valid when the batch is done. */
   public StepAnswers answers(int command) {
     int end = command + 1 < commands ? begins[command + 1] : steps.size();
@@ -131,10 +149,37 @@ public final class CommandBatch {
   public void submit(Runnable whenDone) {
     this.whenDone = whenDone;
     outcomes = new Outcome[steps.size()];
-    Set<Key> changed = readSteps == 0 || readSteps == steps.size() ? Set.of() : changedKeys();
+    proceed();
+  }
+
+  /** Submits the remaining steps until some have to be waited for. */
+  private void proceed() {
+    while (submitted < steps.size()) {
+      waiting.set(1);
+      int from = submitted;
+      if (coordinated != null && coordinated.get(from)) {
+        submitted = splitAt > from ? splitAt : coordinated.nextClearBit(from);
+        ShardSteps group = new ShardSteps(COORDINATOR, false);
+        IntStream.range(from, submitted).forEach(group::add);
+        submit(group);
+      } else {
+        int next = coordinated == null ? -1 : coordinated.nextSetBit(from);
+        submitted = next < 0 ? steps.size() : next;
+        submitToShards(from, submitted);
+      }
+      if (waiting.decrementAndGet() > 0) {
+        return;
+      }
+    }
+    whenDone.run();
+  }
+
+  private void submitToShards(int from, int to) {
+    Set<Key> changed =
+        readSteps == 0 || readSteps == steps.size() ? Set.of() : changedKeys(from, to);
     int shards = router.shards();
     @Nullable ShardSteps[] groups = new ShardSteps[2 * shards]; // the writes, then the reads
-    for (int i = 0; i < steps.size(); i++) {
+    for (int i = from; i < to; i++) {
       Step step = steps.get(i);
       Key key = firstKey(step);
       boolean read =
@@ -153,7 +198,6 @@ public final class CommandBatch {
         submit(group);
       }
     }
-    countDown();
   }
 
   private static boolean mayRead(Step step, Set<Key> keys) {
@@ -161,9 +205,9 @@ public final class CommandBatch {
         || (step instanceof Step.Call call && !DataCommands.prefixes(call.call()).isEmpty());
   }
 
-  private Set<Key> changedKeys() {
+  private Set<Key> changedKeys(int from, int to) {
     Set<Key> changed = new HashSet<>();
-    for (Step step : steps) {
+    for (Step step : steps.subList(from, to)) {
       if (!isRead(step)) {
         changed.addAll(step.keys());
       }
@@ -198,8 +242,14 @@ public final class CommandBatch {
   }
 
   private void submit(ShardSteps group) {
-    Operation operation = group.reads ? read(group.steps()) : write(group.steps());
     waiting.incrementAndGet();
+    if (group.shard == COORDINATOR) {
+      Operation exec = new Operation.Exec(new Operation.Steps(List.of(), group.steps()), false);
+      router.submit(
+          new Request(exec, options.ack(), Consistency.LINEARIZABLE, options.timeout()), group);
+      return;
+    }
+    Operation operation = group.reads ? read(group.steps()) : write(group.steps());
     router.submit(
         group.shard,
         new Request(
@@ -231,8 +281,16 @@ public final class CommandBatch {
 
   private void onOutcome(ShardSteps group, Outcome outcome) {
     boolean tooLarge = outcome instanceof Outcome.Refused(Refusal.TooLarge _);
-    int middle = group.reads && tooLarge ? middle(group) : 0;
-    if (middle > 0) {
+    boolean splits =
+        group.shard == COORDINATOR
+            ? tooLarge || outcome instanceof Outcome.Refused(Refusal.Invalid _)
+            : tooLarge && group.reads;
+    int middle = splits ? middle(group) : 0;
+    if (middle > 0 && group.shard == COORDINATOR) {
+      // nothing was done, and a single command may be the cause: go on with the first half
+      submitted = group.numbers[0];
+      splitAt = group.numbers[middle];
+    } else if (middle > 0) {
       // the result is too large, but belongs to several commands: read it in halves
       submit(group.part(0, middle));
       submit(group.part(middle, group.size));
@@ -245,7 +303,9 @@ public final class CommandBatch {
         outcomes[group.numbers[i]] = outcome;
       }
     }
-    countDown();
+    if (waiting.decrementAndGet() == 0) {
+      proceed();
+    }
   }
 
   /** The start of a command near the middle, to split at; 0 if there is only one command. */
@@ -269,11 +329,5 @@ public final class CommandBatch {
     return result instanceof Result.Failed(Refusal refusal)
         ? new Outcome.Refused(refusal)
         : new Outcome.Done(result, assurance);
-  }
-
-  private void countDown() {
-    if (waiting.decrementAndGet() == 0) {
-      whenDone.run();
-    }
   }
 }

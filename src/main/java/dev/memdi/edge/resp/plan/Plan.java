@@ -20,8 +20,8 @@ public sealed interface Plan {
   record Now(Supplier<Reply> reply) implements Plan {}
 
   /**
-   * Steps on keys, each within one shard. The steps of one shard are executed atomically and in
-   * order. The reply is created on the connection's thread.
+   * Steps on keys, which are executed atomically and in order; without coordinators, only those of
+   * one shard are. The reply is created on the connection's thread.
    */
   record Keyed(List<Step> steps, Function<StepAnswers, ReplyValue> reply) implements Plan {
     public Keyed {

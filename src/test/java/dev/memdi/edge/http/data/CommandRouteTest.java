@@ -79,12 +79,17 @@ class CommandRouteTest extends HttpEdgeFixture {
   }
 
   @Test
+  void commandUsesKeysOfSeveralShards() {
+    run("", "MSETNX any:a 1 any:b 2 any:c 3").isJson(200, "{\"reply\":1}");
+    run("", "MGET any:a any:b any:c").isJson(200, "{\"reply\":[\"1\",\"2\",\"3\"]}");
+  }
+
+  @Test
   void badCommandsAreRefused() {
     run("", "SET text 1").is(200);
     run("", "LLEN text").isProblem(422, "wrong-type", "refused", "holds a string");
     run("", "LPUSH text").isProblem(400, "invalid", "refused", "wrong number of arguments");
     run("", "FLUSHALL").isProblem(400, "invalid", "refused", "unknown command");
-    run("", "MGET a b").isProblem(400, "cross-shard", "refused", "one shard");
     run("", "EXISTS" + " a".repeat(1001)).isProblem(400, "invalid", "refused", "1001 keys");
     run("", "LLEN " + "k".repeat(70_000)).is(413);
     post("/command", "{\"words\": [\"LLEN\", 1]}").is(400);

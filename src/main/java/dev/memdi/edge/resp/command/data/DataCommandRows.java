@@ -11,6 +11,7 @@ import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.dispatch.Call;
 import dev.memdi.edge.resp.dispatch.Category;
 import dev.memdi.edge.resp.dispatch.Command;
+import dev.memdi.edge.resp.plan.Errors;
 import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.routing.FeatureCheck;
 import java.util.ArrayList;
@@ -79,13 +80,11 @@ public final class DataCommandRows {
           ? new CommandException(FeatureCheck.CANNOT_MERGE)
           : call.unsupported();
     }
-    if (step.call().keyPositions().size() > 1) {
-      call.inOneShard(step.keys());
+    if (!call.allowsAnyKeys()) {
+      call.requireTogether(step.keys());
+      DataCommands.refusePatterns(step.call(), call.client().router().shards())
+          .ifPresent(Errors::raise);
     }
-    DataCommands.refusePatterns(step.call(), call.client().router().shards())
-        .ifPresent(refusal -> {
-          throw new CommandException(refusal);
-        });
     return Plan.one(step, answers -> answers.replied(0));
   }
 }
