@@ -33,7 +33,6 @@ import dev.memdi.node.startup.NodeConfig;
 import dev.memdi.node.storage.DataClaim;
 import dev.memdi.node.storage.StorageCheck;
 import dev.memdi.node.storage.StoredKeyspaces;
-import dev.memdi.pubsub.Broadcaster;
 import dev.memdi.pubsub.Channels;
 import dev.memdi.raft.core.SafetyRules;
 import dev.memdi.raft.core.log.Peer;
@@ -138,7 +137,7 @@ public final class Memdi implements Extension {
     this.administration = parts.catalog().map(catalog -> catalog.addTo(own)).orElse(own);
     ReadinessMonitor.start(system, administration, board.findings(), meters);
     LeaderlessMeters.start(system, routers, meters);
-    this.channels = Broadcaster.channels(parts.broadcaster());
+    this.channels = parts.channels();
     this.placement = parts.leaders();
   }
 

@@ -19,6 +19,9 @@ import java.util.stream.IntStream;
 public final class Database {
   public static final int COUNT = 16;
 
+  /** Holds the texts of scripts and functions. Clients can't select it, but backups have it. */
+  public static final int SCRIPTS = COUNT;
+
   /** The refusal of a key of database 0 that would be stored like one of another database. */
   public static final Refusal RESERVED =
       new Refusal.Invalid(
@@ -30,7 +33,7 @@ public final class Database {
 
   private static final int LENGTH = MARK.length() + 3;
   private static final List<Bytes> PREFIXES =
-      IntStream.range(0, COUNT).mapToObj(n -> n == 0 ? Bytes.EMPTY : newPrefix(n)).toList();
+      IntStream.rangeClosed(0, SCRIPTS).mapToObj(n -> n == 0 ? Bytes.EMPTY : newPrefix(n)).toList();
 
   private Database() {}
 
@@ -60,20 +63,28 @@ public final class Database {
       return 0;
     }
     int number = bytes.at(MARK.length());
-    return number > 0 && number < COUNT && bytes.startsWith(prefix(number)) ? number : 0;
+    return number > 0 && number <= SCRIPTS && bytes.startsWith(prefix(number)) ? number : 0;
   }
 
-  /** The name of a stored key within its database. */
+  /**
+   * The name of a stored key within its database. A key of {@link #SCRIPTS} keeps its prefix, so
+   * that only a right to all keys covers it.
+   */
   public static Bytes name(Key key) {
     byte[] bytes = key.bytes().array();
-    return of(key) == 0 ? key.bytes() : Bytes.wrap(Arrays.copyOfRange(bytes, LENGTH, bytes.length));
+    int database = of(key);
+    return database == 0 || database == SCRIPTS
+        ? key.bytes()
+        : Bytes.wrap(Arrays.copyOfRange(bytes, LENGTH, bytes.length));
   }
 
   /** The prefixes of the other databases that a scan or a count of {@code prefix} leaves out. */
   public static List<Bytes> hiddenUnder(Bytes prefix) {
     return prefix.length() >= LENGTH
         ? List.of()
-        : PREFIXES.subList(1, COUNT).stream().filter(other -> other.startsWith(prefix)).toList();
+        : PREFIXES.subList(1, SCRIPTS + 1).stream()
+            .filter(other -> other.startsWith(prefix))
+            .toList();
   }
 
   /** Refuses an operation that spells a prefix. Only commands may name another database. */

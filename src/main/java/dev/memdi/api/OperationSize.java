@@ -52,7 +52,13 @@ public final class OperationSize {
       case Step.Alter alter -> BASE + alter.key().bytes().length() + of(alter.edit());
       case Step.OnStrings(Step inner) -> of(inner);
       case Step.Call call -> BASE + ofNames(call.call().words());
-      case Step.Script script -> BASE + ofNames(script.words());
+      case Step.Script script ->
+          BASE
+              + ofNames(script.words())
+              + sum(script.keys(), key -> BASE + key.bytes().length())
+              + ofNames(script.allowed().read())
+              + ofNames(script.allowed().write())
+              + ofNames(script.allowed().publish());
       case Step.AsOf asOf -> of(asOf.step());
       default -> BASE + sum(step.keys(), k -> BASE + k.bytes().length());
     };

@@ -49,12 +49,35 @@ public sealed interface Step {
    *
    * @param words the command, such as {@code EVAL}, and its arguments
    * @param keys those that the script declares; it may use others too
+   * @param allowed the rights of its caller; the node overwrites those that a client has sent
    */
-  record Script(List<Bytes> words, List<Key> keys, int database, long epochMillis, long seed)
+  record Script(
+      List<Bytes> words, List<Key> keys, int database, long epochMillis, long seed, Allowed allowed)
       implements Step {
+    /** The prefixes of the keys and channels that a script may use, in each database alike. */
+    public record Allowed(List<Bytes> read, List<Bytes> write, List<Bytes> publish) {
+      public static final Allowed ALL =
+          new Allowed(List.of(Bytes.EMPTY), List.of(Bytes.EMPTY), List.of(Bytes.EMPTY));
+
+      public Allowed {
+        read = List.copyOf(read);
+        write = List.copyOf(write);
+        publish = List.copyOf(publish);
+      }
+    }
+
     public Script {
       words = List.copyOf(words);
       keys = List.copyOf(keys);
+    }
+
+    /** A script with all rights. */
+    public Script(List<Bytes> words, List<Key> keys, int database, long epochMillis, long seed) {
+      this(words, keys, database, epochMillis, seed, Allowed.ALL);
+    }
+
+    public Script with(Allowed other) {
+      return new Script(words, keys, database, epochMillis, seed, other);
     }
   }
 
@@ -107,6 +130,9 @@ public sealed interface Step {
       if (step instanceof OnStrings) {
         throw new IllegalArgumentException("OnStrings can't be nested");
       }
+      if (step instanceof Script) {
+        throw new IllegalArgumentException("a script can't be inside another step");
+      }
     }
 
     @Override
@@ -128,6 +154,9 @@ public sealed interface Step {
     public AsOf {
       if (step instanceof AsOf) {
         throw new IllegalArgumentException("a step has only one time");
+      }
+      if (step instanceof Script) {
+        throw new IllegalArgumentException("a script can't be inside another step");
       }
     }
 

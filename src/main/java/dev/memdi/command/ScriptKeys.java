@@ -16,6 +16,11 @@ public interface ScriptKeys {
   /** Runs a step on any keys, all or nothing. */
   Outcome run(Step step);
 
+  /** Runs a step that needs no room in memory. */
+  default Outcome runEvenIfFull(Step step) {
+    return run(step);
+  }
+
   /** The first keys with a prefix, in order, as {@link Operation.Names} finds them. */
   List<Key> names(Bytes prefix, Optional<Key> after, int limit);
 

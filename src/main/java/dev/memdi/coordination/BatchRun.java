@@ -113,7 +113,7 @@ final class BatchRun implements MergedTable.Shards {
       spoiled = true;
       return;
     }
-    if (unusable.isPresent()) {
+    if (unusable.isPresent() && !(mayFetch && lacksData())) { // with its data, it may stay at home
       request.refusal = Optional.of(new Refusal.CrossShard());
     } else if (bytes > limit && !lacksData()) {
       request.refusal =

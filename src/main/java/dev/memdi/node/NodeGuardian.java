@@ -24,6 +24,7 @@ import dev.memdi.node.shard.CreatedShards;
 import dev.memdi.node.shard.LogsSettled;
 import dev.memdi.node.shard.ShardSpawner;
 import dev.memdi.pubsub.Broadcaster;
+import dev.memdi.pubsub.Channels;
 import dev.memdi.raft.DirectReads;
 import dev.memdi.raft.ShardReplica;
 import dev.memdi.routing.LeaderDirectory;
@@ -131,7 +132,7 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
       Supplier<List<Router>> created,
       Supplier<List<Router>> leaderless,
       ActorRef<Administrator.Command> administrator,
-      ActorRef<Broadcaster.Command> broadcaster,
+      Channels channels,
       LeaderDirectory leaders,
       Optional<CatalogActors> catalog) {
     public Sessions {
@@ -147,6 +148,7 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
   private final Optional<CatalogActors> catalog;
   private final ActorRef<Administrator.Command> administrator;
   private final ActorRef<Broadcaster.Command> broadcaster;
+  private final Channels channels;
   private final LeaderDirectory leaders;
   private final Consumer<ClusterView> limits;
   private final WithoutDataCheck withoutData;
@@ -178,7 +180,12 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
             parts.transport(),
             AdmissionStatus.of(context.getSystem())::maySendTo);
     context.spawn(LargeMessageReceiver.create(), LargeMessageReceiver.NAME);
-    ShardSpawner spawner = new ShardSpawner(context, parts, sender);
+    broadcaster =
+        context.spawn(
+            Broadcaster.create(parts.self().id(), Broadcaster.byPath(context.getSystem())),
+            Broadcaster.NAME);
+    channels = Broadcaster.channels(broadcaster);
+    ShardSpawner spawner = new ShardSpawner(context, parts, sender, channels);
     for (Keyspace keyspace : parts.settings().cluster().keyspaces().inOrder()) {
       KeyspaceUse used = new KeyspaceUse(keyspace.shards(), Quota.NONE);
       use.put(keyspace.name(), used);
@@ -204,10 +211,6 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
     catalog.ifPresent(present ->
         leaderless.agree(
             present.router(), present.addTo(client), () -> created.routers().sequencer()));
-    broadcaster =
-        context.spawn(
-            Broadcaster.create(parts.self().id(), Broadcaster.byPath(context.getSystem())),
-            Broadcaster.NAME);
   }
 
   public static Behavior<Command> create(NodeParts parts) {
@@ -307,7 +310,7 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
                       () -> created.routers().forClients(),
                       () -> created.routers().leaderless(),
                       administrator,
-                      broadcaster,
+                      channels,
                       leaders,
                       catalog));
     }

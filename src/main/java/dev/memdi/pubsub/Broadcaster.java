@@ -84,6 +84,11 @@ public final class Broadcaster extends AbstractBehavior<Broadcaster.Command> {
       }
 
       @Override
+      public long receivers(boolean sharded, Bytes channel) {
+        return listeners.stream().mapToLong(one -> one.audience(sharded, channel).size()).sum();
+      }
+
+      @Override
       public void listen(Listener listener) {
         listeners.add(listener);
         broadcaster.tell(new Listen(listener));

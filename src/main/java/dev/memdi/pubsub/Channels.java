@@ -16,6 +16,9 @@ public interface Channels {
    */
   long publish(boolean sharded, Bytes channel, Bytes message);
 
+  /** The number of receivers that {@link #publish} would return now. */
+  long receivers(boolean sharded, Bytes channel);
+
   /** Asks {@code listener} for the audience of every later message. */
   void listen(Listener listener);
 

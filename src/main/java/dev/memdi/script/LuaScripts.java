@@ -65,6 +65,10 @@ public final class LuaScripts {
     return scripts.get(sha);
   }
 
+  Optional<FunctionLibrary> cachedLibrary(String sha) {
+    return libraries.get(sha);
+  }
+
   /** Throws {@link CommandException} for an invalid text. */
   public CompiledScript compile(Bytes text) {
     String sha = sha(text);

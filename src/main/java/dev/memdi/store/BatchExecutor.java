@@ -116,6 +116,11 @@ public final class BatchExecutor {
     }
 
     @Override
+    public Outcome runEvenIfFull(Step step) {
+      return checked(executor.steps().stepOfScript(step, false));
+    }
+
+    @Override
     public List<Key> names(Bytes prefix, Optional<Key> after, int limit) {
       return checked(table.names(prefix, after, limit));
     }

@@ -116,6 +116,8 @@ record PackageImports(String name, List<String> mayImport) {
               ROOT, // for CannotStartException, which is released
               "command",
               "coordination",
+              "lua",
+              "script",
               "api",
               "access",
               "admin",

@@ -67,6 +67,9 @@ final class CallCodec {
     out.putVarint(script.database());
     out.putSigned(script.epochMillis());
     out.putLong(script.seed());
+    putWords(script.allowed().read(), out);
+    putWords(script.allowed().write(), out);
+    putWords(script.allowed().publish(), out);
   }
 
   static Step.Script readScript(ByteReader in) {
@@ -75,7 +78,8 @@ final class CallCodec {
         takeWords(in).stream().map(Key::new).toList(),
         (int) in.takeUpTo(Database.COUNT - 1, "a database"),
         in.takeSigned(),
-        in.takeLong());
+        in.takeLong(),
+        new Step.Script.Allowed(takeWords(in), takeWords(in), takeWords(in)));
   }
 
   /** Throws if the reply is too deep, so that no log gets an entry that can't be read. */

@@ -4,6 +4,7 @@ import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.command.data.DataCommandRows;
 import dev.memdi.edge.resp.command.data.ElementScans;
 import dev.memdi.edge.resp.command.data.KeyspaceCommands;
+import dev.memdi.edge.resp.command.data.ScriptCommandRows;
 import dev.memdi.edge.resp.command.data.VersionCommands;
 import dev.memdi.edge.resp.command.memdi.MemdiCommands;
 import dev.memdi.edge.resp.command.server.AclCommands;
@@ -12,7 +13,6 @@ import dev.memdi.edge.resp.command.server.ClusterCommands;
 import dev.memdi.edge.resp.command.server.CommandCommands;
 import dev.memdi.edge.resp.command.server.ConfigCommands;
 import dev.memdi.edge.resp.command.server.ConnectionCommands;
-import dev.memdi.edge.resp.command.server.FunctionCommands;
 import dev.memdi.edge.resp.command.server.PubSubCommands;
 import dev.memdi.edge.resp.command.server.ServerCommands;
 import dev.memdi.edge.resp.command.server.SignInCommands;
@@ -49,7 +49,7 @@ public final class StandardCommands {
     add(KeyspaceCommands.rows(), "generic", Category.KEYSPACE);
     add(TransactionCommands.rows(), "transactions", Category.TRANSACTION);
     add(PubSubCommands.rows(), "pubsub");
-    add(FunctionCommands.rows(), "scripting", Category.SCRIPTING);
+    add(ScriptCommandRows.rows(), "scripting", Category.SCRIPTING);
     add(ClusterCommands.rows(), "cluster");
     add(MemdiCommands.rows(), "memdi");
   }

@@ -3,7 +3,6 @@ package dev.memdi.node.shard;
 import dev.memdi.api.Keyspace;
 import dev.memdi.catalog.entry.CreatedKeyspace;
 import dev.memdi.cluster.transport.MessageSender;
-import dev.memdi.command.Scripts;
 import dev.memdi.config.Limits;
 import dev.memdi.config.NodeSettings;
 import dev.memdi.config.Settings;
@@ -11,6 +10,7 @@ import dev.memdi.coordination.CoordinatorActor;
 import dev.memdi.coordination.CoordinatorLimits;
 import dev.memdi.durable.DurableLog;
 import dev.memdi.node.parts.NodeParts;
+import dev.memdi.pubsub.Channels;
 import dev.memdi.raft.DirectReads;
 import dev.memdi.raft.LeaderChange;
 import dev.memdi.raft.ReplicaRefs;
@@ -23,6 +23,8 @@ import dev.memdi.raft.environment.MovePace;
 import dev.memdi.raft.environment.ReplicaEnvironment;
 import dev.memdi.raft.environment.RevisionClock;
 import dev.memdi.routing.ShardSession;
+import dev.memdi.script.KeyspaceScripts;
+import dev.memdi.script.LuaScripts;
 import dev.memdi.store.Store;
 import dev.memdi.store.StoreBounds;
 import dev.memdi.store.StoreListener;
@@ -61,8 +63,10 @@ public final class ShardSpawner {
   private final CacheBudget caches;
   private final MovePace pace;
   private final RevisionClock revisions;
+  private final LuaScripts lua;
 
-  public ShardSpawner(ActorContext<?> context, NodeParts parts, MessageSender sender) {
+  public ShardSpawner(
+      ActorContext<?> context, NodeParts parts, MessageSender sender, Channels channels) {
     this.context = context;
     this.parts = parts;
     this.sender = sender;
@@ -71,6 +75,12 @@ public final class ShardSpawner {
             parts.settings().limits(),
             parts.settings().raft(),
             parts.settings().store().historyBytes());
+    this.lua =
+        new LuaScripts(
+            CoordinatorThreads.limits(context.getSystem().settings().config()),
+            parts.settings().limits().sessionPendingBytes(),
+            new NodeScriptHost(parts.live(), channels),
+            parts.clock()::nanos);
     this.revisions = new RevisionClock(parts.clock());
     this.pace =
         new MovePace(
@@ -130,7 +140,7 @@ public final class ShardSpawner {
             .toList(),
         new CoordinatorLimits(
             parts.settings().limits().sessionPendingBytes(), timeout.minus(timeout.dividedBy(5))),
-        Scripts.NONE,
+        new KeyspaceScripts(lua, keyspace.shards()),
         parts.storeRules(),
         parts.clock(),
         sender::send);

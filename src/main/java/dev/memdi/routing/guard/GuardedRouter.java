@@ -190,9 +190,9 @@ public final class GuardedRouter implements Router {
   }
 
   private void submit(
-      BiConsumer<Request, Consumer<Outcome>> execution,
-      Request request,
-      Consumer<Outcome> whenDone) {
+      BiConsumer<Request, Consumer<Outcome>> execution, Request asked, Consumer<Outcome> whenDone) {
+    KeyRights rights = rights();
+    Request request = ScriptGuard.withRights(asked, rights);
     Refusal unfit = unfit(request.operation(), limits.get());
     if (unfit != null) {
       whenDone.accept(new Outcome.Refused(unfit));
@@ -202,7 +202,6 @@ public final class GuardedRouter implements Router {
         audit.includesWrites() && request.operation() instanceof Operation.Write write
             ? new AuditedWrite(write, keyspace().name(), caller.asOfNow(), audit, whenDone)
             : whenDone;
-    KeyRights rights = rights();
     if (rights.areUnlimited()) {
       execution.accept(request, answer);
       return;

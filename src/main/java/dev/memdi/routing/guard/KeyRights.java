@@ -14,6 +14,7 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Step;
 import dev.memdi.command.registry.DataCommands;
+import dev.memdi.command.registry.ScriptCommand;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -98,6 +99,9 @@ record KeyRights(
 
   private List<Operation> each(Bytes prefix, Function<Bytes, Operation> read) {
     Key start = new Key(prefix);
+    if (Database.of(start) == Database.SCRIPTS) {
+      return List.of(); // the user may read all keys, or none of these
+    }
     return read().within(Database.name(start)).inOrder().stream()
         .map(name -> read.apply(Database.key(Database.of(start), name).bytes()))
         .toList();
@@ -120,7 +124,7 @@ record KeyRights(
       case Step.Inspect inspect -> refuse(inspect.read());
       case Step.Alter alter -> altering(alter);
       case Step.Call(CommandCall call, _) -> calling(call);
-      case Step.Script _ -> denied(Verb.WRITE, new Key(Bytes.EMPTY)); // it may use any key
+      case Step.Script script -> running(script);
       case Step.OnStrings strings -> refuse(strings.step());
       case Step.AsOf timed -> refuse(timed.step());
       case Step.Make make -> changing(make.change());
@@ -137,6 +141,23 @@ record KeyRights(
 
   private Optional<Denial> calling(CommandCall call) {
     return DataCommands.firstDenial(call, this::reading, this::writing);
+  }
+
+  /** The coordinator checks each command of a script against its {@link #allowed} keys. */
+  private Optional<Denial> running(Step.Script script) {
+    Key all = new Key(Bytes.EMPTY);
+    return switch (ScriptCommand.kindOf(script)) {
+      case MANAGES -> writing(all).or(() -> reading(all));
+      case RUNS_READ_ONLY -> listing(all).or(() -> firstOf(script.keys(), this::reading));
+      case RUNS, OPEN ->
+          (write.isEmpty() ? listing(all) : Optional.<Denial>empty())
+              .or(() -> firstOf(script.keys(), key -> writing(key).flatMap(_ -> reading(key))));
+    };
+  }
+
+  Step.Script.Allowed allowed() {
+    return new Step.Script.Allowed(
+        read.inOrder(), write.inOrder(), user.grants().channels(Verb.PUBLISH).inOrder());
   }
 
   /** An edit that returns a value needs the right to read too. */

@@ -29,6 +29,11 @@ public final class SizeCheck {
     return Optional.ofNullable(operation(operation, limits));
   }
 
+  /** Returns the refusal for the first key or value of a step that is too long. */
+  public static Optional<Refusal> refuse(Step step, Limits limits) {
+    return Optional.ofNullable(step(step, limits));
+  }
+
   /** Returns the refusal for a key that is too long. */
   public static Optional<Refusal> refuse(Key key, Limits limits) {
     return Optional.ofNullable(key(key, limits));
@@ -72,7 +77,10 @@ public final class SizeCheck {
       case Step.Look look -> key(look.key(), limits);
       case Step.Make make -> change(make.change(), limits);
       case Step.Call(CommandCall call, _) -> call(call, limits);
-      case Step.Script script -> first(script.keys(), limits, SizeCheck::key);
+      case Step.Script script ->
+          either(
+              first(script.keys(), limits, SizeCheck::key),
+              first(script.words(), limits, SizeCheck::value));
       case Step.OnStrings strings -> step(strings.step(), limits);
       case Step.AsOf timed -> step(timed.step(), limits);
       case Step.Together together -> operation(together.batch(), limits);

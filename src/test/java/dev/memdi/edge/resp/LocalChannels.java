@@ -17,6 +17,11 @@ final class LocalChannels implements Channels {
   }
 
   @Override
+  public long receivers(boolean sharded, Bytes channel) {
+    return Objects.requireNonNull(listener).audience(sharded, channel).size();
+  }
+
+  @Override
   public void listen(Listener chosen) {
     listener = chosen;
   }

@@ -91,7 +91,7 @@ public record Command(
   }
 
   boolean writes() {
-    return has(Flag.WRITE);
+    return has(Flag.WRITE) || (isIn(Category.SCRIPTING) && !has(Flag.READONLY));
   }
 
   /** Whether it reads keys that it does not name, such as {@code DBSIZE}. */

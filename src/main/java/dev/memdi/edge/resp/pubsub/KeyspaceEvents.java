@@ -92,7 +92,7 @@ public final class KeyspaceEvents {
   private void publish(Changes.Event event) {
     EventClasses now = classes;
     for (Cause cause : event.causes()) {
-      if (now.includes(cause)) {
+      if (now.includes(cause) && Database.of(event.key()) != Database.SCRIPTS) {
         Bytes key = Database.name(event.key());
         int database = Database.of(event.key());
         Predicate<Client> reads = client -> client.node().mayRead(router.keyspace(), event.key());

@@ -1,0 +1,150 @@
+package dev.memdi.command.registry;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Key;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Step;
+import dev.memdi.command.CommandContext;
+import dev.memdi.command.CommandException;
+import dev.memdi.command.KeySpec;
+import dev.memdi.command.Words;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+
+/** The commands for scripts and functions. Each is a {@link Step.Script} in all protocols. */
+public enum ScriptCommand {
+  EVAL("eval", -3, Kind.RUNS),
+  EVALSHA("evalsha", -3, Kind.RUNS),
+  FCALL("fcall", -3, Kind.RUNS),
+  EVAL_RO("eval_ro", -3, Kind.RUNS_READ_ONLY),
+  EVALSHA_RO("evalsha_ro", -3, Kind.RUNS_READ_ONLY),
+  FCALL_RO("fcall_ro", -3, Kind.RUNS_READ_ONLY),
+  SCRIPT_LOAD("script|load", 3, Kind.OPEN),
+  SCRIPT_EXISTS("script|exists", -3, Kind.OPEN),
+  SCRIPT_FLUSH("script|flush", -2, Kind.MANAGES),
+  SCRIPT_KILL("script|kill", 2, Kind.OPEN),
+  FUNCTION_LOAD("function|load", -3, Kind.MANAGES),
+  FUNCTION_DELETE("function|delete", 3, Kind.MANAGES),
+  FUNCTION_FLUSH("function|flush", -2, Kind.MANAGES),
+  FUNCTION_RESTORE("function|restore", -3, Kind.MANAGES),
+  FUNCTION_LIST("function|list", -2, Kind.OPEN),
+  FUNCTION_DUMP("function|dump", 2, Kind.OPEN),
+  FUNCTION_STATS("function|stats", 2, Kind.OPEN),
+  FUNCTION_KILL("function|kill", 2, Kind.OPEN);
+
+  /** What a command does, and so which rights it needs. */
+  public enum Kind {
+    RUNS,
+    RUNS_READ_ONLY,
+    /** Changes nothing that others run. Any user of the keyspace may send it. */
+    OPEN,
+    /** Changes what others run with their rights, so it needs the rights to all keys. */
+    MANAGES
+  }
+
+  private static final int LONGEST_WORD = 16;
+  private static final KeySpec DECLARED = KeySpec.counted(2, KeySpec.Access.READ_WRITE);
+  private static final KeySpec DECLARED_READ = KeySpec.counted(2, KeySpec.Access.READ);
+  private static final Map<String, ScriptCommand> NAMED = new HashMap<>();
+
+  static {
+    for (ScriptCommand command : values()) {
+      NAMED.put(command.word, command);
+    }
+  }
+
+  private final String word;
+  private final int arity;
+  private final Kind kind;
+
+  ScriptCommand(String word, int arity, Kind kind) {
+    this.word = word;
+    this.arity = arity;
+    this.kind = kind;
+  }
+
+  /** In lower case; a subcommand has its parent's name in front. */
+  public String word() {
+    return word;
+  }
+
+  /** The number of words including the name; if negative, the minimum. */
+  public int arity() {
+    return arity;
+  }
+
+  public Kind kind() {
+    return kind;
+  }
+
+  public KeySpec keys() {
+    return switch (kind) {
+      case RUNS -> DECLARED;
+      case RUNS_READ_ONLY -> DECLARED_READ;
+      case OPEN, MANAGES -> KeySpec.NONE;
+    };
+  }
+
+  public static Optional<ScriptCommand> of(List<Bytes> words) {
+    String name = lower(words, 0);
+    boolean isParent = name.equals("script") || name.equals("function");
+    return Optional.ofNullable(NAMED.get(isParent ? name + "|" + lower(words, 1) : name))
+        .filter(command -> isParent || command.word.indexOf('|') < 0);
+  }
+
+  /** Words that name no command count as the kind that needs most rights. */
+  public static Kind kindOf(Step.Script script) {
+    return of(script.words()).map(ScriptCommand::kind).orElse(Kind.MANAGES);
+  }
+
+  private static String lower(List<Bytes> words, int at) {
+    return at >= words.size() || words.get(at).length() > LONGEST_WORD
+        ? ""
+        : Words.latin1(words.get(at)).toLowerCase(Locale.ROOT);
+  }
+
+  /** Throws {@link CommandException} for a wrong number of words. */
+  public void checkArity(List<Bytes> words) {
+    if (arity >= 0 ? words.size() != arity : words.size() < -arity) {
+      throw CommandException.arity(word);
+    }
+  }
+
+  /** Throws {@link CommandException} unless the words are those of a flush. */
+  public void checkFlush(Words in) {
+    if (this == FUNCTION_FLUSH) {
+      checkAtMost(3, in);
+    }
+    if (in.size() > 3 || (in.size() == 3 && !List.of("SYNC", "ASYNC").contains(in.option(2)))) {
+      String verb = this == FUNCTION_FLUSH ? "supports" : "support";
+      throw new CommandException(
+          "ERR %s FLUSH only %s SYNC|ASYNC option".formatted(in.option(0), verb));
+    }
+  }
+
+  /** Throws {@link CommandException} if a subcommand of {@code FUNCTION} has more words. */
+  public static void checkAtMost(int words, Words in) {
+    if (in.size() > words) {
+      throw new CommandException(
+          "ERR unknown subcommand or wrong number of arguments for '%s'. Try FUNCTION HELP."
+              .formatted(in.word(1)));
+    }
+  }
+
+  /** Throws {@link CommandException}. The coordinator checks the rest of the words. */
+  public Step.Script step(List<Bytes> words, CommandContext context) {
+    checkArity(words);
+    int database = context.database();
+    List<Key> keys = keys().of(words).stream().map(name -> context.keyOf(database, name)).toList();
+    return new Step.Script(words, keys, database, context.epochMillis(), context.seed());
+  }
+
+  /** The operation for this command alone. Throws {@link CommandException}. */
+  public Operation operation(List<Bytes> words, int database, long epochMillis, long seed) {
+    Step step = step(words, new CommandContext.InShard(database, epochMillis, seed));
+    return new Operation.Exec(new Operation.Steps(List.of(), List.of(step)), false);
+  }
+}

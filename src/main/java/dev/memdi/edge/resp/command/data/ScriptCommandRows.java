@@ -1,0 +1,61 @@
+package dev.memdi.edge.resp.command.data;
+
+import dev.memdi.access.Need;
+import dev.memdi.api.ClusterView;
+import dev.memdi.command.registry.ScriptCommand;
+import dev.memdi.edge.resp.command.CommandRow;
+import dev.memdi.edge.resp.dispatch.Call;
+import dev.memdi.edge.resp.dispatch.Command.Flag;
+import dev.memdi.edge.resp.plan.Plan;
+import dev.memdi.edge.resp.protocol.Reply;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Turns each {@link ScriptCommand} into a row of the Redis protocol's table. */
+public final class ScriptCommandRows {
+  private ScriptCommandRows() {}
+
+  public static List<CommandRow> rows() {
+    List<CommandRow> rows = new ArrayList<>();
+    for (String parent : List.of("script", "function")) {
+      rows.addAll(List.of(CommandRow.parent(parent), CommandRow.help(parent)));
+    }
+    for (ScriptCommand command : ScriptCommand.values()) {
+      rows.add(row(command));
+    }
+    return rows;
+  }
+
+  private static CommandRow row(ScriptCommand command) {
+    CommandRow row =
+        CommandRow.plain(command.word(), command.arity(), call -> plan(command, call))
+            .noScript()
+            .keys(command.keys())
+            .needs(Need.READ_OR_WRITE);
+    return switch (command.kind()) {
+      case RUNS -> row.flags(Flag.STALE, Flag.MOVABLEKEYS);
+      case RUNS_READ_ONLY ->
+          row.flags(Flag.READONLY, Flag.STALE, Flag.MOVABLEKEYS).needs(Need.READ);
+      case OPEN -> row.alone();
+      case MANAGES ->
+          switch (command) {
+            case SCRIPT_FLUSH -> row.needs(Need.WRITE).alone();
+            case FUNCTION_LOAD, FUNCTION_RESTORE ->
+                row.flags(Flag.WRITE).denyOom().needs(Need.WRITE).alone();
+            default -> row.flags(Flag.WRITE).needs(Need.WRITE).alone();
+          };
+    };
+  }
+
+  private static Plan plan(ScriptCommand command, Call call) {
+    if (call.leadersHave(ClusterView.Node.TRANSACTIONS)) {
+      return Plan.one(command.step(call.words(), call), answers -> answers.replied(0));
+    }
+    // Test suites send it to empty a server, and these keyspaces can have no functions.
+    if (command == ScriptCommand.FUNCTION_FLUSH && call.backend().topology().hasJoined()) {
+      command.checkFlush(call.in());
+      return Plan.now(Reply.OK);
+    }
+    throw call.unsupported();
+  }
+}

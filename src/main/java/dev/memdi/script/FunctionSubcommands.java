@@ -1,0 +1,166 @@
+package dev.memdi.script;
+
+import static dev.memdi.api.ReplyValue.text;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.ReplyValue;
+import dev.memdi.command.CommandException;
+import dev.memdi.command.ScriptKeys;
+import dev.memdi.command.Words;
+import dev.memdi.command.registry.ScriptCommand;
+import dev.memdi.command.scan.Glob;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.zip.CRC32C;
+
+/** The subcommands of {@code FUNCTION}, during one run. Each throws {@link CommandException}. */
+record FunctionSubcommands(LuaScripts lua, FunctionTexts texts, ScriptKeys keys) {
+  /** A dump has this number, each text after its length, and a checksum. */
+  private static final int DUMP_FORMAT = 0x6D666E31;
+
+  ReplyValue load(Words in) {
+    for (int at = 2; at < in.size() - 1; at++) {
+      if (!in.option(at).equals("REPLACE")) {
+        throw new CommandException("ERR Unknown option given: " + in.word(at));
+      }
+    }
+    FunctionLibrary library = lua.library(in.word(in.size() - 1));
+    texts.load(keys, library, in.size() > 3);
+    return text(library.name());
+  }
+
+  ReplyValue delete(Words in) {
+    if (!texts.delete(keys, Words.latin1(in.word(2)))) {
+      throw new CommandException("ERR Library not found");
+    }
+    return ReplyValue.OK;
+  }
+
+  ReplyValue list(Words in) {
+    boolean withCode = false;
+    Glob pattern = null;
+    for (int at = 2; at < in.size(); at++) {
+      if (!withCode && in.option(at).equals("WITHCODE")) {
+        withCode = true;
+      } else if (pattern != null || !in.option(at).equals("LIBRARYNAME")) {
+        throw new CommandException("ERR Unknown argument " + in.word(at));
+      } else if (++at < in.size()) {
+        pattern = Glob.of(lowerCase(Words.latin1(in.word(at))));
+      } else {
+        throw new CommandException("ERR library name argument was not given");
+      }
+    }
+    List<ReplyValue> found = new ArrayList<>();
+    for (FunctionLibrary library : texts.all(keys)) {
+      if (pattern == null || pattern.matches(lowerCase(library.name()))) {
+        found.add(describe(library, withCode));
+      }
+    }
+    return ReplyValue.array(found);
+  }
+
+  private static Bytes lowerCase(String name) {
+    return Bytes.utf8(name.toLowerCase(Locale.ROOT));
+  }
+
+  private static ReplyValue describe(FunctionLibrary library, boolean withCode) {
+    List<ReplyValue> pairs = new ArrayList<>();
+    pairs.addAll(List.of(text("library_name"), text(library.name()), text("engine"), text("LUA")));
+    pairs.add(text("functions"));
+    pairs.add(
+        ReplyValue.array(library.functions().stream().map(FunctionSubcommands::describe).toList()));
+    if (withCode) {
+      pairs.addAll(List.of(text("library_code"), ReplyValue.bulk(library.text())));
+    }
+    return ReplyValue.map(pairs);
+  }
+
+  private static ReplyValue describe(FunctionLibrary.Entry function) {
+    List<ReplyValue> flags =
+        function.flags().stream()
+            .sorted()
+            .<ReplyValue>map(flag -> new ReplyValue.Simple(flag.word()))
+            .toList();
+    return map(
+        text("name"),
+        text(function.name()),
+        text("description"),
+        ReplyValue.bulk(function.description().orElse(null)),
+        text("flags"),
+        ReplyValue.set(flags));
+  }
+
+  ReplyValue stats() {
+    List<FunctionLibrary> all = texts.all(keys);
+    ReplyValue counts =
+        map(
+            text("libraries_count"),
+            ReplyValue.integer(all.size()),
+            text("functions_count"),
+            ReplyValue.integer(all.stream().mapToLong(one -> one.functions().size()).sum()));
+    return map(text("running_script"), ReplyValue.NULL, text("engines"), map(text("LUA"), counts));
+  }
+
+  private static ReplyValue map(ReplyValue... keysAndValues) {
+    return ReplyValue.map(List.of(keysAndValues));
+  }
+
+  ReplyValue dump() {
+    List<Bytes> all = texts.all(keys).stream().map(FunctionLibrary::text).toList();
+    int length = Integer.BYTES * (2 + all.size()) + all.stream().mapToInt(Bytes::length).sum();
+    ByteBuffer out = ByteBuffer.allocate(length).putInt(DUMP_FORMAT);
+    all.forEach(text -> out.putInt(text.length()).put(text.array()));
+    return ReplyValue.bulk(Bytes.wrap(out.putInt(checksum(out.array())).array()));
+  }
+
+  ReplyValue restore(Words in) {
+    ScriptCommand.checkAtMost(4, in);
+    String policy = in.size() == 4 ? in.option(3) : "APPEND";
+    if (!List.of("FLUSH", "APPEND", "REPLACE").contains(policy)) {
+      throw new CommandException(
+          "ERR Wrong restore policy given, value should be either FLUSH, APPEND or REPLACE.");
+    }
+    List<Bytes> dumped = textsOf(in.word(2).array());
+    if (policy.equals("FLUSH")) {
+      texts.flush(keys);
+    }
+    for (Bytes text : dumped) {
+      FunctionLibrary library = lua.library(text);
+      if (policy.equals("APPEND") && texts.has(keys, library.name())) {
+        throw new CommandException("ERR Library " + library.name() + " already exists");
+      }
+      texts.load(keys, library, true);
+    }
+    return ReplyValue.OK;
+  }
+
+  private static List<Bytes> textsOf(byte[] dump) {
+    ByteBuffer in = ByteBuffer.wrap(dump);
+    int end = dump.length - Integer.BYTES;
+    checkDump(
+        end >= Integer.BYTES && in.getInt() == DUMP_FORMAT && in.getInt(end) == checksum(dump));
+    List<Bytes> texts = new ArrayList<>();
+    while (in.position() < end) {
+      int length = in.getInt();
+      checkDump(length >= 0 && length <= end - in.position());
+      checkDump(texts.size() < FunctionTexts.MOST_LIBRARIES);
+      texts.add(Bytes.wrap(new byte[length]));
+      in.get(texts.getLast().array());
+    }
+    return texts;
+  }
+
+  private static void checkDump(boolean isValid) {
+    if (!isValid) {
+      throw new CommandException("ERR DUMP payload version or checksum are wrong");
+    }
+  }
+
+  private static int checksum(byte[] dump) {
+    CRC32C crc = new CRC32C();
+    crc.update(dump, 0, dump.length - Integer.BYTES);
+    return (int) crc.getValue();
+  }
+}

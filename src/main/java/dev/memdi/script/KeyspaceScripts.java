@@ -1,0 +1,166 @@
+package dev.memdi.script;
+
+import dev.memdi.access.Prefixes;
+import dev.memdi.api.Assurance;
+import dev.memdi.api.Bytes;
+import dev.memdi.api.HashSlot;
+import dev.memdi.api.Key;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.ReplyValue;
+import dev.memdi.api.Result;
+import dev.memdi.api.Step;
+import dev.memdi.command.CommandContext;
+import dev.memdi.command.CommandException;
+import dev.memdi.command.ScriptKeys;
+import dev.memdi.command.Scripts;
+import dev.memdi.command.Words;
+import dev.memdi.command.registry.ScriptCommand;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/**
+ * Executes each {@link ScriptCommand} for the coordinators of a keyspace. The texts are keys, so
+ * loading and flushing are part of the transaction, and hold on all nodes at once.
+ */
+public final class KeyspaceScripts implements Scripts {
+  private static final int SHA_LENGTH = 40;
+
+  private final LuaScripts lua;
+  private final int shards;
+  private final ScriptTexts scripts;
+  private final FunctionTexts functions;
+
+  public KeyspaceScripts(LuaScripts lua, int shards) {
+    this.lua = lua;
+    this.shards = shards;
+    this.scripts = new ScriptTexts(lua, shards);
+    this.functions = new FunctionTexts(lua, shards);
+  }
+
+  @Override
+  public Outcome run(Step.Script step, ScriptKeys keys) {
+    try {
+      ScriptCommand command = ScriptCommand.of(step.words()).orElseThrow(CommandException::syntax);
+      command.checkArity(step.words());
+      return execute(command, step, keys);
+    } catch (CommandException e) {
+      return new Outcome.Refused(e.refusal());
+    }
+  }
+
+  private Outcome execute(ScriptCommand command, Step.Script step, ScriptKeys keys) {
+    var context = new CommandContext.InShard(step.database(), step.epochMillis(), step.seed());
+    Words in = new Words(command.word(), step.words(), context);
+    FunctionSubcommands function = new FunctionSubcommands(lua, functions, keys);
+    return switch (command) {
+      case EVAL, EVAL_RO -> eval(step, keys, false);
+      case EVALSHA, EVALSHA_RO -> eval(step, keys, true);
+      case FCALL, FCALL_RO -> call(step, keys);
+      case SCRIPT_LOAD -> done(load(step, keys));
+      case SCRIPT_EXISTS -> done(exists(step.words().subList(2, in.size()), keys));
+      case SCRIPT_FLUSH -> flush(command, in, () -> scripts.flush(keys));
+      case FUNCTION_FLUSH -> flush(command, in, () -> functions.flush(keys));
+      case FUNCTION_LOAD -> done(function.load(in));
+      case FUNCTION_DELETE -> done(function.delete(in));
+      case FUNCTION_LIST -> done(function.list(in));
+      case FUNCTION_STATS -> done(function.stats());
+      case FUNCTION_DUMP -> done(function.dump());
+      case FUNCTION_RESTORE -> done(function.restore(in));
+      // Redis calls a script busy after seconds. Here its limits have ended it by then.
+      case SCRIPT_KILL, FUNCTION_KILL ->
+          throw new CommandException("NOTBUSY No scripts in execution right now.");
+    };
+  }
+
+  /** The text is kept after the run: a write before it would let the script ignore full memory. */
+  private Outcome eval(Step.Script step, ScriptKeys keys, boolean bySha) {
+    ScriptRequest request = request(step);
+    Bytes word = step.words().get(1);
+    int home = homeOf(step.keys());
+    CompiledScript script =
+        bySha
+            ? sha(word)
+                .flatMap(sha -> scripts.find(keys, sha, home))
+                .orElseThrow(
+                    () -> new CommandException("NOSCRIPT No matching script. Please use EVAL."))
+            : lua.compile(word);
+    Outcome outcome = lua.eval(script, request, keys);
+    if (outcome instanceof Outcome.Done) {
+      scripts.used(keys, script, home, step.epochMillis());
+    }
+    return outcome;
+  }
+
+  private Outcome call(Step.Script step, ScriptKeys keys) {
+    String name = Words.latin1(step.words().get(1));
+    int home = homeOf(step.keys());
+    FunctionLibrary library =
+        functions
+            .find(keys, name, home)
+            .orElseThrow(() -> new CommandException("ERR Function not found"));
+    Outcome outcome = lua.call(library, name, request(step), keys);
+    if (outcome instanceof Outcome.Done) {
+      functions.used(keys, library, name, home);
+    }
+    return outcome;
+  }
+
+  /** A user who may write nothing gets no memory for good, and nobody does while it is full. */
+  private ReplyValue load(Step.Script step, ScriptKeys keys) {
+    CompiledScript script = lua.compile(step.words().get(2));
+    if (step.allowed().write().isEmpty() || !scripts.load(keys, script, step.epochMillis())) {
+      scripts.used(keys, script, 0, step.epochMillis());
+    }
+    return ReplyValue.text(script.sha());
+  }
+
+  private ReplyValue exists(List<Bytes> words, ScriptKeys keys) {
+    return ReplyValue.array(
+        words.stream()
+            .map(word -> sha(word).filter(sha -> scripts.exists(keys, sha)).isPresent())
+            .map(ReplyValue::flag)
+            .toList());
+  }
+
+  private static Outcome flush(ScriptCommand command, Words in, Runnable flush) {
+    command.checkFlush(in);
+    flush.run();
+    return done(ReplyValue.OK);
+  }
+
+  private static Optional<String> sha(Bytes word) {
+    return word.length() == SHA_LENGTH
+        ? Optional.of(Words.latin1(word).toLowerCase(Locale.ROOT))
+        : Optional.empty();
+  }
+
+  /** The shard to which the router sends a script with these keys. */
+  private int homeOf(List<Key> keys) {
+    int home = keys.isEmpty() ? 0 : shardOf(keys.getFirst());
+    for (int i = 1; home != 0 && i < keys.size(); i++) {
+      home = shardOf(keys.get(i)) == home ? home : 0;
+    }
+    return home;
+  }
+
+  private int shardOf(Key key) {
+    return HashSlot.shardOf(HashSlot.of(key), shards);
+  }
+
+  private static ScriptRequest request(Step.Script step) {
+    Step.Script.Allowed allowed = step.allowed();
+    ScriptRights rights =
+        allowed.equals(Step.Script.Allowed.ALL)
+            ? ScriptRights.ALL
+            : new ScriptRights(
+                new Prefixes(allowed.read()),
+                new Prefixes(allowed.write()),
+                new Prefixes(allowed.publish()));
+    return ScriptRequest.of(step.words(), step.database(), step.epochMillis(), step.seed(), rights);
+  }
+
+  private static Outcome done(ReplyValue reply) {
+    return new Outcome.Done(new Result.Replied(reply), new Assurance.Linearizable());
+  }
+}

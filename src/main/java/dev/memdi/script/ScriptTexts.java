@@ -1,0 +1,128 @@
+package dev.memdi.script;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Element;
+import dev.memdi.api.ElementEdit;
+import dev.memdi.api.Key;
+import dev.memdi.command.CommandException;
+import dev.memdi.command.ScriptKeys;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The scripts that a keyspace knows. Shard 0 keeps those of {@code SCRIPT LOAD}. Besides, each
+ * shard keeps those that it has run lately, so that {@code EVALSHA} needs no other shard.
+ */
+final class ScriptTexts {
+  private static final Duration TTL = Duration.ofDays(7);
+  private static final long RENEWAL_MILLIS = 10_000;
+  private static final int MOST_RECENT = 500;
+  private static final int MOST_RECENT_BYTES = 4 << 20;
+
+  private static final String LOADED = "loaded-scripts";
+  private static final String RECENT = "recent-scripts";
+  private static final char TEXT = 't';
+  private static final char USE = 'u'; // the Unix time of the last renewal, and the text's length
+
+  private final LuaScripts lua;
+  private final Key loaded = ReservedHash.inFirstShard(LOADED);
+  private final List<Key> recent;
+
+  ScriptTexts(LuaScripts lua, int shards) {
+    this.lua = lua;
+    this.recent = ReservedHash.inEachShard(RECENT, shards);
+  }
+
+  /** Looks in other shards only if the home lacks the script. That sends the request to shard 0. */
+  Optional<CompiledScript> find(ScriptKeys keys, String sha, int home) {
+    return holder(keys, sha, home)
+        .flatMap(hash -> lua.cached(sha).or(() -> hash.get(TEXT, sha).map(lua::compile)));
+  }
+
+  boolean exists(ScriptKeys keys, String sha) {
+    return holder(keys, sha, 0).isPresent();
+  }
+
+  private Optional<ReservedHash> holder(ScriptKeys keys, String sha, int home) {
+    ReservedHash own = new ReservedHash(keys, recent.get(home));
+    return own.get(USE, sha).isPresent()
+        ? Optional.of(own)
+        : Stream.concat(Stream.of(loaded), recent.stream())
+            .map(key -> new ReservedHash(keys, key))
+            .filter(hash -> hash.get(USE, sha).isPresent())
+            .findFirst();
+  }
+
+  /** Keeps a script until a flush; returns false if there is no room. */
+  boolean load(ScriptKeys keys, CompiledScript script, long epochMillis) {
+    ReservedHash hash = new ReservedHash(keys, loaded);
+    try {
+      if (hash.get(USE, script.sha()).isEmpty()) {
+        hash.put(List.of(use(script, epochMillis), text(script)));
+      }
+      return true;
+    } catch (CommandException noRoom) {
+      return false;
+    }
+  }
+
+  /** Keeps a script among the recent ones of a shard, or renews its TTL there. */
+  void used(ScriptKeys keys, CompiledScript script, int home, long epochMillis) {
+    ReservedHash hash = new ReservedHash(keys, recent.get(home));
+    Optional<Bytes> use = hash.get(USE, script.sha());
+    if (use.isEmpty()) {
+      evict(hash, script.text().length(), epochMillis);
+      hash.edit(new ElementEdit.Put(List.of(use(script, epochMillis), text(script)), true));
+    } else if (epochMillis - timeOf(use.get()) > RENEWAL_MILLIS) {
+      hash.edit(new ElementEdit.Put(List.of(use(script, epochMillis)), true));
+    } else {
+      return;
+    }
+    hash.edit(new ElementEdit.Retime(Optional.of(TTL)));
+  }
+
+  /** Makes room for a text, and drops those whose TTL has ended. */
+  private static void evict(ReservedHash hash, long neededBytes, long epochMillis) {
+    List<Element> uses = hash.all(USE);
+    uses.sort(Comparator.comparingLong(use -> -timeOf(use.value())));
+    List<Bytes> dropped = new ArrayList<>();
+    long bytes = neededBytes;
+    int count = 1;
+    for (Element use : uses) {
+      bytes += ByteBuffer.wrap(use.value().array()).getInt(Long.BYTES);
+      if (++count > MOST_RECENT
+          || bytes > MOST_RECENT_BYTES
+          || epochMillis - timeOf(use.value()) > TTL.toMillis()) {
+        dropped.add(use.name());
+        dropped.add(ReservedHash.field(TEXT, ReservedHash.nameOf(use)));
+      }
+    }
+    if (!dropped.isEmpty()) {
+      hash.edit(new ElementEdit.Remove(dropped));
+    }
+  }
+
+  void flush(ScriptKeys keys) {
+    ReservedHash.deleteAll(keys, LOADED);
+    ReservedHash.deleteAll(keys, RECENT);
+  }
+
+  private static Element text(CompiledScript script) {
+    return new Element(ReservedHash.field(TEXT, script.sha()), script.text());
+  }
+
+  private static Element use(CompiledScript script, long epochMillis) {
+    ByteBuffer use = ByteBuffer.allocate(Long.BYTES + Integer.BYTES);
+    use.putLong(epochMillis).putInt(script.text().length());
+    return new Element(ReservedHash.field(USE, script.sha()), Bytes.wrap(use.array()));
+  }
+
+  private static long timeOf(Bytes use) {
+    return ByteBuffer.wrap(use.array()).getLong();
+  }
+}
