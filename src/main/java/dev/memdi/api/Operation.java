@@ -130,7 +130,8 @@ public sealed interface Operation {
    * Asks the history of one shard whether keys have changed after the revision {@code since}. Fails
    * like a condition if one has, even if it is absent again. Otherwise returns {@link
    * Result.Counted} with the shard's present revision. {@link Revision#NONE} asks for that alone.
-   * Changes that the history no longer has are not noticed. Needs a keyspace with leaders.
+   * The revision is 0 if a change may have gone unnoticed: the history does not reach back that
+   * far, or a deadline has passed. Needs a keyspace with leaders.
    */
   record UnchangedSince(List<Key> keys, Revision since) implements Read {
     public UnchangedSince {

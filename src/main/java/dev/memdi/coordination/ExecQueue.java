@@ -54,7 +54,7 @@ final class ExecQueue {
 
   /**
    * The requests for the next batch. All changes of a batch in one shard get one revision. So a
-   * request that tells revisions comes last, and no later one of the batch uses its keys.
+   * request that tells revisions comes last, and no later one of the batch writes its keys.
    */
   List<WaitingExec> next(Set<Integer> silentShards, long nowMillis) {
     List<WaitingExec> batch = new ArrayList<>();
@@ -75,6 +75,9 @@ final class ExecQueue {
         continue;
       } else if (!request.exec.needsRevisions()) {
         batch.add(request);
+      } else if (onlyReads(request)) {
+        last.add(request);
+        keysOfLast.addAll(request.exec.keys());
       } else if (!lastIsOpen && (last.isEmpty() || namesOtherKeys(request, keysOfLast))) {
         last.add(request);
         keysOfLast.addAll(request.exec.keys());
@@ -91,6 +94,12 @@ final class ExecQueue {
 
   private static boolean isOverdue(WaitingExec request, WaitingExec oldestOther) {
     return oldestOther.arrivedMillis - request.arrivedMillis > CoordinatorLimits.LONGEST_RUN_MILLIS;
+  }
+
+  private static boolean onlyReads(WaitingExec request) {
+    return request.exec.steps().checks().isEmpty()
+        && request.exec.steps().steps().stream()
+            .allMatch(step -> step instanceof Step.Look || step instanceof Step.Peek);
   }
 
   private static boolean namesOtherKeys(WaitingExec request, Set<Key> keys) {

@@ -92,7 +92,7 @@ public record ExecRouting(int shards, Sender sender) {
     return keys.stream().allMatch(key -> shardOf(key) == shard);
   }
 
-  private int shardOf(Key key) {
+  int shardOf(Key key) {
     return HashSlot.shardOf(HashSlot.of(key), shards);
   }
 

@@ -87,7 +87,11 @@ public final class ShardRouter implements Router {
     Operation operation = request.operation();
     Optional<Refusal> refusal = FeatureCheck.ofKeyspace(keyspace, request);
     if (refusal.isEmpty() && coordinators.isNeededFor(operation) && hasCoordinators()) {
-      coordinators.submit(request, answer(request, whenDone));
+      if (DoubleRead.takes(operation)) {
+        new DoubleRead(coordinators, reads, request, whenDone).start();
+      } else {
+        coordinators.submit(request, answer(request, whenDone));
+      }
       return;
     }
     if (refusal.isEmpty()) {

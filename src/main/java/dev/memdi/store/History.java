@@ -43,6 +43,7 @@ final class History {
   private int count;
   private long bytes;
   private long first;
+  private long lastRemoval; // no key was removed after this revision
   private final TreeMap<Long, Long> skips = new TreeMap<>(); // the first and the last position
 
   /**
@@ -52,6 +53,7 @@ final class History {
   History(long capacity, long first, StoreRules rules) {
     this.capacity = capacity;
     this.first = first;
+    this.lastRemoval = first - 1;
     this.rules = rules;
   }
 
@@ -64,6 +66,7 @@ final class History {
     ring[place] = change.cell();
     causes[place] = ofChange;
     count++;
+    lastRemoval = change.isRemoval() ? change.revision() : lastRemoval;
     bytes += weight(count - 1);
   }
 
@@ -108,6 +111,7 @@ final class History {
     count = 0;
     bytes = 0;
     first = newFirst;
+    lastRemoval = newFirst - 1;
     skips.clear();
   }
 
@@ -166,6 +170,11 @@ final class History {
       }
     }
     return null;
+  }
+
+  /** A key that is absent has been so since this revision. */
+  long lastRemoval() {
+    return lastRemoval;
   }
 
   /** The first position from {@code from} on that is neither dropped nor skipped. */

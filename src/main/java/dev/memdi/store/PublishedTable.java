@@ -47,6 +47,7 @@ public final class PublishedTable {
   public static final class View {
     private final long appliedIndex;
     private final long stamp;
+    private final long lastRemoval;
     private final Table.Cached table;
     private final @Nullable ShardLock lock;
     private final StoreBounds bounds;
@@ -55,6 +56,7 @@ public final class PublishedTable {
     private View(StateMachine state, StoreBounds bounds) {
       this.appliedIndex = state.appliedIndex();
       this.stamp = state.stamp();
+      this.lastRemoval = state.lastRemoval();
       this.table = state.cached();
       this.lock = state.transactions().lock().orElse(null);
       this.bounds = bounds;
@@ -95,14 +97,27 @@ public final class PublishedTable {
             many(reads, each -> read(each, shardTime, hidesDue));
         case Operation.Call(CommandCall call) -> call(call, shardTime, hidesDue);
         case Operation.Elements elements -> elements(elements, shardTime, hidesDue);
+        case Operation.UnchangedSince asked -> unchanged(asked, shardTime);
         case Operation.GetVersions _,
             Operation.Scan _,
             Operation.Names _,
             Operation.Count _,
-            Operation.Fetch _,
-            Operation.UnchangedSince _ ->
+            Operation.Fetch _ ->
             null;
       };
+    }
+
+    /** Null unless the table shows that no key has changed. */
+    private @Nullable Result unchanged(Operation.UnchangedSince read, long shardTime) {
+      long since = read.since().index();
+      for (Key key : since == 0 ? List.<Key>of() : read.keys()) {
+        Result now = look(key, false, shardTime, false);
+        long changed = now instanceof Result.Found found ? found.revision().index() : lastRemoval;
+        if (now == null || changed > since || since > appliedIndex) {
+          return null;
+        }
+      }
+      return new Result.Counted(appliedIndex);
     }
 
     private static <T> @Nullable Result many(List<T> parts, Function<T, @Nullable Result> reader) {

@@ -227,15 +227,30 @@ public final class StateMachine implements WaitedKeys.Source {
     return reader.read(read, shardTime, pageBytes, answerBytes);
   }
 
-  private Result unchanged(Operation.UnchangedSince read) {
-    StoredValue change =
-        read.since().equals(Revision.NONE)
-            ? null
-            : history.firstAfter(read.since().index(), read.keys());
+  /** The history is searched only if a key has changed, or is absent after some removal. */
+  private Result unchanged(Operation.UnchangedSince read, long shardTime) {
+    long since = read.since().index();
+    if (since == 0) {
+      return new Result.Counted(appliedIndex);
+    }
+    boolean old = true;
+    boolean certain = since <= appliedIndex;
+    for (Key key : read.keys()) {
+      StoredValue stored = table.get(key);
+      old &= (stored == null ? history.lastRemoval() : stored.revision()) <= since;
+      certain &=
+          stored == null
+              || !(stored.isDue(shardTime) || stored.hasDueField(Math.max(shardTime, stamp)));
+    }
+    StoredValue change = old ? null : history.firstAfter(since, read.keys());
     return change == null
-        ? new Result.Counted(appliedIndex)
+        ? new Result.Counted(certain && (old || hasChanges(since + 1)) ? appliedIndex : 0)
         : new Result.Failed(
             new Refusal.ConditionFailed(new Key(change.key()), new Revision(change.revision())));
+  }
+
+  long lastRemoval() {
+    return history.lastRemoval();
   }
 
   /** Whether a read at that shard time depends on an expired key that was not removed yet. */

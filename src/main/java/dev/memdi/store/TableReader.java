@@ -26,6 +26,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -39,13 +40,13 @@ final class TableReader {
   private static final Result MISSING = new Result.Missing();
 
   private final Table table;
-  private final Function<Operation.UnchangedSince, Result> history;
+  private final BiFunction<Operation.UnchangedSince, Long, Result> history;
   private final LongSupplier revision;
   private final LongSupplier stamp;
 
   TableReader(
       Table table,
-      Function<Operation.UnchangedSince, Result> history,
+      BiFunction<Operation.UnchangedSince, Long, Result> history,
       LongSupplier revision,
       LongSupplier stamp) {
     this.stamp = stamp;
@@ -101,7 +102,7 @@ final class TableReader {
               .read(call, answerBytes);
       case Operation.Fetch(Bytes query) ->
           new Result.Replied(ReplyValue.bulk(RowPages.answer(table, query, pageBytes / 4 + 1)));
-      case Operation.UnchangedSince unchanged -> history.apply(unchanged);
+      case Operation.UnchangedSince unchanged -> history.apply(unchanged, shardTime);
       case Operation.Count(Bytes prefix) -> new Result.Counted(count(prefix, shardTime));
     };
   }

@@ -203,6 +203,27 @@ class TypedViewsTest {
 
   @ParameterizedTest
   @EnumSource
+  void aCallWaitsForKeysOfSeveralShards(Place place) {
+    KeyValues store = place.store();
+    String a = "{a}views" + place;
+    String b = "{b}views" + place;
+    var moved = store.call("BLMOVE", a, b, "LEFT", "LEFT", "0");
+    var popped = store.call("BRPOP", a + "none", b, "0");
+    assertThat(await(store.call("BRPOP", a, b, "0.2"))).isEqualTo(ReplyValue.NULL_ARRAY);
+    assertThat(await(store.call("RPUSH", a, "job"))).isEqualTo(ReplyValue.integer(1));
+    assertThat(await(moved)).isEqualTo(ReplyValue.text("job"));
+    assertThat(await(popped))
+        .isEqualTo(ReplyValue.array(ReplyValue.text(b), ReplyValue.text("job")));
+
+    var read = store.call("XREAD", "BLOCK", "0", "STREAMS", a, b, "0", "0");
+    assertThat(await(store.call("XREAD", "BLOCK", "200", "STREAMS", a, b, "$", "$")))
+        .isEqualTo(ReplyValue.NULL_ARRAY);
+    await(store.call("XADD", b, "1-1", "f", "v"));
+    assertThat(await(read)).isEqualTo(await(store.call("XREAD", "STREAMS", b, "0")));
+  }
+
+  @ParameterizedTest
+  @EnumSource
   void cancelledWaitLosesNothing(Place place) {
     Lists lists = place.store().lists();
     Key key = place.key("race");

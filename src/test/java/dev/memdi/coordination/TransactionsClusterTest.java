@@ -39,6 +39,7 @@ class TransactionsClusterTest {
             "memdi.cluster { replicas = %d, expect = %d }".formatted(replicas, replicas));
     try (MemdiTestKit kit = MemdiTestKit.start(3, settings)) {
       aBatchTellsTrueRevisions(kit.keyValues(1));
+      readsSeeWholeTransfers(kit);
       transfersBesidePlainWritesLoseNothing(kit);
       collectionsMoveBetweenShards(kit.keyValues(2));
     }
@@ -57,6 +58,25 @@ class TransactionsClusterTest {
         .isEqualTo(
             new Outcome.Refused(
                 new Refusal.ConditionFailed(absent.key(), found(store, absent.key()).revision())));
+  }
+
+  private static void readsSeeWholeTransfers(MemdiTestKit kit) {
+    var all =
+        new Operation.ReadEach(ACCOUNTS.stream().<Operation.Read>map(Operation.Get::new).toList());
+    for (int i = 0; i < 40; i++) {
+      Key from = ACCOUNTS.get(i % ACCOUNTS.size());
+      Key to = ACCOUNTS.get((i * 7 + 1) % ACCOUNTS.size());
+      var steps = new Operation.Steps(List.of(), List.of(add(from, -i), add(to, i)));
+      var transfer = execute(kit.keyValues(0), new Operation.Exec(steps, false));
+      for (boolean last = false; !last; ) {
+        last = transfer.isDone();
+        assertThat(
+                many(execute(kit.keyValues(i % 3), all).join()).stream()
+                    .mapToLong(one -> Long.parseLong(((Result.Found) one).value().utf8()))
+                    .sum())
+            .isZero();
+      }
+    }
   }
 
   private static void transfersBesidePlainWritesLoseNothing(MemdiTestKit kit) {

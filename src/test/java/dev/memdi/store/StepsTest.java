@@ -5,6 +5,7 @@ import static dev.memdi.store.TestShard.key;
 import static dev.memdi.store.TestShard.set;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.api.Bytes;
 import dev.memdi.api.Condition;
 import dev.memdi.api.Expiry;
 import dev.memdi.api.Operation;
@@ -104,6 +105,31 @@ class StepsTest {
             new Result.Failed(new Refusal.ConditionFailed(key("a"), new Revision(2))),
             new Result.Failed(new Refusal.ConditionFailed(key("a"), new Revision(3))),
             new Result.Counted(4));
+  }
+
+  @Test
+  void aChangeThatMayHaveGoneUnnoticedIsTold() {
+    shard.apply(set("old", "1"));
+    shard.apply(set("a", "1"));
+    shard.apply(Operation.Delete.of(key("a")));
+    shard.apply(set("new", "1"));
+    shard.state.limitHistory(0);
+    assertThat(Stream.of("old", "a", "new"))
+        .map(name -> unchangedSince(1, name, 0))
+        .containsExactly(new Result.Counted(4), new Result.Counted(0), new Result.Counted(0));
+    assertThat(unchangedSince(3, "a", 0)).isEqualTo(new Result.Counted(4));
+    assertThat(unchangedSince(5, "a", 0)).as("a lost revision").isEqualTo(new Result.Counted(0));
+
+    shard.apply(
+        new Operation.Set(
+            key("due"), Bytes.EMPTY, new Expiry.After(Duration.ofHours(1)), Condition.ALWAYS));
+    assertThat(unchangedSince(5, "due", 0)).isEqualTo(new Result.Counted(5));
+    assertThat(unchangedSince(5, "due", Long.MAX_VALUE - 1)).isEqualTo(new Result.Counted(0));
+  }
+
+  private Result unchangedSince(long revision, String name, long shardTime) {
+    return shard.state.read(
+        new Operation.UnchangedSince(List.of(key(name)), new Revision(revision)), shardTime);
   }
 
   @Test

@@ -205,7 +205,7 @@ final class CommandPipeline {
       Router.@Nullable Glance[] glances,
       ReplyWriter out,
       List<Supplier<Reply>> waiting) {
-    boolean coordinated = needsCoordinator(keyed.steps());
+    boolean coordinated = batch.extendsLastRead(keyed.steps()) || needsCoordinator(keyed.steps());
     Outcome outcome =
         waiting.isEmpty() && !coordinated ? glance(keyed.steps(), batch.options(), glances) : null;
     if (outcome != null) {
@@ -225,8 +225,7 @@ final class CommandPipeline {
   private boolean needsCoordinator(List<Step> steps) {
     return ExecRouting.isNeededFor(steps, client.router())
         && backend.usesCoordinators(client)
-        && (client.readsAtLeaders()
-            || !steps.stream().allMatch(s -> s instanceof Step.Look || s instanceof Step.Peek));
+        && (client.readsAtLeaders() || !CommandBatch.arePlainReads(steps));
   }
 
   private void runAlone(Plan plan, ReplyWriter out) {

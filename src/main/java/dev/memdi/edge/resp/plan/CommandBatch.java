@@ -2,6 +2,7 @@ package dev.memdi.edge.resp.plan;
 
 import dev.memdi.api.Ack;
 import dev.memdi.api.Assurance;
+import dev.memdi.api.ClusterView;
 import dev.memdi.api.CommandCall;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Key;
@@ -137,6 +138,22 @@ public final class CommandBatch {
     return add(ofCommand);
   }
 
+  /**
+   * Whether these steps can share the messages of a read over several shards that was added last.
+   * Otherwise they would have to wait for it.
+   */
+  public boolean extendsLastRead(List<Step> ofCommand) {
+    return coordinated != null
+        && coordinated.get(steps.size() - 1)
+        && arePlainReads(ofCommand)
+        && arePlainReads(steps.subList(begins[commands - 1], steps.size()));
+  }
+
+  /** Whether steps only read the values or types of keys, as {@code MGET} and {@code EXISTS} do. */
+  public static boolean arePlainReads(List<Step> steps) {
+    return steps.stream().allMatch(step -> step instanceof Step.Look || step instanceof Step.Peek);
+  }
+
   /** The outcomes of a command's steps; valid when the batch is done. */
   public StepAnswers answers(int command) {
     int end = command + 1 < commands ? begins[command + 1] : steps.size();
@@ -244,9 +261,13 @@ public final class CommandBatch {
   private void submit(ShardSteps group) {
     waiting.incrementAndGet();
     if (group.shard == COORDINATOR) {
-      Operation exec = new Operation.Exec(new Operation.Steps(List.of(), group.steps()), false);
+      List<Step> all = group.steps();
+      Operation atomic =
+          arePlainReads(all) && router.level() >= ClusterView.Node.TRANSACTIONS
+              ? readEach(all) // mostly needs no coordinator
+              : new Operation.Exec(new Operation.Steps(List.of(), all), false);
       router.submit(
-          new Request(exec, options.ack(), Consistency.LINEARIZABLE, options.timeout()), group);
+          new Request(atomic, options.ack(), Consistency.LINEARIZABLE, options.timeout()), group);
       return;
     }
     Operation operation = group.reads ? read(group.steps()) : write(group.steps());
@@ -267,10 +288,12 @@ public final class CommandBatch {
       keys.add(firstKey(step));
       values &= step instanceof Step.Look;
     }
-    return values || !router.allowsCollections()
-        ? new Operation.GetMany(keys)
-        : new Operation.ReadEach(
-            reads.stream().map(CommandBatch::readOf).map(Objects::requireNonNull).toList());
+    return values || !router.allowsCollections() ? new Operation.GetMany(keys) : readEach(reads);
+  }
+
+  private static Operation readEach(List<Step> reads) {
+    return new Operation.ReadEach(
+        reads.stream().map(CommandBatch::readOf).map(Objects::requireNonNull).toList());
   }
 
   private static Operation write(List<Step> steps) {

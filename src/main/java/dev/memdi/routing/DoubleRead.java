@@ -1,0 +1,188 @@
+package dev.memdi.routing;
+
+import dev.memdi.api.Consistency;
+import dev.memdi.api.Key;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Refusal;
+import dev.memdi.api.Request;
+import dev.memdi.api.Result;
+import dev.memdi.api.Revision;
+import dev.memdi.raft.DirectReads;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads keys of several shards at one moment, without the log. It reads each shard, and then asks
+ * each whether its keys have changed since. If none has, all had these values between the two
+ * rounds. The second round waits for locked keys, so it misses no transaction that had committed.
+ *
+ * <p>A shard that is read after all others needs no second round: its read is that moment.
+ */
+final class DoubleRead {
+  private static final int MOST_FAILURES = 2;
+
+  /** The reads of one shard. The countdown of a round makes their outcomes visible. */
+  private static final class ShardPart {
+    final int shard;
+    final List<Operation.Read> reads = new ArrayList<>();
+    final List<Key> keys = new ArrayList<>();
+    @Nullable Outcome first;
+    @Nullable Outcome second;
+
+    ShardPart(int shard) {
+      this.shard = shard;
+    }
+
+    /** Also reads the shard's revision. */
+    Operation.Read firstRead() {
+      List<Operation.Read> all = new ArrayList<>(reads);
+      all.add(new Operation.UnchangedSince(List.of(keys.getFirst()), Revision.NONE));
+      return new Operation.ReadEach(all);
+    }
+
+    List<Result> results() {
+      return first instanceof Outcome.Done(Result.Many(var all), _) ? all : List.of();
+    }
+
+    Operation.Read secondRead() {
+      long revision = ((Result.Counted) results().getLast()).keys();
+      return new Operation.UnchangedSince(keys, new Revision(revision));
+    }
+  }
+
+  private final ExecRouting routing;
+  private final List<DirectReads> direct;
+  private final Request request;
+  private final Consumer<Outcome> whenDone;
+  private final List<ShardPart> parts = new ArrayList<>();
+  private final List<ShardPart> partOfRead = new ArrayList<>();
+  private final AtomicInteger unanswered = new AtomicInteger();
+  private int failures;
+
+  /** The request is one that this class {@link #takes}. */
+  DoubleRead(
+      ExecRouting routing, List<DirectReads> direct, Request request, Consumer<Outcome> whenDone) {
+    this.routing = routing;
+    this.direct = direct;
+    this.request = request;
+    this.whenDone = whenDone;
+    @Nullable ShardPart[] byShard = new ShardPart[routing.shards()];
+    for (Operation.Read read : ((Operation.ReadEach) request.operation()).reads()) {
+      Key key = read.keys().getFirst();
+      int shard = routing.shardOf(key);
+      ShardPart part = byShard[shard];
+      if (part == null) {
+        part = new ShardPart(shard);
+        byShard[shard] = part;
+        parts.add(part);
+      }
+      part.reads.add(read);
+      part.keys.add(key);
+      partOfRead.add(part);
+    }
+  }
+
+  /** Whether an operation consists of reads of one key each. */
+  static boolean takes(Operation operation) {
+    return operation instanceof Operation.ReadEach(List<Operation.Read> reads)
+        && reads.stream()
+            .allMatch(read ->
+                read instanceof Operation.Get
+                    || read instanceof Operation.Contains
+                    || read instanceof Operation.Elements);
+  }
+
+  void start() {
+    List<ShardPart> elsewhere = new ArrayList<>();
+    for (ShardPart part : parts) {
+      part.first = direct.get(part.shard).read(part.firstRead(), request.consistency());
+      part.second = null;
+      if (part.first == null) {
+        elsewhere.add(part);
+      }
+    }
+    List<ShardPart> earlier = new ArrayList<>(parts);
+    if (request.consistency() == Consistency.LOCAL) {
+      earlier.clear();
+    } else if (elsewhere.size() <= 1) {
+      earlier.remove(elsewhere.isEmpty() ? parts.getLast() : elsewhere.getFirst());
+    }
+    round(elsewhere, true, () -> verify(earlier));
+  }
+
+  private void round(List<ShardPart> asked, boolean isFirst, Runnable then) {
+    unanswered.set(asked.size() + 1);
+    for (ShardPart part : asked) {
+      Request read = request.of(isFirst ? part.firstRead() : part.secondRead());
+      routing
+          .sender()
+          .send(
+              part.shard,
+              read,
+              outcome -> {
+                if (isFirst) {
+                  part.first = outcome;
+                } else {
+                  part.second = outcome;
+                }
+                countDown(then);
+              });
+    }
+    countDown(then);
+  }
+
+  private void countDown(Runnable then) {
+    if (unanswered.decrementAndGet() == 0) {
+      then.run();
+    }
+  }
+
+  private void verify(List<ShardPart> earlier) {
+    for (ShardPart part : parts) {
+      if (part.first instanceof Outcome refused && !(refused instanceof Outcome.Done)) {
+        whenDone.accept(refused);
+        return;
+      }
+    }
+    round(earlier, false, this::end);
+  }
+
+  private void end() {
+    boolean unchanged = true;
+    for (ShardPart part : parts) {
+      switch (part.second) {
+        case null -> {}
+        case Outcome.Done(Result.Counted(long revision), _) -> unchanged &= revision > 0;
+        case Outcome.Done _, Outcome.Refused(Refusal.ConditionFailed _) -> unchanged = false;
+        case Outcome.Refused _, Outcome.Unknown _ -> {
+          whenDone.accept(part.second);
+          return;
+        }
+      }
+    }
+    if (unchanged) {
+      whenDone.accept(joined());
+    } else if (++failures < MOST_FAILURES) {
+      start();
+    } else {
+      routing.submit(request, whenDone);
+    }
+  }
+
+  private Outcome joined() {
+    int[] taken = new int[routing.shards()];
+    List<Result> results = new ArrayList<>(partOfRead.size());
+    partOfRead.forEach(part -> results.add(part.results().get(taken[part.shard]++)));
+    return new Outcome.Done(
+        new Result.Many(results),
+        parts.stream()
+            .map(part -> ((Outcome.Done) Objects.requireNonNull(part.first)).assurance())
+            .reduce(OutcomeCollector::weaker)
+            .orElseThrow());
+  }
+}
