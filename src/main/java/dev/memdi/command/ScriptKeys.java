@@ -24,6 +24,12 @@ public interface ScriptKeys {
   /** The first keys with a prefix, in order, as {@link Operation.Names} finds them. */
   List<Key> names(Bytes prefix, Optional<Key> after, int limit);
 
+  /** A count that grows with the work of commands and listings, in the units of {@link Keys}. */
+  long work();
+
+  /** Notes the steps of Lua that a run has used. The scripts of one request share a limit. */
+  void countSteps(long steps);
+
   /** Has an action run on the coordinator's thread if this run is committed. */
   void afterCommit(Runnable action);
 }

@@ -1,6 +1,6 @@
 package dev.memdi.lua;
 
-/** Ends a run that went over a limit or was stopped. {@code pcall} does not catch it. */
+/** Ends a run that went over a limit. {@code pcall} does not catch it. */
 public final class LuaLimitException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
@@ -9,8 +9,7 @@ public final class LuaLimitException extends RuntimeException {
     STEPS,
     MEMORY,
     DEPTH,
-    TEXT,
-    STOPPED
+    TEXT
   }
 
   private final Kind kind;

@@ -14,13 +14,17 @@ public record LuaLimits(long steps, long bytes, int stackBytes) {
   /** The most values that {@code unpack} and {@code string.byte} return, as in Redis. */
   public static final int RESULTS = 8000;
 
-  public static final LuaLimits DEFAULT = new LuaLimits(30_000_000, 64 << 20, 8 << 20);
+  public static final LuaLimits DEFAULT = new LuaLimits(60_000_000, 64 << 20, 8 << 20);
 
   public LuaLimits {
     if (steps < 1 || steps > 1L << 60 || bytes < 1 || bytes > 1 << 30 || stackBytes < 1 << 20) {
       throw new IllegalArgumentException(
           "a script needs 1 to 2^60 steps, 1 byte to 1 GiB of memory, and at least 1 MiB of stack");
     }
+  }
+
+  public LuaLimits withAtMostSteps(long most) {
+    return new LuaLimits(Math.min(steps, most), bytes, stackBytes);
   }
 
   public LuaLimits withStackBytes(int size) {

@@ -12,6 +12,9 @@ final class LuaParser {
   /** Chains such as {@code a+b+c} are parsed in a loop, but evaluated by recursion. */
   private static final int MOST_HEIGHT = 1000;
 
+  /** About what the registers of Lua hold. It bounds the memory that a call keeps uncharged. */
+  private static final int MOST_VALUES = 250;
+
   private static final String TOO_DEEP = "chunk has too many syntax levels";
   private static final int UNARY_PRIORITY = 7;
   private static final Expression[] NO_EXPRESSIONS = {};
@@ -118,6 +121,7 @@ final class LuaParser {
         throw lexer.errorAtToken("syntax error");
       }
       targets.add(variable);
+      checkLength(targets);
       if (!accept(",")) {
         break;
       }
@@ -275,6 +279,7 @@ final class LuaParser {
     List<Expression> list = new ArrayList<>();
     do {
       list.add(expression());
+      checkLength(list);
     } while (accept(","));
     return list.toArray(NO_EXPRESSIONS);
   }
@@ -482,6 +487,12 @@ final class LuaParser {
   private void descend() {
     if (++levels > MOST_LEVELS) {
       throw lexer.error(TOO_DEEP);
+    }
+  }
+
+  private void checkLength(List<? extends Expression> list) {
+    if (list.size() > MOST_VALUES) {
+      throw lexer.errorAtToken("function or expression too complex");
     }
   }
 

@@ -8,12 +8,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run of a script: its globals, its calls, and what it has used of its limits. One thread uses
- * it at a time; only {@link #stop} may come from another.
+ * One run of a script: its globals, its calls, and what it has used of its limits. Not thread-safe.
  */
 public final class LuaState {
   static final int BYTES_PER_STEP = 32;
-  private static final int STEPS_BETWEEN_CHECKS = 20_000;
 
   /** For the host, the parser, and the builtin that runs last. */
   private static final int RESERVED_STACK_BYTES = 512 << 10;
@@ -42,8 +40,7 @@ public final class LuaState {
   private final Map<Class<?>, Object> locals = new HashMap<>();
   private int heldCount;
   private int levelsLeft;
-  private long stepsUntilCheck;
-  private long stepsAfterCheck;
+  private long stepsLeft;
   private long bytes;
   private long retained;
   private int counts;
@@ -53,13 +50,12 @@ public final class LuaState {
   private @Nullable Object host;
   private @Nullable Throwable thrown;
   private @Nullable LuaFrame thrownIn;
-  private volatile boolean stopped;
 
   /** Both tables come from {@link LuaLibrary}. */
   public LuaState(LuaTable globals, LuaTable stringMetatable, LuaLimits limits) {
     this.limits = limits;
     this.stringMetatable = stringMetatable;
-    this.stepsAfterCheck = limits.steps();
+    this.stepsLeft = limits.steps();
     this.levelsLeft = (limits.stackBytes() - RESERVED_STACK_BYTES) / STACK_BYTES_PER_LEVEL;
     this.globals = globals;
     setGlobals(globals);
@@ -114,7 +110,7 @@ public final class LuaState {
       thrown = e;
       thrownIn = innermostFrame();
     }
-    stepsUntilCheck -= (long) STEPS_PER_LEVEL_THROWN * (levels - levelsLeft + 1);
+    stepsLeft -= (long) STEPS_PER_LEVEL_THROWN * (levels - levelsLeft + 1);
     running = caller;
     levelsLeft = levels;
     Arrays.fill(held, holds, heldCount, null);
@@ -171,33 +167,20 @@ public final class LuaState {
 
   /** Charges for work. */
   public void step(long steps) {
-    stepsUntilCheck -= steps;
-    if (stepsUntilCheck < 0) {
-      check();
+    stepsLeft -= steps;
+    if (stepsLeft < 0) {
+      throw outOfSteps();
     }
   }
 
-  private void check() {
-    if (stopped) {
-      throw new LuaLimitException(LuaLimitException.Kind.STOPPED, "the script was stopped");
-    }
-    long left = stepsAfterCheck + stepsUntilCheck;
-    if (left < 0) {
-      throw new LuaLimitException(
-          LuaLimitException.Kind.STEPS,
-          "the script needs more than " + limits.steps() + " steps: do less in one call");
-    }
-    stepsUntilCheck = Math.min(left, STEPS_BETWEEN_CHECKS);
-    stepsAfterCheck = left - stepsUntilCheck;
+  private LuaLimitException outOfSteps() {
+    return new LuaLimitException(
+        LuaLimitException.Kind.STEPS,
+        "the script needs more than " + limits.steps() + " steps: do less in one call");
   }
 
   public long stepsUsed() {
-    return limits.steps() - stepsAfterCheck - stepsUntilCheck;
-  }
-
-  /** Ends the run soon, with a {@link LuaLimitException}. Any thread may call it. */
-  public void stop() {
-    stopped = true;
+    return limits.steps() - Math.max(0, stepsLeft);
   }
 
   /** Charges for memory, and for the work to fill it. Call it before the allocation. */

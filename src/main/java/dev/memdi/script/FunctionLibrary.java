@@ -18,6 +18,9 @@ import java.util.Set;
  * A library of {@code FUNCTION LOAD}. Each call runs its chunk anew, so no variable outlives it.
  */
 public record FunctionLibrary(String name, Bytes text, LuaChunk chunk, List<Entry> functions) {
+  /** One command may load all libraries of a keyspace. */
+  private static final int MOST_STEPS = 1_000_000;
+
   /** A function that the library has registered. */
   public record Entry(String name, Optional<Bytes> description, Set<ScriptFlag> flags) {}
 
@@ -25,7 +28,8 @@ public record FunctionLibrary(String name, Bytes text, LuaChunk chunk, List<Entr
     ScriptText parts = ScriptText.of(text, "ERR Invalid library metadata");
     String name = name(parts.shebang());
     LuaChunk chunk = parts.compile("@user_function", "ERR Error compiling function: ");
-    LuaState lua = StandardLibrary.newState(RedisLibrary.OF_LOADING, limits);
+    LuaState lua =
+        StandardLibrary.newState(RedisLibrary.OF_LOADING, limits.withAtMostSteps(MOST_STEPS));
     String problem;
     try {
       List<Entry> functions = FunctionRegistry.load(lua, chunk).entries();

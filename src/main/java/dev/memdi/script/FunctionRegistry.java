@@ -26,8 +26,17 @@ final class FunctionRegistry {
   private static final String REGISTER = "redis.register_function";
   private static final int BYTES_OF_ENTRY = 1024;
 
+  /** The bytes of names and descriptions. A list of functions has those of all libraries. */
+  private static final int MOST_BYTES = 256 << 10;
+
+  private static final String TOO_LONG =
+      "the names and descriptions of a library have more than "
+          + MOST_BYTES
+          + " bytes: shorten them";
+
   private final Map<String, FunctionLibrary.Entry> entries = new TreeMap<>();
   private final LuaTable callbacks;
+  private long bytes;
 
   private FunctionRegistry(LuaTable callbacks) {
     this.callbacks = callbacks;
@@ -135,8 +144,10 @@ final class FunctionRegistry {
       Object callback,
       @Nullable String description,
       Set<ScriptFlag> flags) {
-    lua.retain(
-        BYTES_OF_ENTRY + 2L * name.length() + (description == null ? 0 : description.length()));
+    long size = (long) name.length() + (description == null ? 0 : description.length());
+    lua.retain(BYTES_OF_ENTRY + 2 * size);
+    bytes += size;
+    check(lua, bytes <= MOST_BYTES, TOO_LONG);
     check(lua, NAME.matcher(name).matches(), BAD_NAME);
     check(lua, entry(name) == null, "Function already exists in the library");
     Optional<Bytes> about = Optional.ofNullable(description).map(ScriptReplies::bytes);

@@ -20,7 +20,6 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.Optional;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,7 +34,6 @@ public final class LuaScripts {
   private static final int STACK_OF_ANY_THREAD = 1 << 20;
 
   final ScriptHost host;
-  final LongSupplier nanoTime;
   final RecentValues<Bytes> cursors = new RecentValues<>(CACHED_BYTES);
 
   private final RecentValues<CompiledScript> scripts = new RecentValues<>(CACHED_BYTES);
@@ -44,11 +42,10 @@ public final class LuaScripts {
   private final long replyBytes;
 
   /** {@code replyBytes} bounds a reply, as {@link SizeEstimate} counts it. */
-  public LuaScripts(LuaLimits limits, long replyBytes, ScriptHost host, LongSupplier nanoTime) {
+  public LuaScripts(LuaLimits limits, long replyBytes, ScriptHost host) {
     this.limits = limits;
     this.replyBytes = replyBytes;
     this.host = host;
-    this.nanoTime = nanoTime;
   }
 
   /** The name of a text: its SHA-1 in lower case. */
@@ -157,6 +154,8 @@ public final class LuaScripts {
     } catch (LuaLimitException e) {
       return new Outcome.Refused(
           Refusal.Invalid.ofCommand("ERR " + e.getMessage() + ". It changed nothing"));
+    } finally {
+      keys.countSteps(lua.stepsUsed());
     }
   }
 }

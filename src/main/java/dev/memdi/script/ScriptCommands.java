@@ -215,6 +215,6 @@ final class ScriptCommands {
   private static ReplyValue publish(ScriptRun run, Words in, boolean sharded) {
     ScriptHost host = run.scripts.host;
     run.keys.afterCommit(() -> host.publish(sharded, in.word(1), in.word(2)));
-    return ReplyValue.integer(run.timed(() -> host.subscribers(sharded, in.word(1))));
+    return ReplyValue.integer(run.charged(() -> host.subscribers(sharded, in.word(1))));
   }
 }

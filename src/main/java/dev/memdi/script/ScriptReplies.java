@@ -72,9 +72,9 @@ final class ScriptReplies {
   private ReplyValue table(LuaTable table, int depth) {
     lua.step(20);
     if (table.get("err") instanceof String line) {
-      return new ReplyValue.Failure(line(RedisLibrary.trimmed(counted(line))));
+      return new ReplyValue.Failure(countedLine(RedisLibrary.trimmed(counted(line))));
     } else if (table.get("ok") instanceof String line) {
-      return new ReplyValue.Simple(line(counted(line)));
+      return new ReplyValue.Simple(countedLine(counted(line)));
     } else if (table.get("double") instanceof Double number) {
       count(BYTES_OF_VALUE);
       return Doubles.reply(number);
@@ -105,6 +105,13 @@ final class ScriptReplies {
       items.add(reply(table.get(i), depth + 1));
     }
     return ReplyValue.array(items);
+  }
+
+  /** A line grows where its bytes are no UTF-8. */
+  private String countedLine(String counted) {
+    String line = line(counted);
+    count(Math.max(0, Bytes.utf8(line).length() - counted.length()));
+    return line;
   }
 
   private String counted(String text) {

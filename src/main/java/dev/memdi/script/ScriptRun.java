@@ -22,12 +22,12 @@ import org.slf4j.LoggerFactory;
 /** One run of a script: its way to the keys, and the bounds on its work there. */
 final class ScriptRun {
   private static final Logger LOG = LoggerFactory.getLogger(ScriptRun.class);
-  private static final int STEPS_PER_COMMAND = 100;
+  private static final int STEPS_PER_COMMAND = 200;
   private static final int MOST_LINES = 100;
   private static final int LONGEST_LINE = 1024;
 
-  /** A short command can do much work that the steps of Lua do not show. */
-  private static final long MOST_SECONDS = 2;
+  /** A unit of {@link ScriptKeys#work} takes about as long as this many steps. */
+  private static final int STEPS_PER_UNIT = 16;
 
   final LuaState lua;
   final ScriptRequest request;
@@ -38,7 +38,6 @@ final class ScriptRun {
   boolean isResp3;
   boolean isReadOnly;
 
-  private long nanosInCommands;
   private int lines;
 
   ScriptRun(LuaState lua, ScriptRequest request, ScriptKeys keys, LuaScripts scripts) {
@@ -79,7 +78,7 @@ final class ScriptRun {
             .host
             .refuse(step)
             .<Outcome>map(Outcome.Refused::new)
-            .orElseGet(() -> timed(() -> keys.run(step)));
+            .orElseGet(() -> charged(() -> keys.run(step)));
     if (outcome instanceof Outcome.Refused(Refusal refusal)) {
       throw isOfRedis(refusal) ? new CommandException(refusal) : new ScriptAbort(refusal);
     }
@@ -98,18 +97,11 @@ final class ScriptRun {
     return refusal.isOfTheData();
   }
 
-  <T> T timed(Supplier<T> work) {
-    lua.step(STEPS_PER_COMMAND);
-    long start = scripts.nanoTime.getAsLong();
-    T result = work.get();
-    nanosInCommands += scripts.nanoTime.getAsLong() - start;
-    if (nanosInCommands > MOST_SECONDS * 1_000_000_000) {
-      throw new ScriptAbort(
-          Refusal.Invalid.ofCommand(
-              "ERR the script's commands need more than "
-                  + MOST_SECONDS
-                  + " seconds: do less in one call. It changed nothing"));
-    }
+  /** Charges for a command, and for the work that it counts. */
+  <T> T charged(Supplier<T> command) {
+    long before = keys.work();
+    T result = command.get();
+    lua.step(STEPS_PER_COMMAND + STEPS_PER_UNIT * (keys.work() - before));
     return result;
   }
 

@@ -116,7 +116,7 @@ record ScriptScans(ScriptRun run) {
       while (count < most) {
         Optional<Key> from = last;
         int limit = (int) Math.min(most - count, PAGE);
-        List<Key> page = run.timed(() -> run.keys.names(prefix, from, limit));
+        List<Key> page = run.charged(() -> run.keys.names(prefix, from, limit));
         for (Key key : page) {
           run.lua.allocateString(key.bytes().length());
           run.lua.step(20);

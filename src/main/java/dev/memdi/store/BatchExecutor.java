@@ -27,6 +27,9 @@ import java.util.function.BooleanSupplier;
  * would. It collects their effects, which only a commit brings into the shards.
  */
 public final class BatchExecutor {
+  /** A request starts no further script once its scripts have used this many steps of Lua. */
+  static final long MOST_STEPS = 200_000_000;
+
   private final MergedTable table;
   private final Scripts scripts;
   private final BooleanSupplier mustStop;
@@ -34,6 +37,7 @@ public final class BatchExecutor {
   private final WriteExecutor executor;
   private final List<Runnable> afterCommit = new ArrayList<>();
   private long requests;
+  private long luaSteps; // of the current request
 
   /** Ends a request whose result is of no use. */
   private static final class Stopped extends RuntimeException {
@@ -57,6 +61,7 @@ public final class BatchExecutor {
   /** Changed keys get {@link PendingRevisions}. A request that throws has changed nothing. */
   public Outcome execute(Operation.Steps steps, WriteBounds bounds) {
     int actions = afterCommit.size();
+    luaSteps = 0;
     Outcome outcome;
     try {
       outcome = executor.execute(steps, bounds, PendingRevisions.FIRST + ++requests, 0);
@@ -93,6 +98,13 @@ public final class BatchExecutor {
   }
 
   private Outcome script(Step.Script script) {
+    if (luaSteps >= MOST_STEPS) {
+      return new Outcome.Refused(
+          Refusal.Invalid.ofCommand(
+              "ERR earlier scripts of this request have used "
+                  + MOST_STEPS
+                  + " steps: send this one on its own. It changed nothing"));
+    }
     int actions = afterCommit.size();
     Outcome outcome = scripts.run(script, new KeysOfScript(executor.transaction().size()));
     if (outcome instanceof Outcome.Refused) {
@@ -123,6 +135,16 @@ public final class BatchExecutor {
     @Override
     public List<Key> names(Bytes prefix, Optional<Key> after, int limit) {
       return checked(table.names(prefix, after, limit));
+    }
+
+    @Override
+    public long work() {
+      return executor.transaction().work() + table.visited();
+    }
+
+    @Override
+    public void countSteps(long steps) {
+      luaSteps += steps;
     }
 
     @Override

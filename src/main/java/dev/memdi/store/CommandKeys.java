@@ -112,8 +112,9 @@ final class CommandKeys implements Keys {
    * every replica, so it must not stop the shard. A failed engine concerns this replica alone.
    */
   Result run(CommandCall call) {
+    workLeft += (long) WORK_PER_WORD * call.words().size();
+    long allowed = workLeft;
     try {
-      workLeft += (long) WORK_PER_WORD * call.words().size();
       ReplyValue reply = DataCommands.of(call.words()).run(call, this);
       checkAnnounced();
       return new Result.Replied(reply);
@@ -127,6 +128,10 @@ final class CommandKeys implements Keys {
               .formatted(
                   call.words().getFirst(), CommandException.INTERNAL, e.getClass().getSimpleName());
       return new Result.Failed(Refusal.Invalid.ofCommand(line));
+    } finally {
+      if (transaction != null) {
+        transaction.countWork(allowed - workLeft);
+      }
     }
   }
 

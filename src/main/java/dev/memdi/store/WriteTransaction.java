@@ -47,6 +47,7 @@ final class WriteTransaction {
   private boolean twice; // whether a key may have been changed more than once
 
   private boolean usesCommands;
+  private long work;
 
   private record Change(
       Key key, @Nullable StoredValue before, @Nullable StoredValue after, List<Cause> causes) {}
@@ -75,6 +76,15 @@ final class WriteTransaction {
 
   boolean usesCommands() {
     return usesCommands;
+  }
+
+  void countWork(long units) {
+    work += units;
+  }
+
+  /** The work of all commands so far, also of those that were undone. */
+  long work() {
+    return work;
   }
 
   long stamp() {

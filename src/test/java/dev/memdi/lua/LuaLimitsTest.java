@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.memdi.lua.library.StandardLibrary;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.FutureTask;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -131,6 +129,10 @@ class LuaLimitsTest {
   void millionRoundsPassWithTheDefaults() {
     assertThat(LuaRuns.run("local t,n={},0 for i=1,1e6 do t[i]=i n=n+t[i]%7 end return n"))
         .isEqualTo("2999998");
+    assertThat(
+            LuaRuns.run(
+                "local t,n={},0 for i=1,1e6 do n=n+tonumber('3') t[#t+1]=math.floor(n/2) end return #t"))
+        .isEqualTo("1000000");
   }
 
   @Test
@@ -179,24 +181,14 @@ class LuaLimitsTest {
     assertThat(run("('a'):rep(600):find(('a?'):rep(600))")).isEqualTo("DEPTH");
   }
 
+  /** Each call in a recursion keeps its values, and no charge covers them. */
   @Test
-  void anotherThreadStopsARun() throws Exception {
-    CountDownLatch started = new CountDownLatch(1);
-    LuaState lua = LuaRuns.state(new LuaLimits(1L << 33, 1 << 20, 1 << 20));
-    lua.setGlobal(
-        "started",
-        new LuaBuiltin(
-            "started",
-            (_, _) -> {
-              started.countDown();
-              return null;
-            }));
-    FutureTask<String> run =
-        new FutureTask<>(() -> LuaRuns.run(lua, "started() pcall(function() while 1 do end end)"));
-    Thread.ofPlatform().start(run);
-    started.await();
-    lua.stop();
-    assertThat(run.get()).isEqualTo("STOPPED");
+  void listsOfValuesAreShort() {
+    for (String list : List.of("type(%s1)", "return %s1", "%sa=1")) {
+      assertThat(run("local a " + list.formatted("a,".repeat(240)))).doesNotContain("complex");
+      assertThat(run("local a " + list.formatted("a,".repeat(250))))
+          .contains("function or expression too complex");
+    }
   }
 
   @Test

@@ -64,12 +64,7 @@ class LuaScriptsTest {
   }
 
   @Test
-  void workInCommandsIsBounded() {
-    shard.nanosPerStep = 100_000_000;
-    assertThat(shard.eval("for i = 1, 20 do redis.call('get', 'k') end")).isEqualTo("$-1");
-    assertThat(shard.eval("for i = 1, 21 do redis.pcall('get', 'k') end"))
-        .startsWith("refused ERR the script's commands need more");
-    shard.nanosPerStep = 0;
+  void messagesAndPatternsAreCharged() {
     assertThat(
             shard.eval(
                 "local s = ('x'):rep(1e6) for i = 1, 20 do redis.call('publish', 'c', s) end"))
@@ -85,6 +80,11 @@ class LuaScriptsTest {
     assertThat(shard.eval("local a = {} a[1] = a return a"))
         .isEqualTo("*1 ".repeat(ReplyValue.DEEPEST - 1) + "-ERR reached lua stack limit");
     assertThat(shard.eval("local s = ('x'):rep(1e6) return {s, s, s, s, s}"))
+        .startsWith("refused ERR the script's reply");
+    assertThat(
+            shard.eval(
+                "local t = {} for i = 1, 30 do t[i] = {ok = ('\\255'):rep(6e4)} end return t"))
+        .as("each byte that is no UTF-8 becomes three")
         .startsWith("refused ERR the script's reply");
     assertThat(shard.eval("local a = {} a[1] = a a[2] = a return a")).startsWith("refused ERR");
   }
@@ -204,6 +204,21 @@ class LuaScriptsTest {
         .extracting(FunctionLibrary.Entry::name)
         .containsExactly("add", "Peek");
     assertThat(shard.call("#!lua name=x\nwhile true do end", "FCALL", "f", "0"))
+        .endsWith("FUNCTION LOAD timeout");
+  }
+
+  /** {@code FUNCTION LIST} runs the texts of all libraries, and keeps what they register. */
+  @Test
+  void loadingALibraryTakesLittle() {
+    String register =
+        "redis.register_function{function_name = 'f', description = s, callback = function() return 1 end}";
+    String grows = "#!lua name=x\nlocal s = 'x' for i = 1, %d do s = s .. s end " + register;
+    assertThat(shard.call(grows.formatted(10), "FCALL", "f", "0")).isEqualTo(":1");
+    assertThat(shard.call(grows.formatted(20), "FCALL", "f", "0"))
+        .contains("names and descriptions");
+    assertThat(
+            shard.call(
+                "#!lua name=x\nlocal s for i = 1, 7e5 do end " + register, "FCALL", "f", "0"))
         .endsWith("FUNCTION LOAD timeout");
   }
 

@@ -35,20 +35,17 @@ final class ScriptedShard implements ScriptKeys, ScriptHost {
   final LuaScripts scripts;
   ScriptRights rights = ScriptRights.ALL;
   Function<Step, Optional<Refusal>> check = _ -> Optional.empty();
-  long nanosPerStep;
   long seed = 7;
   int version = 2;
 
   private final StateMachine state = new StateMachine(0, 1 << 16, StoreRules.SOUND);
-  private long nanos;
 
   ScriptedShard() {
     this(LuaLimits.DEFAULT.steps());
   }
 
   ScriptedShard(long steps) {
-    scripts =
-        new LuaScripts(new LuaLimits(steps, 16 << 20, 1 << 20), REPLY_BYTES, this, () -> nanos);
+    scripts = new LuaScripts(new LuaLimits(steps, 16 << 20, 1 << 20), REPLY_BYTES, this);
   }
 
   /** The reply on the wire, with spaces for line breaks. A refusal starts with {@code refused}. */
@@ -91,7 +88,6 @@ final class ScriptedShard implements ScriptKeys, ScriptHost {
 
   @Override
   public Outcome run(Step step) {
-    nanos += nanosPerStep;
     long index = state.appliedIndex() + 1;
     BurstEncoder encoder = new BurstEncoder(1, BOUNDS);
     encoder.add(index, new Operation.Steps(List.of(), List.of(step)));
@@ -117,6 +113,14 @@ final class ScriptedShard implements ScriptKeys, ScriptHost {
     Result.Page page = (Result.Page) state.read(new Operation.Names(prefix, after, limit), 0);
     return page.entries().stream().map(Result.Entry::key).toList();
   }
+
+  @Override
+  public long work() {
+    return 0;
+  }
+
+  @Override
+  public void countSteps(long steps) {}
 
   @Override
   public void afterCommit(Runnable action) {

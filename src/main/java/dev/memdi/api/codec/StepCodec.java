@@ -52,13 +52,7 @@ final class StepCodec {
         out.putByte(TOGETHER);
         OperationCodec.putBatch(batch, out);
       }
-      case Step.Retime(Key key, Optional<Duration> ttl, Step.When when) -> {
-        out.putByte(RETIME);
-        OperationCodec.putKey(key, out);
-        out.putByte(tagOf(when));
-        out.putBoolean(ttl.isPresent());
-        ttl.ifPresent(duration -> out.putSigned(duration.toMillis()));
-      }
+      case Step.Retime retime -> putRetime(retime, out);
       case Step.Splice(Key key, long offset, Bytes bytes) -> {
         out.putByte(SPLICE);
         OperationCodec.putKey(key, out);
@@ -106,6 +100,14 @@ final class StepCodec {
         write(inner, out);
       }
     }
+  }
+
+  private static void putRetime(Step.Retime retime, ByteWriter out) {
+    out.putByte(RETIME);
+    OperationCodec.putKey(retime.key(), out);
+    out.putByte(tagOf(retime.when()));
+    out.putBoolean(retime.ttl().isPresent());
+    retime.ttl().ifPresent(duration -> out.putSigned(duration.toMillis()));
   }
 
   static Step read(ByteReader in) {

@@ -79,8 +79,7 @@ public final class ShardSpawner {
         new LuaScripts(
             CoordinatorThreads.limits(context.getSystem().settings().config()),
             parts.settings().limits().sessionPendingBytes(),
-            new NodeScriptHost(parts.live(), channels),
-            parts.clock()::nanos);
+            new NodeScriptHost(parts.live(), channels));
     this.revisions = new RevisionClock(parts.clock());
     this.pace =
         new MovePace(

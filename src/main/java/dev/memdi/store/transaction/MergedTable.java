@@ -44,6 +44,7 @@ public final class MergedTable implements WritableTable {
   private final SortedMap<Integer, Map<Key, Long>> revisions = new TreeMap<>();
   private boolean listed;
   private long bytes;
+  private long visited;
 
   public MergedTable(Shards shards) {
     this.shards = shards;
@@ -67,6 +68,11 @@ public final class MergedTable implements WritableTable {
     return listed;
   }
 
+  /** About how many keys all listings have read. */
+  public long visited() {
+    return visited;
+  }
+
   /** An upper bound for the size of the touched keys and of all changes. */
   public long bytes() {
     return bytes + elements.writtenBytes();
@@ -83,6 +89,7 @@ public final class MergedTable implements WritableTable {
   /** The first keys with a prefix, in order, within the database of the prefix. */
   public List<Key> names(Bytes prefix, Optional<Key> after, int limit) {
     listed = true;
+    visited += touched.size() / 8; // these are in memory, and most are passed over
     List<Key> names = new ArrayList<>();
     for (int shard = 0; shard < shards.count(); shard++) {
       Table copy = shards.copy(shard);
@@ -94,6 +101,7 @@ public final class MergedTable implements WritableTable {
             prefix,
             after.orElse(null),
             stored -> {
+              visited++;
               Key key = new Key(stored.key());
               return stored.isDue(time)
                   || touched.containsKey(key)

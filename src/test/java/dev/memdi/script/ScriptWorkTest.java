@@ -1,0 +1,82 @@
+package dev.memdi.script;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Result;
+import dev.memdi.api.Step;
+import dev.memdi.api.WriteBounds;
+import dev.memdi.command.Scripts;
+import dev.memdi.lua.LuaLimits;
+import dev.memdi.store.BatchExecutor;
+import dev.memdi.store.transaction.MergedTable;
+import dev.memdi.table.MemoryTable;
+import dev.memdi.table.Table;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** The work of scripts is counted where a coordinator runs them. */
+class ScriptWorkTest implements MergedTable.Shards {
+  private final Table shard = new MemoryTable();
+
+  @Test
+  void workOfCommandsCountsAsSteps() {
+    BatchExecutor executor = executor(1_000_000);
+    String fill = "for i = 1, 1000 do redis.call('rpush', 'l', 'a') redis.call('set', i, 1) end";
+    assertThat(run(executor, fill, 1)).singleElement().isInstanceOf(Result.Replied.class);
+    String loop = "for i = 1, 1000 do redis.pcall(%s) end";
+    assertThat(run(executor, loop.formatted("'llen', 'l'"), 1))
+        .singleElement()
+        .isInstanceOf(Result.Replied.class);
+    for (String heavy : List.of("'lpos', 'l', 'x'", "'sort', 'l'", "'keys', 'none*'")) {
+      assertThat(run(executor, loop.formatted(heavy), 1).toString())
+          .as(heavy)
+          .contains("more than 1000000 steps");
+    }
+  }
+
+  @Test
+  void scriptsOfOneRequestShareALimit() {
+    BatchExecutor executor = executor(LuaLimits.DEFAULT.steps());
+    String usesAllSteps = "local s = ('x'):rep(1e6) while s == s do end";
+    List<Result> results = run(executor, usesAllSteps, 5);
+    assertThat(results.get(3).toString()).contains("the script needs more than");
+    assertThat(results.get(4).toString()).contains("earlier scripts of this request");
+    assertThat(run(executor, "return 1", 1)).singleElement().isInstanceOf(Result.Replied.class);
+  }
+
+  private BatchExecutor executor(long steps) {
+    LuaLimits limits = new LuaLimits(steps, 16 << 20, 1 << 20);
+    Scripts scripts = new KeyspaceScripts(new LuaScripts(limits, 1 << 20, new ScriptedShard()), 1);
+    return new BatchExecutor(new MergedTable(this), scripts, () -> false);
+  }
+
+  private static List<Result> run(BatchExecutor executor, String text, int times) {
+    List<Bytes> words = Stream.of("eval", text, "0").map(Bytes::utf8).toList();
+    Step script = new Step.Script(words, List.of(), 0, 1, 1, Step.Script.Allowed.ALL);
+    Outcome outcome =
+        executor.execute(
+            new Operation.Steps(List.of(), Collections.nCopies(times, script)),
+            new WriteBounds(1 << 20, 32 << 20));
+    return ((Result.Many) ((Outcome.Done) outcome).result()).results();
+  }
+
+  @Override
+  public int count() {
+    return 1;
+  }
+
+  @Override
+  public Table copy(int index) {
+    return shard;
+  }
+
+  @Override
+  public long shardTime(int index) {
+    return 1;
+  }
+}
