@@ -1430,6 +1430,29 @@ paths:
         '409': {$ref: '#/components/responses/impossible'}
         '504': {$ref: '#/components/responses/unknown'}
 
+  /cluster/copy:
+    get:
+      operationId: copyOfKeyspace
+      tags: [cluster]
+      summary: Download all shards of a keyspace at one point in time
+      description: >-
+        The snapshots of the shards in order, each in the format of /cluster/shards/{n}/copy. The keyspace
+        pauses for a moment while they are opened. Returns 409 for a leaderless keyspace, and while the
+        cluster has a node of an earlier version.
+      parameters:
+        - $ref: '#/components/parameters/keyspace'
+        - $ref: '#/components/parameters/timeout'
+      responses:
+        '200':
+          description: The snapshots
+          content:
+            application/octet-stream:
+              schema: {type: string, format: binary}
+        '400': {$ref: '#/components/responses/invalid'}
+        '409': {$ref: '#/components/responses/impossible'}
+        '429': {$ref: '#/components/responses/busy'}
+        '503': {$ref: '#/components/responses/unavailable'}
+
   /cluster/shards/{n}/copy:
     parameters:
       - name: n

@@ -55,6 +55,8 @@ public record Finding(Kind kind, String text, List<String> keyspaces) {
     CERTIFICATE_EXPIRES(Effect.WARNING),
     /** A certificate that the node shows, or one of its CAs, has expired. */
     CERTIFICATE_EXPIRED(Effect.REQUESTS_FAIL),
+    /** A transaction has held the lock of a shard for long, so requests for its keys wait. */
+    LOCK_HELD(Effect.REQUESTS_FAIL),
     /** A problem of a later version. */
     OTHER_PROBLEM(Effect.DEGRADED),
     /** A warning of a later version. */

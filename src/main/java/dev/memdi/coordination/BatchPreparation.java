@@ -2,6 +2,7 @@ package dev.memdi.coordination;
 
 import dev.memdi.api.Key;
 import dev.memdi.api.WriteBounds;
+import dev.memdi.raft.environment.CoordinatorEvent;
 import dev.memdi.store.transaction.BatchId;
 import dev.memdi.store.transaction.CommitMessage;
 import dev.memdi.store.transaction.CommitReply;
@@ -202,6 +203,7 @@ final class BatchPreparation {
     if (valid) {
       lockOrEnd(run);
     } else {
+      context.host().count(CoordinatorEvent.RERUN, 1);
       shards.values().forEach(BatchShard::forgetRows);
       run();
     }

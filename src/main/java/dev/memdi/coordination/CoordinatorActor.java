@@ -10,6 +10,9 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Request;
 import dev.memdi.command.Scripts;
 import dev.memdi.raft.DirectReads;
+import dev.memdi.raft.environment.CoordinatorEvent;
+import dev.memdi.raft.environment.ReplicaListener;
+import dev.memdi.routing.ShardCopy;
 import dev.memdi.routing.ShardSession;
 import dev.memdi.store.AnswerBatcher;
 import dev.memdi.store.AnswerDelivery;
@@ -75,6 +78,7 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
   public record Setup(
       int firstShard,
       List<ShardAccess> shards,
+      ReplicaListener listener,
       CoordinatorLimits limits,
       Scripts scripts,
       CommitRules rules,
@@ -247,7 +251,17 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
               new ShardSession.ReadOwnReplica(nothing, REPLICA_TIMEOUT, onThread(_ -> then.run())));
     }
 
-    private Consumer<Outcome> onThread(Consumer<Outcome> callback) {
+    @Override
+    public void copy(int shard, Consumer<ShardCopy.Opening> whenDone) {
+      setup.shards.get(shard).session.tell(new ShardSession.OpenSnapshot(onThread(whenDone)));
+    }
+
+    @Override
+    public void count(CoordinatorEvent event, int times) {
+      setup.listener.coordinated(setup.firstShard + home, event, times);
+    }
+
+    private <T> Consumer<T> onThread(Consumer<T> callback) {
       ActorRef<Command> self = getContext().getSelf();
       return outcome -> self.tell(new Task(() -> callback.accept(outcome)));
     }
@@ -259,6 +273,7 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
 
     @Override
     public void answer(Map<WaitingExec, Outcome> outcomes) {
+      count(CoordinatorEvent.REQUEST, outcomes.size());
       var answers =
           new AnswerBatcher(
               setup.firstShard + home, StoreBounds.DEFAULT.pieceBytes(), setup.delivery);

@@ -2,6 +2,8 @@ package dev.memdi.coordination;
 
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
+import dev.memdi.raft.environment.CoordinatorEvent;
+import dev.memdi.routing.ShardCopy;
 import dev.memdi.store.PublishedTable;
 import java.time.Duration;
 import java.util.Map;
@@ -21,6 +23,12 @@ interface CoordinatorHost {
 
   /** Makes this node's replica publish its table, if it answers within a short time. */
   void askReplica(int shard, Runnable then);
+
+  /** Opens a {@link ShardCopy.Transferable} snapshot at a shard's leader. */
+  void copy(int shard, Consumer<ShardCopy.Opening> whenDone);
+
+  /** Reports events for the metrics. */
+  void count(CoordinatorEvent event, int times);
 
   void schedule(Duration delay, Runnable task);
 

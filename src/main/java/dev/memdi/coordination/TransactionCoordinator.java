@@ -1,14 +1,21 @@
 package dev.memdi.coordination;
 
+import dev.memdi.api.Ack;
 import dev.memdi.api.Answers;
+import dev.memdi.api.Assurance;
 import dev.memdi.api.Burst;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.OperationSize;
+import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.ReplyValue;
+import dev.memdi.api.Result;
 import dev.memdi.api.codec.BurstDecoder;
 import dev.memdi.api.codec.LoggedCommand;
 import dev.memdi.command.Scripts;
+import dev.memdi.raft.environment.CoordinatorEvent;
+import dev.memdi.routing.ShardCopy;
 import dev.memdi.store.transaction.BatchAnswer;
 import dev.memdi.store.transaction.BatchId;
 import dev.memdi.store.transaction.CommitDecision;
@@ -23,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
@@ -85,9 +93,13 @@ final class TransactionCoordinator {
       return;
     }
     List<WaitingExec> requests = queue.next(messenger.silent(), context.host().millis());
-    if (!requests.isEmpty()) {
+    List<WaitingExec> others = requests.stream().takeWhile(one -> !one.opensSnapshots()).toList();
+    if (others.isEmpty() && !requests.isEmpty()) {
       busy = true;
-      new Attempt(new BatchId(context.home(), epoch, ++count), requests).preparation.run();
+      new Backup(new BatchId(context.home(), epoch, ++count), requests.getFirst()).run();
+    } else if (!requests.isEmpty()) {
+      busy = true;
+      new Attempt(new BatchId(context.home(), epoch, ++count), others).preparation.run();
     } else if (!queue.isEmpty() && !pausing) { // they need a shard that does not answer
       pausing = true;
       messenger.later(
@@ -168,6 +180,63 @@ final class TransactionCoordinator {
     proceed();
   }
 
+  /** The batch of a request for snapshots of all shards. It writes nothing but its answer. */
+  private final class Backup {
+    private final BatchId id;
+    private final WaitingExec request;
+
+    Backup(BatchId id, WaitingExec request) {
+      this.id = id;
+      this.request = request;
+    }
+
+    void run() {
+      request.awaited = messenger.silent().stream().findFirst();
+      if (request.awaited.isPresent()) {
+        next(); // the other shards would pause in vain
+      } else {
+        new BackupPause(context, id, this::paused).run();
+      }
+    }
+
+    private void paused(BackupPause.End end) {
+      switch (end) {
+        case BackupPause.Opened(List<ShardCopy.Transferable> snapshots) -> commit(snapshots);
+        case BackupPause.Deposed(long byEpoch) -> begin(byEpoch);
+        case BackupPause.Failed(Refusal refusal) -> {
+          context.host().count(CoordinatorEvent.ABORT, 1);
+          request.refusal = Optional.of(refusal);
+          next();
+        }
+      }
+    }
+
+    private void commit(List<ShardCopy.Transferable> snapshots) {
+      var all = ReplyValue.array(snapshots.stream().map(ShardCopy.Transferable::transfer).toList());
+      var done = new Outcome.Done(new Result.Replied(all), new Assurance.Acknowledged(Ack.QUORUM));
+      List<BatchAnswer> answers = List.of(request.answer(done, false));
+      var commit = new CommitMessage.Commit(id, Map.of(), new TreeMap<>(), answers, amended);
+      messenger.send(
+          context.home(),
+          commit,
+          reply -> {
+            if (reply instanceof CommitReply.Applied(long index)) {
+              context.host().count(CoordinatorEvent.BATCH, 1);
+              answer(answers);
+              release(commit.decisionAt(index), TransactionCoordinator.this::next);
+              return;
+            }
+            snapshots.forEach(ShardCopy::close);
+            if (reply instanceof CommitReply.Fenced(long byEpoch)) {
+              begin(byEpoch);
+            } else {
+              answer(((CommitReply.Rejected) reply).settled());
+              next();
+            }
+          });
+    }
+  }
+
   /** One attempt to commit some requests. Those that it does not answer stay in the queue. */
   private final class Attempt {
     final BatchPreparation preparation;
@@ -223,11 +292,13 @@ final class TransactionCoordinator {
     }
 
     private void committed(CommitMessage.Commit commit, long index) {
+      context.host().count(CoordinatorEvent.BATCH, 1);
       answer(commit.answers().stream().filter(answer -> !answer.provisional()).toList());
       release(commit.decisionAt(index), TransactionCoordinator.this::next);
     }
 
     private void abort() {
+      context.host().count(CoordinatorEvent.ABORT, 1);
       preparation.asked().forEach(shard -> messenger.abort(shard, preparation.id()));
       next();
     }

@@ -7,6 +7,7 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.WriteBounds;
 import dev.memdi.api.codec.LoggedCommand;
+import dev.memdi.routing.ShardCopy;
 import dev.memdi.store.transaction.BatchAnswer;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -39,6 +40,11 @@ final class WaitingExec {
     this.arrivedMillis = nowMillis;
     this.floor = write.floor();
     this.replyTo = replyTo;
+  }
+
+  /** Whether it needs a {@link BackupPause}. */
+  boolean opensSnapshots() {
+    return refusal.isEmpty() && exec.equals(ShardCopy.Transferable.OPEN_ALL);
   }
 
   BatchAnswer answer(Outcome outcome, boolean provisional) {

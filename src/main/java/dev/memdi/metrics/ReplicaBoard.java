@@ -2,6 +2,7 @@ package dev.memdi.metrics;
 
 import dev.memdi.api.Clock;
 import dev.memdi.api.ClusterView;
+import dev.memdi.api.Keyspace;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.NodeUsage;
 import dev.memdi.api.ReplicaCopy;
@@ -20,6 +21,9 @@ import dev.memdi.store.StateMachine;
 import dev.memdi.store.StoreListener;
 import dev.memdi.store.capacity.DataMemory;
 import dev.memdi.store.capacity.KeyspaceUse;
+import dev.memdi.store.transaction.BatchId;
+import dev.memdi.store.transaction.ShardLock;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
@@ -64,9 +68,14 @@ final class ReplicaBoard implements StoreListener {
     }
   }
 
+  /** The batch that holds the shard's lock, and when this replica first saw that. */
+  private record Locked(BatchId by, long sinceNanos) {}
+
   private static final long LONG_LOG_BYTES = 1 << 20; // less is applied within milliseconds
 
   private final int shard;
+  private final Clock clock;
+  private volatile @Nullable Locked locked;
   private volatile @Nullable Seen seen;
   private volatile @Nullable RequestCounter requests;
   private final AtomicReference<RemovedWrites> losses =
@@ -86,6 +95,7 @@ final class ReplicaBoard implements StoreListener {
 
   ReplicaBoard(int shard, DataMemory memory, Clock clock) {
     this.shard = shard;
+    this.clock = clock;
     this.memory = memory.share(shard);
     this.log = new LogHealth(clock::nanos);
     this.faults = new ReplicaFaults(shard);
@@ -162,6 +172,7 @@ final class ReplicaBoard implements StoreListener {
   /** The replica has no data of its shard. */
   void becameBlank() {
     seen = null;
+    locked = null;
     persistedIndex = 0;
     appliedIndex = 0;
     keys = 0;
@@ -213,6 +224,23 @@ final class ReplicaBoard implements StoreListener {
     keys = state.keys();
     bytes = state.bytes();
     takes(state.footprint());
+    ShardLock lock = state.transactions().lock().orElse(null);
+    Locked last = locked;
+    if (lock == null ? last != null : last == null || !last.by.equals(lock.id())) {
+      locked = lock == null ? null : new Locked(lock.id(), clock.nanos());
+    }
+  }
+
+  /** The shard whose coordinator holds the lock, by its number in the cluster. */
+  int lockHome(Keyspace keyspace) {
+    Locked last = locked;
+    return last == null ? shard : keyspace.first() + last.by.home();
+  }
+
+  /** How long one batch has held the shard's lock; zero if none does. */
+  Duration lockAge() {
+    Locked last = locked;
+    return last == null ? Duration.ZERO : Duration.ofNanos(clock.nanos() - last.sinceNanos);
   }
 
   private void takes(long now) {

@@ -6,6 +6,7 @@ import dev.memdi.api.Keyspace;
 import dev.memdi.api.Status;
 import dev.memdi.api.WriteBounds.Room;
 import dev.memdi.store.capacity.DataMemory;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
@@ -13,6 +14,9 @@ import java.util.TreeSet;
 
 /** Collects the problems of a node's replicas at one moment. */
 final class ShardFindings {
+  /** A batch holds its locks for milliseconds, and a new coordinator drops them within seconds. */
+  private static final Duration LONG_LOCK = Duration.ofSeconds(10);
+
   private final String self;
   private final DataMemory memory;
   private final List<Finding> findings = new ArrayList<>();
@@ -34,6 +38,14 @@ final class ShardFindings {
     boolean leads = replica.role() == Status.Role.LEADER;
     if (leads && replica.isReplaying()) {
       add(Finding.Kind.REPLAYING, "a leader is still replaying its log", name);
+    }
+    if (leads && replica.lockAge().compareTo(LONG_LOCK) > 0) {
+      add(
+          Finding.Kind.LOCK_HELD,
+          ("a transaction has locked keys for over %d seconds; it needs shard %d, so give that a"
+                  + " leader, or else restart its leader's node")
+              .formatted(LONG_LOCK.toSeconds(), replica.lockHome(keyspace)),
+          name);
     }
     if (leads && replica.isOverQuota()) {
       add(

@@ -7,13 +7,17 @@ import dev.memdi.raft.core.Effect;
 import dev.memdi.raft.core.Input;
 import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.core.StepResult;
+import dev.memdi.raft.environment.CoordinatorEvent;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tag;
 import io.micrometer.core.instrument.Tags;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
 
@@ -47,6 +51,11 @@ import java.util.function.ToDoubleFunction;
  *   memdi_raft_lost_writes_total           writes removed from its log that are in no other log
  *   memdi_raft_reads_total                 groups of linearizable reads that it confirmed as leader:
  *                                          by="lease" at once, by="index" after asking a majority
+ *   memdi_coordinator_requests_total       scripts and transactions that its coordinator answered
+ *   memdi_coordinator_batches_total        batches of them that it committed
+ *   memdi_coordinator_reruns_total         runs that it repeated after it had taken locks
+ *   memdi_coordinator_aborts_total         batches that it gave up
+ *   memdi_store_lock_seconds               how long the present batch has held its lock; else 0
  * </pre>
  */
 final class ShardMeters {
@@ -60,6 +69,7 @@ final class ShardMeters {
   private final Counter snapshotsInstalled;
   private final Counter readsByLease;
   private final Counter readsByIndex;
+  private final Map<CoordinatorEvent, Counter> coordinator = new EnumMap<>(CoordinatorEvent.class);
 
   ShardMeters(int shard, Keyspace keyspace, ReplicaBoard replica, MeterRegistry registry) {
     this.registry = registry;
@@ -90,6 +100,21 @@ final class ShardMeters {
     snapshotsInstalled = counter(registry, "memdi.raft.snapshots.installed", tags);
     readsByLease = counter(registry, "memdi.raft.reads", tags.and("by", "lease"));
     readsByIndex = counter(registry, "memdi.raft.reads", tags.and("by", "index"));
+    gauge("memdi.store.lock.seconds", r -> r.lockAge().toMillis() / 1000.0);
+    for (CoordinatorEvent event : CoordinatorEvent.values()) {
+      String name =
+          switch (event) {
+            case REQUEST -> "memdi.coordinator.requests";
+            case BATCH -> "memdi.coordinator.batches";
+            case RERUN -> "memdi.coordinator.reruns";
+            case ABORT -> "memdi.coordinator.aborts";
+          };
+      coordinator.put(event, counter(registry, name, tags));
+    }
+  }
+
+  void coordinated(CoordinatorEvent event, int times) {
+    Objects.requireNonNull(coordinator.get(event)).increment(times);
   }
 
   /** Takes an Iterable, since the Micrometer of Spring Boot 3 has no method for {@link Tags}. */

@@ -24,6 +24,7 @@ import dev.memdi.raft.core.Input;
 import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.core.StepResult;
 import dev.memdi.raft.core.loss.RemovedWrites;
+import dev.memdi.raft.environment.CoordinatorEvent;
 import dev.memdi.raft.environment.ReplicaListener;
 import dev.memdi.raft.environment.RequestCounter;
 import dev.memdi.routing.ClusterLimits;
@@ -251,6 +252,11 @@ public final class StatusBoard implements ReplicaListener, NodeReport {
       own.replica().stepped(before, step, clock);
       own.meters().stepped(before, input, step);
     }
+  }
+
+  @Override
+  public void coordinated(int shard, CoordinatorEvent event, int times) {
+    Optional.ofNullable(shard(shard)).ifPresent(own -> own.meters().coordinated(event, times));
   }
 
   @Override

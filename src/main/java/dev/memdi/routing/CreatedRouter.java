@@ -115,5 +115,11 @@ public final class CreatedRouter extends ForwardingRouter {
     public void copy(int shard, Consumer<ShardCopy.Opening> whenDone) {
       whenDone.accept(new ShardCopy.Opening.Refused(refusal()));
     }
+
+    @Override
+    public void copyAll(
+        Duration timeout, Consumer<List<ShardCopy>> whenOpen, Consumer<Refusal> whenRefused) {
+      whenRefused.accept(refusal());
+    }
   }
 }

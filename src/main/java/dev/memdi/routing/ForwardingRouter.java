@@ -127,4 +127,10 @@ public abstract class ForwardingRouter implements Router {
   public void copy(int shard, Consumer<ShardCopy.Opening> whenDone) {
     delegate().copy(shard, whenDone);
   }
+
+  @Override
+  public void copyAll(
+      Duration timeout, Consumer<List<ShardCopy>> whenOpen, Consumer<Refusal> whenRefused) {
+    delegate().copyAll(timeout, whenOpen, whenRefused);
+  }
 }

@@ -167,4 +167,14 @@ public interface Router {
    * expired keys. The caller must close it.
    */
   void copy(int shard, Consumer<ShardCopy.Opening> whenDone);
+
+  /**
+   * Opens snapshots of all shards at one point in time, as a transaction would read them. They stay
+   * open while any of them is read, and the caller must close each. The refusal is {@link
+   * Refusal.CrossShard} if the keyspace has no transactions over shards; use {@link #copy} then.
+   */
+  default void copyAll(
+      Duration timeout, Consumer<List<ShardCopy>> whenOpen, Consumer<Refusal> whenRefused) {
+    whenRefused.accept(new Refusal.CrossShard());
+  }
 }

@@ -302,6 +302,35 @@ public final class ShardRouter implements Router {
   }
 
   @Override
+  public void copyAll(
+      Duration timeout, Consumer<List<ShardCopy>> whenOpen, Consumer<Refusal> whenRefused) {
+    Request request =
+        new Request(ShardCopy.Transferable.OPEN_ALL, Ack.QUORUM, Consistency.LINEARIZABLE, timeout);
+    Consumer<Outcome> resume =
+        outcome -> {
+          switch (outcome) {
+            case Outcome.Done done ->
+                sessions
+                    .getFirst()
+                    .tell(new ShardSession.ResumeSnapshots(done.result(), whenOpen, whenRefused));
+            case Outcome.Refused(Refusal refusal) -> whenRefused.accept(refusal);
+            case Outcome.Unknown(String why) -> whenRefused.accept(new Refusal.Unavailable(why));
+          }
+        };
+    // A node that has not seen the cluster yet would report that there are no transactions.
+    var _ =
+        limits
+            .whenKnown()
+            .thenRun(() -> {
+              if (hasCoordinators()) {
+                send(0, request, resume);
+              } else {
+                whenRefused.accept(new Refusal.CrossShard());
+              }
+            });
+  }
+
+  @Override
   public @Nullable Glance glance(int shard, Consistency consistency) {
     DirectReads.Glance glance = reads.get(shard).glance(consistency);
     return glance == null ? null : glance::read;

@@ -15,6 +15,7 @@ import dev.memdi.api.OperationSize;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
+import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
 import dev.memdi.cluster.transport.MessageSender;
 import dev.memdi.config.Settings;
@@ -69,6 +70,11 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
 
   /** See {@link Router#copy}. */
   public record OpenSnapshot(Consumer<ShardCopy.Opening> whenDone) implements Command {}
+
+  /** Reads the snapshots that a coordinator has opened: see {@link ShardCopy.Transferable}. */
+  record ResumeSnapshots(
+      Result opened, Consumer<List<ShardCopy>> whenOpen, Consumer<Refusal> whenRefused)
+      implements Command {}
 
   /** See {@link Router#copies}. */
   public record ReadReplicas(
@@ -215,6 +221,8 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
       case Poll poll -> spawn(changesQuery(poll));
       case OpenSnapshot open ->
           spawn(SnapshotDownload.create(shard, refs, search.possibleLeaders(), open.whenDone()));
+      case ResumeSnapshots(Result opened, var whenOpen, _) ->
+          whenOpen.accept(SnapshotDownload.resumeAll(getContext(), shard, refs, opened));
       case ReadReplicas read -> spawn(ReplicaReads.create(read, refs, search.possibleLeaders()));
       case Raise raise -> spawn(RevisionRaise.create(raise, refs, search.possibleLeaders()));
       case Tick _ -> tick();
@@ -427,6 +435,7 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
               poll.whenDone()
                   .accept(new Changes(shard, poll.from(), poll.from(), false, List.of()));
           case OpenSnapshot open -> open.whenDone().accept(new ShardCopy.Opening.Refused(refusal));
+          case ResumeSnapshots resume -> resume.whenRefused().accept(refusal);
           case ReadReplicas read ->
               read.whenDone().accept(new Copies(read.voters().size(), List.of()));
           case Raise raise -> raise.whenDone().accept(Optional.of(refusal));

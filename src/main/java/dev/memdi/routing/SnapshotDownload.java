@@ -1,6 +1,10 @@
 package dev.memdi.routing;
 
 import dev.memdi.api.Refusal;
+import dev.memdi.api.ReplyValue;
+import dev.memdi.api.Result;
+import dev.memdi.api.codec.ByteReader;
+import dev.memdi.api.codec.ByteWriter;
 import dev.memdi.raft.RejectedBurst;
 import dev.memdi.raft.ReplicaRefs;
 import dev.memdi.raft.Replicator;
@@ -8,12 +12,15 @@ import dev.memdi.raft.SnapshotExporter;
 import dev.memdi.raft.core.log.Peer;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -24,7 +31,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Downloads one snapshot of a shard. It finds the leader, opens the snapshot there, and fetches
- * pages on demand. It stops when the snapshot is closed, or after {@link #IDLE} without demand.
+ * pages on demand. It stops when the snapshot is closed, or after {@link #IDLE} without demand. The
+ * snapshots of a keyspace are read in turn, so demand for one of them keeps all of them open.
  */
 final class SnapshotDownload extends AbstractBehavior<SnapshotDownload.Command> {
   /** Interval between retries of an unanswered request. */
@@ -38,6 +46,12 @@ final class SnapshotDownload extends AbstractBehavior<SnapshotDownload.Command> 
 
   /** An edge without demand for this long counts as gone. */
   static final Duration IDLE = Duration.ofSeconds(30);
+
+  /** How often a snapshot that waits for its turn reminds its exporter that it is needed. */
+  private static final Duration KEEP_ALIVE = Duration.ofSeconds(5);
+
+  /** The page at this position is empty. */
+  private static final long BEHIND_ALL_KEYS = Long.MAX_VALUE;
 
   sealed interface Command {}
 
@@ -54,6 +68,10 @@ final class SnapshotDownload extends AbstractBehavior<SnapshotDownload.Command> 
   private record FollowRedirect() implements Command {}
 
   private record Idle() implements Command {}
+
+  private record KeepAlive() implements Command {}
+
+  private record Transferred() implements Command {}
 
   /** The edge's request for a page. It is shared, since the edge may ask after the actor's end. */
   private static final class Demand {
@@ -90,12 +108,15 @@ final class SnapshotDownload extends AbstractBehavior<SnapshotDownload.Command> 
 
   private final int shard;
   private final ReplicaRefs refs;
-  private final Deque<Peer> candidates;
+  private final Deque<Peer> candidates = new ArrayDeque<>();
   private final TimerScheduler<Command> timers;
   private final ActorRef<SnapshotExporter.Reply> repliesTo;
   private final ActorRef<RejectedBurst> rejectionsTo;
-  private final Demand demand = new Demand();
-  private Optional<Consumer<ShardCopy.Opening>> opening;
+  private final Demand demand;
+  private final AtomicLong progress; // grows as this snapshot, or another of its keyspace, is read
+  private long progressAtRest;
+  private boolean transferred;
+  private Optional<Consumer<ShardCopy.Opening>> opening = Optional.empty();
   private Optional<ActorRef<SnapshotExporter.Command>> reader = Optional.empty();
   private long from;
   private int attempts;
@@ -105,18 +126,16 @@ final class SnapshotDownload extends AbstractBehavior<SnapshotDownload.Command> 
       TimerScheduler<Command> timers,
       int shard,
       ReplicaRefs refs,
-      List<Peer> candidates,
-      Consumer<ShardCopy.Opening> whenDone) {
+      Demand demand,
+      AtomicLong progress) {
     super(context);
     this.shard = shard;
     this.refs = refs;
     this.timers = timers;
-    this.candidates = new ArrayDeque<>(candidates);
+    this.demand = demand;
+    this.progress = progress;
     this.repliesTo = context.messageAdapter(SnapshotExporter.Reply.class, Reply::new);
     this.rejectionsTo = context.messageAdapter(RejectedBurst.class, Rejected::new);
-    this.opening = Optional.of(whenDone);
-    timers.startTimerWithFixedDelay(Retry.class, new Retry(), RETRY, RETRY);
-    ask();
   }
 
   /**
@@ -126,8 +145,51 @@ final class SnapshotDownload extends AbstractBehavior<SnapshotDownload.Command> 
   static Behavior<Command> create(
       int shard, ReplicaRefs refs, List<Peer> candidates, Consumer<ShardCopy.Opening> whenDone) {
     return Behaviors.withTimers(timers ->
-        Behaviors.setup(
-            context -> new SnapshotDownload(context, timers, shard, refs, candidates, whenDone)));
+        Behaviors.setup(context ->
+            new SnapshotDownload(context, timers, shard, refs, new Demand(), new AtomicLong())
+                .open(candidates, whenDone)));
+  }
+
+  private Behavior<Command> open(List<Peer> leaders, Consumer<ShardCopy.Opening> whenDone) {
+    candidates.addAll(leaders);
+    opening = Optional.of(whenDone);
+    timers.startTimerWithFixedDelay(Retry.class, new Retry(), RETRY, RETRY);
+    ask();
+    return this;
+  }
+
+  /**
+   * Starts a download for each snapshot in the result of {@link ShardCopy.Transferable#OPEN_ALL}.
+   */
+  static List<ShardCopy> resumeAll(
+      ActorContext<?> parent, int firstShard, ReplicaRefs refs, Result opened) {
+    List<ShardCopy> copies = new ArrayList<>();
+    AtomicLong progress = new AtomicLong();
+    for (ReplyValue one : ((ReplyValue.Aggregate) ((Result.Replied) opened).value()).items()) {
+      ByteReader in = new ByteReader(((ReplyValue.Bulk) one).bytes());
+      long revision = in.takeVarint();
+      String exporter = in.takeText();
+      int shard = firstShard + copies.size();
+      Demand demand = new Demand();
+      Behavior<Command> download =
+          Behaviors.withTimers(timers ->
+              Behaviors.setup(context ->
+                  new SnapshotDownload(context, timers, shard, refs, demand, progress)
+                      .resume(exporter)));
+      copies.add(new Handle(revision, exporter, demand, parent.spawnAnonymous(download)));
+    }
+    return copies;
+  }
+
+  private Behavior<Command> resume(String exporter) {
+    reader = Optional.of(resolver().resolveActorRef(exporter));
+    timers.startTimerWithFixedDelay(KeepAlive.class, new KeepAlive(), KEEP_ALIVE, KEEP_ALIVE);
+    awaitDemand();
+    return this;
+  }
+
+  private ActorRefResolver resolver() {
+    return ActorRefResolver.get(getContext().getSystem());
   }
 
   @Override
@@ -141,6 +203,7 @@ final class SnapshotDownload extends AbstractBehavior<SnapshotDownload.Command> 
       case Reply(SnapshotExporter.Page piece) -> arrived(piece);
       case Rejected(RejectedBurst rejected) -> rejected(rejected);
       case NextPage() -> {
+        progress.incrementAndGet();
         timers.cancel(Idle.class);
         timers.startTimerWithFixedDelay(Retry.class, new Retry(), RETRY, RETRY);
         attempts = 0;
@@ -161,6 +224,19 @@ final class SnapshotDownload extends AbstractBehavior<SnapshotDownload.Command> 
         yield this;
       }
       case Close() -> close("the snapshot was closed");
+      case KeepAlive() -> {
+        reader.ifPresent(open -> open.tell(new SnapshotExporter.Pull(BEHIND_ALL_KEYS, repliesTo)));
+        yield this;
+      }
+      case Transferred() -> {
+        transferred = true;
+        yield this;
+      }
+      case Idle() when transferred -> Behaviors.stopped();
+      case Idle() when progress.get() != progressAtRest -> {
+        awaitDemand();
+        yield this;
+      }
       case Idle() ->
           close(
               "the snapshot was released, since it was not read for %d seconds"
@@ -191,30 +267,35 @@ final class SnapshotDownload extends AbstractBehavior<SnapshotDownload.Command> 
     }
     reader = Optional.of(opened.reader());
     awaitDemand();
-    ActorRef<Command> self = getContext().getSelf();
-    opening.get().accept(new ShardCopy.Opening.Opened(handle(opened.revision(), self)));
+    String exporter = resolver().toSerializationFormat(opened.reader());
+    Handle handle = new Handle(opened.revision(), exporter, demand, getContext().getSelf());
+    opening.get().accept(new ShardCopy.Opening.Opened(handle));
     opening = Optional.empty();
     return this;
   }
 
-  private ShardCopy handle(long revision, ActorRef<Command> pull) {
-    return new ShardCopy() {
-      @Override
-      public long revision() {
-        return revision;
-      }
+  /** The exporter's path has its uid, so it never means a later actor of the same name. */
+  private record Handle(long revision, String exporter, Demand demand, ActorRef<Command> download)
+      implements ShardCopy.Transferable {
+    @Override
+    public void next(Consumer<ShardCopy.Next> whenDone) {
+      demand.set(whenDone);
+      download.tell(new NextPage());
+    }
 
-      @Override
-      public void next(Consumer<ShardCopy.Next> whenDone) {
-        demand.set(whenDone);
-        pull.tell(new NextPage());
-      }
+    @Override
+    public void close() {
+      download.tell(new Close());
+    }
 
-      @Override
-      public void close() {
-        pull.tell(new Close());
-      }
-    };
+    @Override
+    public ReplyValue transfer() {
+      download.tell(new Transferred());
+      ByteWriter out = new ByteWriter();
+      out.putVarint(revision);
+      out.putText(exporter);
+      return ReplyValue.bulk(out.toBytes());
+    }
   }
 
   private Behavior<Command> rejected(RejectedBurst rejected) {
@@ -246,6 +327,7 @@ final class SnapshotDownload extends AbstractBehavior<SnapshotDownload.Command> 
       return this; // the answer to a retry
     }
     from = piece.next();
+    progress.incrementAndGet();
     awaitDemand();
     demand.answer(new ShardCopy.Next.Page(piece.entries(), piece.collections(), piece.last()));
     return this;
@@ -253,6 +335,7 @@ final class SnapshotDownload extends AbstractBehavior<SnapshotDownload.Command> 
 
   /** Stops repeating until the edge asks for more. */
   private void awaitDemand() {
+    progressAtRest = progress.get();
     timers.cancel(Retry.class);
     timers.startSingleTimer(Idle.class, new Idle(), IDLE);
   }

@@ -36,6 +36,9 @@ import dev.memdi.store.StoreListener;
 import dev.memdi.store.StoreRules;
 import dev.memdi.store.capacity.DataMemory;
 import dev.memdi.store.capacity.KeyspaceUse;
+import dev.memdi.store.transaction.BatchId;
+import dev.memdi.store.transaction.CommitMessage;
+import dev.memdi.store.transaction.TransactionCodec;
 import dev.memdi.table.layered.Delta;
 import dev.memdi.table.layered.FlushRules;
 import dev.memdi.table.layered.LayeredTable;
@@ -122,6 +125,35 @@ class StatusBoardTest {
 
   private List<Finding.Kind> problems() {
     return board.findings().current().stream().map(Finding::kind).toList();
+  }
+
+  @Test
+  void lockThatOneBatchHoldsForLongIsAProblem() {
+    StateMachine state = new StateMachine(1, 0, StoreRules.SOUND);
+    lead();
+    apply(state, new CommitMessage.Lock(new BatchId(0, 1, 1), List.of(), true));
+    clock.nanos += Duration.ofSeconds(9).toNanos();
+    apply(state, new CommitMessage.Lock(new BatchId(0, 1, 2), List.of(), true));
+    clock.nanos += Duration.ofSeconds(9).toNanos();
+    apply(state, new CommitMessage.Lock(new BatchId(0, 1, 2), List.of(), true));
+    assertThat(problems()).isEmpty();
+
+    clock.nanos += Duration.ofSeconds(2).toNanos();
+    assertThat(problems()).containsExactly(Finding.Kind.LOCK_HELD);
+    assertThat(board.findings().current().getFirst().text()).contains("it needs shard 0");
+    assertThat(meters.get("memdi.store.lock.seconds").tag("shard", "1").gauge().value())
+        .isEqualTo(11);
+
+    apply(state, new CommitMessage.Release(new BatchId(0, 1, 2), Optional.empty()));
+    assertThat(problems()).isEmpty();
+  }
+
+  private void apply(StateMachine state, CommitMessage message) {
+    long index = state.appliedIndex() + 1;
+    BurstEncoder burst = new BurstEncoder(1);
+    burst.add(index, TransactionCodec.operation(message));
+    state.apply(index, 0, List.of(burst.build(index)), StateMachines.NOBODY);
+    board.storeListener(1).applied(index, index, state);
   }
 
   @Test

@@ -10,10 +10,12 @@ import dev.memdi.api.Keyspace;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
+import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
 import dev.memdi.linearizability.PlainStore;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -108,5 +110,11 @@ public class PlainRouter implements Router {
               @Override
               public void close() {}
             }));
+  }
+
+  @Override
+  public void copyAll(
+      Duration timeout, Consumer<List<ShardCopy>> whenOpen, Consumer<Refusal> whenRefused) {
+    copy(0, opening -> whenOpen.accept(List.of(((ShardCopy.Opening.Opened) opening).copy())));
   }
 }

@@ -4,6 +4,7 @@ import dev.memdi.api.Keyspaces;
 import dev.memdi.api.codec.CopyStream;
 import dev.memdi.api.codec.MalformedBytesException;
 import dev.memdi.cli.client.ClusterCa;
+import dev.memdi.cli.client.ClusterCommand;
 import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.client.NodeSignIn;
 import dev.memdi.cli.client.NodeUrl;
@@ -35,8 +36,8 @@ import picocli.CommandLine.Spec;
       "Copies all keys of a running cluster into a file, with their values and TTLs. The cluster"
           + " keeps serving.",
       "",
-      "The file holds a consistent snapshot of each shard. Shards are copied one after the other,"
-          + " so their snapshots are from different moments.",
+      "The file holds each keyspace with leaders at one point in time. Its requests pause for a"
+          + " moment when its copy begins.",
       "",
       NodeSignIn.HELP + " A backup takes the role operator.",
       "",
@@ -51,7 +52,7 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     sortOptions = false)
 public final class BackupCommand implements Callable<Integer> {
-  /** The number of attempts to download a shard's snapshot. */
+  /** The number of attempts to download the snapshots of a keyspace, or of one shard. */
   private static final int ATTEMPTS = 5;
 
   private static final long PAUSE_MILLIS = 1_000;
@@ -97,7 +98,6 @@ public final class BackupCommand implements Callable<Integer> {
     private List<Part.Keyspace> keyspaces = List.of();
     private int copied;
     private Instant begun = Instant.EPOCH;
-    private long keys;
     private long keysOfShard;
 
     Run(NodeClient node, ProgressPrinter progress) {
@@ -109,10 +109,7 @@ public final class BackupCommand implements Callable<Integer> {
       SortedMap<Integer, Part.Keyspace> found = KeyspaceList.read(node);
       keyspaces = List.copyOf(found.values());
       for (Map.Entry<Integer, Part.Keyspace> keyspace : found.entrySet()) {
-        for (int i = 0; i < keyspace.getValue().shards(); i++) {
-          copy(keyspace.getKey() + i, expectedShards(keyspace, found));
-          copied++;
-        }
+        copyKeyspace(keyspace.getKey(), keyspace.getValue(), expectedShards(keyspace, found));
       }
       BackupWriter writer = written.orElseThrow();
       long bytes = writer.bytes();
@@ -121,7 +118,7 @@ public final class BackupCommand implements Callable<Integer> {
       out.printf(
           "%s: %s of %s, %s, started at %s by the node's clock%n",
           file,
-          ProgressPrinter.keys(keys),
+          ProgressPrinter.keys(writer.keys()),
           BackupText.contents(keyspaces),
           ProgressPrinter.bytes(bytes),
           begun);
@@ -158,10 +155,36 @@ public final class BackupCommand implements Callable<Integer> {
       return written.get();
     }
 
-    private void copy(int shard, int expected) throws IOException, InterruptedException {
+    private void copyKeyspace(int first, Part.Keyspace keyspace, int expected)
+        throws IOException, InterruptedException {
+      if (first < Keyspaces.FIRST_LEADERLESS && keyspace.shards() > 1) {
+        String route =
+            "/cluster/copy?timeout=15s&keyspace=" + ClusterCommand.escape(keyspace.name());
+        try {
+          copy("keyspace " + keyspace.name(), route, first, keyspace.shards(), expected);
+          return;
+        } catch (NodeClient.RefusedException e) {
+          if (!e.is("no-such-route") && !e.is("impossible")) {
+            throw e;
+          }
+          progress.print(
+              "memdi: the cluster has a node of an earlier version, so the shards of keyspace %s are"
+                      .formatted(keyspace.name())
+                  + " from different moments");
+        }
+      }
+      for (int shard = first; shard < first + keyspace.shards(); shard++) {
+        String route = "/cluster/shards/" + shard + "/copy?timeout=15s";
+        copy(BackupText.part(keyspaces, copied), route, shard, 1, expected);
+      }
+    }
+
+    /** Copies the shards that one route streams. If one of them is lost, all begin again. */
+    private void copy(String what, String route, int first, int count, int expected)
+        throws IOException, InterruptedException {
       for (int attempt = 1; ; attempt++) {
         try {
-          copyOnce(shard, expected);
+          copyOnce(route, first, count, expected);
           return;
         } catch (IOException | MalformedBytesException e) {
           boolean isPermanent =
@@ -171,32 +194,36 @@ public final class BackupCommand implements Callable<Integer> {
           if (isPermanent || attempt == ATTEMPTS) {
             throw e;
           }
-          progress.print(
-              "memdi: copying %s again: %s"
-                  .formatted(BackupText.part(keyspaces, copied), NodeUrl.reason(e)));
+          progress.print("memdi: copying %s again: %s".formatted(what, NodeUrl.reason(e)));
         }
         Thread.sleep(PAUSE_MILLIS);
       }
     }
 
-    private void copyOnce(int shard, int expected) throws IOException {
-      try (InputStream in = node.stream("/cluster/shards/" + shard + "/copy?timeout=15s")) {
-        CopyStream.Decoder parts = new CopyStream.Decoder(in);
-        if (!(parts.next() instanceof CopyStream.Head head) || head.shard() != shard) {
-          throw new MalformedBytesException("the answer is not a snapshot of shard " + shard);
-        }
-        BackupWriter writer = writer(head, expected);
-        writer.beginShard(new Part.Shard(copied, head.revision(), head.madeAtMillis()));
-        keysOfShard = 0;
-        try {
+    private void copyOnce(String route, int first, int count, int expected) throws IOException {
+      int before = copied;
+      Optional<BackupWriter.Mark> start = Optional.empty();
+      try (InputStream in = node.stream(route)) {
+        for (int shard = first; shard < first + count; shard++) {
+          CopyStream.Decoder parts = new CopyStream.Decoder(in);
+          if (!(parts.next() instanceof CopyStream.Head head) || head.shard() != shard) {
+            throw new MalformedBytesException("the answer is not a snapshot of shard " + shard);
+          }
+          BackupWriter writer = writer(head, expected);
+          start = start.isPresent() ? start : Optional.of(writer.mark());
+          writer.beginShard(new Part.Shard(copied, head.revision(), head.madeAtMillis()));
+          keysOfShard = 0;
           copyKeys(parts, writer);
-        } catch (IOException | MalformedBytesException e) {
-          writer.abandonShard();
-          throw e;
+          writer.endShard();
+          progress.update(where(writer));
+          copied++;
         }
-        writer.endShard();
-        keys += keysOfShard;
-        progress.update(where(writer));
+      } catch (IOException | MalformedBytesException e) {
+        copied = before;
+        if (start.isPresent()) {
+          written.orElseThrow().rewind(start.get());
+        }
+        throw e;
       }
     }
 

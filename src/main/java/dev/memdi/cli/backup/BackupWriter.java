@@ -18,6 +18,9 @@ import java.nio.file.StandardOpenOption;
  * deleted. Not thread-safe.
  */
 public final class BackupWriter implements Closeable {
+  /** A place between two shards, to which the writer can {@link #rewind}. */
+  public record Mark(long position, long number, long keys, int version) {}
+
   private static final int BUFFER = 1 << 20;
 
   private final Path file;
@@ -26,10 +29,7 @@ public final class BackupWriter implements Closeable {
   private final ByteBuffer buffer = ByteBuffer.allocate(BUFFER);
   private long number;
   private long keys;
-  private long shardBegan; // where in the file
-  private long shardNumber; // of its record
   private long shardKeys;
-  private int shardVersion;
   private int version; // the oldest format that has all that was written
 
   private BackupWriter(Path file, Path partial, FileChannel channel, int version) {
@@ -82,11 +82,7 @@ public final class BackupWriter implements Closeable {
   }
 
   public void beginShard(Part.Shard shard) throws IOException {
-    flush();
-    shardBegan = channel.position();
-    shardNumber = number;
     shardKeys = 0;
-    shardVersion = version;
     write(shard);
   }
 
@@ -95,22 +91,33 @@ public final class BackupWriter implements Closeable {
     shardKeys += page.keys();
     if (page.collections()) {
       int needed = page.needsCommands() ? PartCodec.WITH_PARTS : PartCodec.WITH_COLLECTIONS;
-      shardVersion = Math.max(shardVersion, needed);
+      version = Math.max(version, needed);
     }
   }
 
   public void endShard() throws IOException {
-    version = shardVersion;
     write(new Part.ShardEnd(shardKeys));
     keys += shardKeys;
   }
 
-  /** Removes everything since {@link #beginShard}, so that the shard can be started again. */
-  public void abandonShard() throws IOException {
+  public Mark mark() throws IOException {
+    flush();
+    return new Mark(channel.position(), number, keys, version);
+  }
+
+  /** Removes everything since the mark, so that these shards can be started again. */
+  public void rewind(Mark mark) throws IOException {
     buffer.clear();
-    channel.truncate(shardBegan);
-    channel.position(shardBegan);
-    number = shardNumber;
+    channel.truncate(mark.position);
+    channel.position(mark.position);
+    number = mark.number;
+    keys = mark.keys;
+    version = mark.version;
+  }
+
+  /** The number of keys in the shards that have ended. */
+  public long keys() {
+    return keys;
   }
 
   /** The current size of the file. */

@@ -8,6 +8,7 @@ import dev.memdi.api.Keyspace;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.Outcome;
+import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.Status;
 import dev.memdi.routing.Administration;
@@ -80,6 +81,12 @@ final class AbsentNode implements Administration, Router {
 
   @Override
   public void copy(int shard, Consumer<ShardCopy.Opening> whenDone) {
+    throw none();
+  }
+
+  @Override
+  public void copyAll(
+      Duration timeout, Consumer<List<ShardCopy>> whenOpen, Consumer<Refusal> whenRefused) {
     throw none();
   }
 }

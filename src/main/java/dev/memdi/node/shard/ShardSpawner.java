@@ -137,6 +137,7 @@ public final class ShardSpawner {
         sessions.stream()
             .map(session -> new CoordinatorActor.ShardAccess(session.actor(), session.reads()))
             .toList(),
+        parts.replicaListener(),
         new CoordinatorLimits(
             parts.settings().limits().sessionPendingBytes(), timeout.minus(timeout.dividedBy(5))),
         new KeyspaceScripts(lua, keyspace.shards()),

@@ -56,4 +56,9 @@ public interface ReplicaListener {
 
   /** The replica has failed and stopped for good. */
   default void failed(int shard, Throwable cause) {}
+
+  /**
+   * The coordinator at this replica has had that event several times. It calls on its own thread.
+   */
+  default void coordinated(int shard, CoordinatorEvent event, int times) {}
 }

@@ -357,6 +357,26 @@ public final class GuardedRouter implements Router {
     }
   }
 
+  @Override
+  public void copyAll(
+      Duration timeout, Consumer<List<ShardCopy>> whenOpen, Consumer<Refusal> whenRefused) {
+    User user = caller.user();
+    boolean allowed = user.grants().allows(Verb.OPERATE);
+    for (int shard = 0; shard < shards(); shard++) {
+      record("copy-shard", shard, allowed);
+    }
+    if (allowed) {
+      router.copyAll(
+          timeout,
+          all ->
+              whenOpen.accept(
+                  all.stream().<ShardCopy>map(copy -> new GuardedSnapshot(copy, caller)).toList()),
+          whenRefused);
+    } else {
+      whenRefused.accept(user.denied(Verb.OPERATE, ""));
+    }
+  }
+
   private void record(String action, int shard, boolean allowed) {
     AuditLog.Outcome outcome = allowed ? AuditLog.Outcome.DONE : AuditLog.Outcome.DENIED;
     audit.record(caller, action, keyspace().name() + "/" + shard, outcome);

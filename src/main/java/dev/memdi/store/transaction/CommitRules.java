@@ -87,4 +87,9 @@ public interface CommitRules {
   default int awaitedReleases(int sent) {
     return sent;
   }
+
+  /** All shards are locked whole while the snapshots of a backup are opened. */
+  default boolean pausesForBackups() {
+    return true;
+  }
 }

@@ -162,14 +162,17 @@ class BackupFileTest {
   }
 
   @Test
-  void restartedShardLeavesNoTrace() throws IOException {
+  void restartedShardsLeaveNoTrace() throws IOException {
     Path file = directory.resolve("again.backup");
     try (BackupWriter writer = BackupWriter.create(file, HEADER)) {
+      BackupWriter.Mark start = writer.mark();
       writer.beginShard(new Part.Shard(0, 5, 1));
       for (int i = 0; i < 50; i++) { // more than is held back before it is written
         writer.page(new Part.Page(List.of(random(i)), false));
       }
-      writer.abandonShard();
+      writer.endShard();
+      writer.beginShard(new Part.Shard(1, 5, 1));
+      writer.rewind(start);
       writeSample(writer);
     }
     assertThat(Files.readAllBytes(file)).isEqualTo(Files.readAllBytes(sample()));

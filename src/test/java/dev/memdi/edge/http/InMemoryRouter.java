@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * A whole keyspace in one map: three shards by a key's first byte (or its {hash tag}), revisions
@@ -163,6 +164,18 @@ public final class InMemoryRouter implements Router {
             .orElseGet(() ->
                 new ShardCopy.Opening.Opened(
                     new Copy(shards[shard].revision(), shards[shard].entries(Bytes.EMPTY)))));
+  }
+
+  @Override
+  public synchronized void copyAll(
+      Duration timeout, Consumer<List<ShardCopy>> whenOpen, Consumer<Refusal> whenRefused) {
+    noCopies.ifPresentOrElse(
+        whenRefused,
+        () ->
+            whenOpen.accept(
+                Stream.of(shards)
+                    .<ShardCopy>map(one -> new Copy(one.revision(), one.entries(Bytes.EMPTY)))
+                    .toList()));
   }
 
   /** Refuses all snapshots for this reason. */

@@ -8,6 +8,7 @@ import dev.memdi.access.Grant;
 import dev.memdi.access.Grants;
 import dev.memdi.access.Origin;
 import dev.memdi.access.User;
+import dev.memdi.access.Verb;
 import dev.memdi.api.Ack;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.CollectionType;
@@ -179,6 +180,24 @@ class GuardedRouterTest {
     assertThat(answers.getLast()).isInstanceOf(ShardCopy.Next.Lost.class);
     assertThat(recorded)
         .containsExactly("copy-shard default/0 DENIED", "copy-shard default/0 DONE");
+  }
+
+  @Test
+  void snapshotsOfAllShardsNeedTheRightToOperateToo() {
+    List<Refusal> refusals = new ArrayList<>();
+    List<ShardCopy> copies = new ArrayList<>();
+    user = user("read");
+    router.copyAll(Duration.ofSeconds(1), copies::addAll, refusals::add);
+    assertThat(refusals).containsExactly(user.denied(Verb.OPERATE, ""));
+    assertThat(copies).isEmpty();
+
+    user = user("operate");
+    router.copyAll(Duration.ofSeconds(1), copies::addAll, refusals::add);
+    user = User.NOBODY;
+    List<ShardCopy.Next> pages = new ArrayList<>();
+    copies.getLast().next(pages::add);
+    assertThat(pages).singleElement().isInstanceOf(ShardCopy.Next.Lost.class);
+    assertThat(recorded).contains("copy-shard default/0 DENIED", "copy-shard default/0 DONE");
   }
 
   /** Every step that names a key. */

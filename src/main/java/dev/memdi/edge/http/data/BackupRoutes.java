@@ -63,6 +63,12 @@ public final class BackupRoutes {
             Need.OPERATE,
             Set.of("timeout"),
             BackupRoutes::copy),
+        new Route(
+            HttpMethods.GET,
+            "/cluster/copy",
+            Need.OPERATE,
+            Set.of("keyspace", "timeout"),
+            BackupRoutes::copyAll),
         Route.write(HttpMethods.POST, "/collections", BackupRoutes::restore),
         RAISE);
   }
@@ -92,6 +98,51 @@ public final class BackupRoutes {
           }
         })
         .thenApply(opened -> answer(context.node(), opened, shard, shards));
+  }
+
+  /** Streams all shards of a keyspace at one point in time, each as {@link #copy} does. */
+  private static CompletionStage<HttpResponse> copyAll(RequestContext context) {
+    Sending sending = context.sending();
+    CompletableFuture<List<ShardCopy>> opened = new CompletableFuture<>();
+    CompletableFuture<Optional<Refusal>> answered = new CompletableFuture<>();
+    var _ = opened.thenRun(() -> answered.complete(Optional.empty()));
+    sending
+        .router()
+        .copyAll(sending.patience(), opened::complete, why -> answered.complete(Optional.of(why)));
+    return sending
+        .await(answered, ProblemType.UNAVAILABLE)
+        .thenApply(refusal -> {
+          if (refusal.orElse(null) instanceof Refusal.CrossShard) {
+            throw new Rejection(
+                Problem.of(
+                    ProblemType.IMPOSSIBLE,
+                    "the keyspace has no leaders, or a node of an earlier version is in the"
+                        + " cluster: copy each shard by itself"));
+          }
+          context.rejectIf(refusal);
+          return inTurn(context, opened.join());
+        })
+        .whenComplete((_, failure) -> {
+          if (failure != null) {
+            var _ = opened.thenAccept(late -> late.forEach(ShardCopy::close));
+          }
+        });
+  }
+
+  private static HttpResponse inTurn(RequestContext context, List<ShardCopy> copies) {
+    int first = context.router().keyspace().first();
+    int shards = context.node().routers().keyspaces().shards();
+    long now = System.currentTimeMillis();
+    return Responses.stream(
+        ContentTypes.APPLICATION_OCTET_STREAM,
+        Source.range(0, copies.size() - 1)
+            .flatMapConcat(i -> {
+              ShardCopy copy = copies.get(i);
+              var head = new CopyStream.Head(first + i, shards, copy.revision(), now);
+              return new SnapshotSource(copy, head);
+            })
+            .watchTermination(
+                (_, ended) -> ended.whenComplete((_, _) -> copies.forEach(ShardCopy::close))));
   }
 
   /** Closes a snapshot that was opened after the request had timed out. */

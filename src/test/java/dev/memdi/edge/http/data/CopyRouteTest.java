@@ -80,6 +80,43 @@ class CopyRouteTest extends HttpEdgeFixture {
   }
 
   @Test
+  void aKeyspaceIsSentAsItsShardsInOrder() throws IOException {
+    router.set(key(0, 1), "v");
+    router.set(key(2, 1), "v");
+    InputStream body = new ByteArrayInputStream(get("/cluster/copy").is(200).response().body());
+    for (int shard = 0; shard < InMemoryRouter.SHARDS; shard++) {
+      CopyStream.Decoder parts = new CopyStream.Decoder(body);
+      assertThat(((CopyStream.Head) parts.next()).shard()).isEqualTo(shard);
+      if (shard != 1) {
+        assertThat(((CopyStream.Page) parts.next()).entries().getFirst().key())
+            .isEqualTo(Key.utf8(key(shard, 1)));
+      }
+      assertThat(parts.next()).isEqualTo(new CopyStream.End(shard == 1 ? 0 : 1));
+    }
+    assertThat(body).isEmpty();
+  }
+
+  @Test
+  void aKeyspaceWithoutTransactionsIsLeftToTheRouteOfShards() {
+    router.refuseCopies(new Refusal.CrossShard());
+    get("/cluster/copy").isProblem(409, "impossible", "refused", "copy each shard by itself");
+    router.refuseCopies(new Refusal.Unavailable("nobody leads"));
+    get("/cluster/copy").isProblem(503, "unavailable", "refused", "nobody leads");
+  }
+
+  @Test
+  void aLostSnapshotReleasesThoseThatWaitForTheirTurn() {
+    for (int i = 0; i < 3; i++) {
+      router.set(key(0, i), "v");
+    }
+    router.loseCopiesAfter(1);
+    assertThatThrownBy(() ->
+            client.send(
+                request("GET", "/cluster/copy", new byte[0]).build(), BodyHandlers.ofByteArray()))
+        .isInstanceOf(IOException.class);
+  }
+
+  @Test
   void whatIsNoShardIsRefused() {
     get("/cluster/shards/3/copy").isProblem(404, "not-found", "refused", "there is no shard 3");
     get("/cluster/shards/x/copy").isProblem(400, "invalid", "refused", "'x' is not the number");

@@ -111,6 +111,7 @@ class RouteNeedsTest extends HttpEdgeFixture {
           Map.entry("POST /cluster/nodes/{name}/drain", new Example("/cluster/nodes/n1/drain")),
           Map.entry("DELETE /cluster/nodes/{name}/drain", new Example("/cluster/nodes/n1/drain")),
           Map.entry("GET /cluster/shards/{n}/copy", new Example("/cluster/shards/0/copy")),
+          Map.entry("GET /cluster/copy", new Example("/cluster/copy")),
           Map.entry("GET /registry", new Example("/registry")),
           Map.entry("POST /registry", new Example("/registry", "{\"name\":\"n1\",\"port\":25521}")),
           Map.entry("GET /health/live", new Example("/health/live")),

@@ -1,0 +1,13 @@
+package dev.memdi.raft.environment;
+
+/** The events at a shard's coordinator that the metrics count. */
+public enum CoordinatorEvent {
+  /** A request was answered. */
+  REQUEST,
+  /** A batch was committed. */
+  BATCH,
+  /** A batch ran again, because its first run did not agree with its locks. */
+  RERUN,
+  /** A batch was given up. Its requests go into a later one, or are refused. */
+  ABORT
+}
