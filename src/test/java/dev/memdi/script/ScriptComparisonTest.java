@@ -34,6 +34,22 @@ class ScriptComparisonTest {
       error()
       local t = nil; return t.x
       return +
+      local t = {} for i = 1, 8000 do t[i] = i end return {(pcall(unpack, t)), (pcall(unpack, t, 1, 7997)), (pcall(unpack, t, 1, 7998)), redis.call('del', unpack(t, 1, 7990))}
+      return {tostring(1700000000123 * 4096 + 1), 1700000000123 .. '', string.format('%d', 1700000000123 * 4096), redis.call('echo', 2^53 + 2), redis.call('echo', -0.0), tostring(2^63), 1e15 .. ''}
+      local t = {1, 2, nil, 4} t[6] = 6 local u = {} u[1] = 1 u[2] = 2 u[4] = 4 return {#t, #u, #{nil, nil, 3}, #cmsgpack.unpack(cmsgpack.pack({1, nil, 3})), #cmsgpack.unpack('\\148\\1\\192\\192\\4'), #cmsgpack.unpack('\\153\\1\\2\\3\\4\\192\\192\\5\\192\\192')}
+      return {err = ''}
+      return {ok = 1}
+      local ok, e = pcall(error, {code = 1}) return {type(e), e.code}
+      local ok, e = pcall(redis.call, 'incrby', 'n', 'x') return {type(e), e}
+      local e = redis.pcall('incrby', 'n', 'x') return {type(e), e.err}
+      return select(2, xpcall(function() redis.call('incrby', 'n', 'x') end, function(e) return type(e) end))
+      error(redis.error_reply('MY own'))
+      error('MY own', 0)
+      assert(false, 'MY own')
+      return {struct.unpack('Bc0I', struct.pack('Bc0I', 2, 'ab', 7))}
+      return {struct.unpack('dLc0', struct.pack('dLc0', 1.5, 2, 'ab'))}
+      return {cjson.encode({}), cjson.encode({a = cjson.null}), cjson.encode(1700000000123), cjson.encode(3.0), tostring(cjson.decode('null'))}
+      return {type(rawget(_G, 'getfenv')), type(rawget(_G, 'setfenv')), type(rawget(_G, 'print')), type(rawget(_G, 'newproxy'))}
       return unknown
       redis.call = nil
       return redis.call()
