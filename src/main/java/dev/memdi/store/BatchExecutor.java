@@ -68,8 +68,9 @@ public final class BatchExecutor {
     } catch (RuntimeException | StackOverflowError e) {
       executor.transaction().undoDownTo(0);
       executor.transaction().publish();
-      String line = "ERR the request failed with an internal error (%s), and changed nothing";
-      outcome = new Outcome.Refused(Refusal.Invalid.ofCommand(line.formatted(e)));
+      String line =
+          "ERR the request failed with an internal error (" + e + "), and changed nothing";
+      outcome = new Outcome.Refused(Refusal.Invalid.ofCommand(line));
     }
     if (outcome instanceof Outcome.Refused) {
       afterCommit.subList(actions, afterCommit.size()).clear();
