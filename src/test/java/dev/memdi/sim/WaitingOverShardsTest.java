@@ -9,15 +9,18 @@ import dev.memdi.sim.engine.World;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clients that wait for keys of several shards: {@code stream}, {@code high} and {@code low}. */
 @Tag("long")
 class WaitingOverShardsTest {
-  private static final Scenario SCENARIO = Scenario.threeNodes().ofShards(3);
+  private static final Scenario SCENARIO = Scenario.withSpares().ofShards(3);
   private static final List<String> KEYS = List.of("stream", "high", "low"); // by shard
   private static final Duration MOMENT = Duration.ofMillis(200);
 
@@ -34,8 +37,12 @@ class WaitingOverShardsTest {
     cluster.remind();
     assertThat(
             world.runUntil(
-                () -> cluster.lives().size() == 4 && cluster.isWhole(3), Duration.ofSeconds(30)))
+                () -> cluster.lives().size() == 6 && cluster.isWhole(3), Duration.ofSeconds(30)))
         .isTrue();
+    cluster.assign(0, new TreeSet<>(List.of("n1", "n2", "n3")));
+    cluster.assign(1, new TreeSet<>(List.of("n1", "n2", "n3")));
+    cluster.assign(2, new TreeSet<>(List.of("n3", "n4", "n5")));
+    assertThat(world.runUntil(cluster::matchesAssignments, Duration.ofSeconds(60))).isTrue();
     world.run(Duration.ofSeconds(5));
     node = cluster.life(withData ? cluster.leaderOf(1).orElseThrow() : gateway).orElseThrow();
   }
@@ -86,14 +93,40 @@ class WaitingOverShardsTest {
     assertThat(received).containsExactly("a[#1]", "b[#2]", "c[#3]", "d[#3]");
   }
 
+  @Test
+  void oneWaitsOnForASilentShardAndLetsOthersPass() {
+    start(false);
+    block("a", "BLPOP low high 0");
+    block("b", "BLPOP high stream 0");
+    world
+        .network()
+        .split(
+            world.nodes().stream().filter(it -> Set.of("n4", "n5").contains(it.name())).toList());
+    world.run(Duration.ofSeconds(3));
+    clients.call(node, "RPUSH high #1 #2");
+    world.run(Duration.ofSeconds(15));
+    assertThat(received).containsExactly("b[#1]");
+
+    world.network().heal();
+    world.run(Duration.ofSeconds(10));
+    assertThat(received).containsExactly("b[#1]", "a[#2]");
+  }
+
   @ParameterizedTest(name = "the leader of shard {0}")
   @ValueSource(ints = {0, 2})
   void aNewLeaderWakesThemAtOnce(int shard) {
-    start(false);
+    start(true);
+    SimNode leader = cluster.leaderOf(shard).orElseThrow();
+    node =
+        cluster.lives().stream()
+            .filter(life -> cluster.voters(shard).contains(life.machine().name()))
+            .filter(life -> !life.machine().equals(leader))
+            .findFirst()
+            .orElseThrow();
     block("a", "BLPOP high low 0");
-    cluster.leaderOf(shard).orElseThrow().kill();
+    leader.kill();
     clients.call(node, "RPUSH low #1");
-    world.run(Duration.ofSeconds(3));
+    world.run(Duration.ofSeconds(3)); // before the polls are repeated
     assertThat(received).containsExactly("a[#1]");
   }
 }
