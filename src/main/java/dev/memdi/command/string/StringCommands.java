@@ -64,11 +64,7 @@ public final class StringCommands {
                 StringCommands::getex,
                 "Returns the value of a key and changes its TTL; EX, PX, EXAT, PXAT, PERSIST")
             .fast(),
-        read(
-                "mget",
-                -2,
-                StringCommands::mget,
-                "Returns the values of keys; atomic for the keys of one shard")
+        read("mget", -2, StringCommands::mget, "Returns the values of keys")
             .keys(KeySpec.range(1, -1, 1, KeySpec.Access.READ))
             .fast(),
         write("mset", -3, StringCommands::mset, "Sets keys").keys(PAIRS).denyOom(),
