@@ -123,7 +123,8 @@ public final class KeyValues {
   /**
    * Runs a Redis command on keys of one shard, in a keyspace with leaders. An error of the command
    * is a refusal with a {@link Refusal.Invalid#commandError}, or the usual one for a wrong type. A
-   * blocking command waits until its own timeout.
+   * blocking command waits until its own timeout. A script that fails by itself keeps its earlier
+   * writes, so its error is no refusal but a {@link ReplyValue.Failure}.
    */
   public CompletionStage<ReplyValue> call(List<Bytes> words) {
     return begin(words).result();

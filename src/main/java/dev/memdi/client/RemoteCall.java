@@ -82,6 +82,7 @@ final class RemoteCall {
     switch (upper(words.getFirst())) {
       case "BLPOP", "BRPOP", "BZPOPMIN", "BZPOPMAX" -> count = size - 2;
       case "XGROUP", "XINFO", "OBJECT", "MEMORY", "LMPOP", "ZMPOP" -> first = 2;
+      case "EVAL", "EVAL_RO", "EVALSHA", "EVALSHA_RO", "FCALL", "FCALL_RO" -> first = 3;
       case "BLMPOP", "BZMPOP" -> {
         first = 3;
         String number = size > 2 ? words.get(2).utf8() : "";

@@ -9,8 +9,10 @@ import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
+import dev.memdi.command.CommandContext;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.registry.DataCommands;
+import dev.memdi.command.registry.ScriptCommand;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -34,21 +36,29 @@ public final class CommandSubmission {
       Function<Operation, Request> options,
       int mostKeys,
       Consumer<Outcome> whenDone) {
-    Step.Call step;
+    Optional<ScriptCommand> script = ScriptCommand.of(words);
+    Step step;
     try {
-      step = DataCommands.step(words, 0, epochMillis, seed);
+      step =
+          script.isPresent()
+              ? script.get().step(words, new CommandContext.InShard(0, epochMillis, seed))
+              : DataCommands.step(words, 0, epochMillis, seed);
     } catch (CommandException e) {
       whenDone.accept(new Outcome.Refused(e.refusal()));
       return Optional.empty();
     }
-    Request request = options.apply(DataCommands.operation(step));
+    Request request =
+        options.apply(
+            step instanceof Step.Call call
+                ? DataCommands.operation(call)
+                : ScriptCommand.operation(step));
     Optional<Refusal> refusal = refuse(router, request.operation(), mostKeys);
     Consumer<Outcome> answer = outcome -> whenDone.accept(unblocked(DataCommands.outcome(outcome)));
     if (refusal.isPresent()) {
       whenDone.accept(new Outcome.Refused(refusal.get()));
-    } else if (BlockingCall.mayBlock(step)) {
+    } else if (step instanceof Step.Call waits && BlockingCall.mayBlock(waits)) {
       var call =
-          new BlockingCall(step, request.ack(), request.consistency(), request.timeout(), answer);
+          new BlockingCall(waits, request.ack(), request.consistency(), request.timeout(), answer);
       router.block(call);
       return Optional.of(call);
     } else {

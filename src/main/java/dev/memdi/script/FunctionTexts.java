@@ -21,14 +21,13 @@ final class FunctionTexts {
   /** Bounds the time of commands that run the text of each. */
   static final int MOST_LIBRARIES = 256;
 
-  private static final String LOADED = "loaded-functions";
+  private static final Key LOADED = ReservedHash.keyOf("loaded-functions{06S}"); // in slot 0
   private static final String COPIED = "copied-functions";
   private static final char FUNCTION = 'f'; // the SHA of its library's text
   private static final char LIBRARY = 'l'; // the SHA of its text
   private static final char TEXT = 't';
 
   private final LuaScripts lua;
-  private final Key loaded = ReservedHash.inFirstShard(LOADED);
   private final List<Key> copies;
 
   FunctionTexts(LuaScripts lua, int shards) {
@@ -99,12 +98,12 @@ final class FunctionTexts {
   }
 
   void flush(ScriptKeys keys) {
-    ReservedHash.deleteAll(keys, LOADED);
+    own(keys, 0).delete();
     ReservedHash.deleteAll(keys, COPIED);
   }
 
   private ReservedHash own(ScriptKeys keys, int shard) {
-    return new ReservedHash(keys, shard == 0 ? loaded : copies.get(shard));
+    return new ReservedHash(keys, shard == 0 ? LOADED : copies.get(shard));
   }
 
   private Optional<FunctionLibrary> library(ReservedHash hash, char kind, String name) {

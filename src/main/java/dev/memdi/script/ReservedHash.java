@@ -23,14 +23,7 @@ import java.util.Optional;
  * The names of keys and fields are a stored format.
  */
 record ReservedHash(ScriptKeys keys, Key key) {
-  /** A hash tag of slot 0, which is in shard 0 of any keyspace. */
-  private static final String FIRST_SLOT = "{06S}";
-
   private static final int PAGE = 1000;
-
-  static Key inFirstShard(String name) {
-    return keyOf(name + FIRST_SLOT);
-  }
 
   /** A key for each shard, in their order. */
   static List<Key> inEachShard(String name, int shards) {
@@ -49,11 +42,11 @@ record ReservedHash(ScriptKeys keys, Key key) {
   /** Lists the keys, since a restore may have brought some of another number of shards. */
   static void deleteAll(ScriptKeys keys, String name) {
     for (Key key : keys.names(keyOf(name + "{").bytes(), Optional.empty(), HashSlot.SLOTS)) {
-      var _ = new StepAnswers(keys.run(new Step.Make(Operation.Delete.of(key)))).result(0);
+      new ReservedHash(keys, key).delete();
     }
   }
 
-  private static Key keyOf(String name) {
+  static Key keyOf(String name) {
     return Database.key(Database.SCRIPTS, Bytes.utf8(name));
   }
 
@@ -98,6 +91,10 @@ record ReservedHash(ScriptKeys keys, Key key) {
   /** Works while memory is full, so the caller must bound what it adds. */
   void edit(ElementEdit edit) {
     var _ = new StepAnswers(keys.runEvenIfFull(step(edit))).result(0);
+  }
+
+  void delete() {
+    var _ = new StepAnswers(keys.run(new Step.Make(Operation.Delete.of(key)))).result(0);
   }
 
   private Step step(ElementEdit edit) {

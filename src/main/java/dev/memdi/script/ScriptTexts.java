@@ -6,6 +6,7 @@ import dev.memdi.api.ElementEdit;
 import dev.memdi.api.Key;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.ScriptKeys;
+import dev.memdi.command.registry.ScriptCommand;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,13 +25,11 @@ final class ScriptTexts {
   private static final int MOST_RECENT = 500;
   private static final int MOST_RECENT_BYTES = 4 << 20;
 
-  private static final String LOADED = "loaded-scripts";
   private static final String RECENT = "recent-scripts";
   private static final char TEXT = 't';
   private static final char USE = 'u'; // the Unix time of the last renewal, and the text's length
 
   private final LuaScripts lua;
-  private final Key loaded = ReservedHash.inFirstShard(LOADED);
   private final List<Key> recent;
 
   ScriptTexts(LuaScripts lua, int shards) {
@@ -52,7 +51,7 @@ final class ScriptTexts {
     ReservedHash own = new ReservedHash(keys, recent.get(home));
     return own.get(USE, sha).isPresent()
         ? Optional.of(own)
-        : Stream.concat(Stream.of(loaded), recent.stream())
+        : Stream.concat(Stream.of(ScriptCommand.LOADED), recent.stream())
             .map(key -> new ReservedHash(keys, key))
             .filter(hash -> hash.get(USE, sha).isPresent())
             .findFirst();
@@ -60,7 +59,7 @@ final class ScriptTexts {
 
   /** Keeps a script until a flush; returns false if there is no room. */
   boolean load(ScriptKeys keys, CompiledScript script, long epochMillis) {
-    ReservedHash hash = new ReservedHash(keys, loaded);
+    ReservedHash hash = new ReservedHash(keys, ScriptCommand.LOADED);
     try {
       if (hash.get(USE, script.sha()).isEmpty()) {
         hash.put(List.of(use(script, epochMillis), text(script)));
@@ -108,7 +107,7 @@ final class ScriptTexts {
   }
 
   void flush(ScriptKeys keys) {
-    ReservedHash.deleteAll(keys, LOADED);
+    new ReservedHash(keys, ScriptCommand.LOADED).delete();
     ReservedHash.deleteAll(keys, RECENT);
   }
 

@@ -36,10 +36,13 @@ final class CallCommand extends KeyWriteCommand {
   @Override
   protected void run(NodeClient node) throws IOException {
     String answer = call(node, Map.of("ack", ack(), "timeout", timeout), words);
+    JsonNode reply = parse(answer).path("reply");
+    if (reply.has("error")) { // a script keeps the writes before its error
+      throw new NodeClient.RefusedException(200, true, reply.path("error").asText());
+    }
     if (printedAsJson(answer)) {
       return;
     }
-    JsonNode reply = parse(answer).path("reply");
     if (reply.isArray() || reply.isNull()) {
       printNested(reply, "", "");
     } else {
@@ -54,7 +57,9 @@ final class CallCommand extends KeyWriteCommand {
    * @param further what stands before the other lines
    */
   private void printNested(JsonNode reply, String first, String further) {
-    if (!reply.isArray()) {
+    if (reply.has("error")) {
+      out().println(first + "(error) " + TerminalText.word(reply.path("error").asText()));
+    } else if (!reply.isArray()) {
       out().println(first + (reply.isNull() ? "(nil)" : shown(KeyText.ofReply(reply))));
     } else if (reply.isEmpty()) {
       out().println(first + "(empty list)");

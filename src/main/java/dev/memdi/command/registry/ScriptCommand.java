@@ -1,6 +1,7 @@
 package dev.memdi.command.registry;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.Database;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Step;
@@ -44,6 +45,10 @@ public enum ScriptCommand {
     /** Changes what others run with their rights, so it needs the rights to all keys. */
     MANAGES
   }
+
+  /** The hash with two fields for each script of {@code SCRIPT LOAD}. Its tag is of slot 0. */
+  public static final Key LOADED =
+      Database.key(Database.SCRIPTS, Bytes.utf8("loaded-scripts{06S}"));
 
   private static final int LONGEST_WORD = 16;
   private static final KeySpec DECLARED = KeySpec.counted(2, KeySpec.Access.READ_WRITE);
@@ -142,9 +147,8 @@ public enum ScriptCommand {
     return new Step.Script(words, keys, database, context.epochMillis(), context.seed());
   }
 
-  /** The operation for this command alone. Throws {@link CommandException}. */
-  public Operation operation(List<Bytes> words, int database, long epochMillis, long seed) {
-    Step step = step(words, new CommandContext.InShard(database, epochMillis, seed));
+  /** The operation for one such step. A reply has no revisions, so it shares its batch. */
+  public static Operation operation(Step step) {
     return new Operation.Exec(new Operation.Steps(List.of(), List.of(step)), false);
   }
 }

@@ -103,7 +103,8 @@ final class CommandPipeline {
     busy = true;
     CommandBatch batch = new CommandBatch(client.router(), client.options());
     Router.@Nullable Glance[] glances = new Router.Glance[client.router().shards()];
-    ReplyWriter out = new ReplyWriter(client.version(), usualBytes);
+    ReplyWriter out =
+        new ReplyWriter(client.version(), usualBytes).counting(backend.clients().errors());
     List<Supplier<Reply>> waiting = new ArrayList<>(); // all replies from the first pending one on
     WriteOrder order = new WriteOrder(client, backend);
     long now = backend.clock().epochMillis();

@@ -12,11 +12,13 @@ import dev.memdi.api.Result;
 import dev.memdi.api.Step;
 import dev.memdi.command.KeySpec;
 import dev.memdi.command.registry.DataCommands;
+import dev.memdi.command.registry.ScriptCommand;
 import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Writes the keys and the outcome of a write to the audit log, before the client gets its answer.
+ * Writes the keys and the outcome of a write to the audit log, before the client gets its answer. A
+ * change of scripts or functions is written even if the log includes no writes.
  */
 record AuditedWrite(
     Operation.Write write,
@@ -41,7 +43,14 @@ record AuditedWrite(
 
   private void record(Operation.Steps steps, Outcome outcome) {
     for (int i = 0; i < steps.steps().size(); i++) {
-      record(keys(steps.steps().get(i)), ending(outcome, i));
+      Step step = steps.steps().get(i);
+      if (step instanceof Step.Script script
+          && ScriptCommand.kindOf(script) == ScriptCommand.Kind.MANAGES) {
+        String command = ScriptCommand.of(script.words()).map(ScriptCommand::word).orElse("script");
+        audit.record(caller, command, keyspace, ending(outcome, i));
+      } else if (audit.includesWrites()) {
+        record(keys(step), ending(outcome, i));
+      }
     }
   }
 
@@ -67,6 +76,8 @@ record AuditedWrite(
       case Step.AsOf timed -> keys(timed.step());
       case Step.Together together -> keys(together.batch());
       case Step.Copy copy when !copy.move() -> List.of(copy.to());
+      case Step.Script script when ScriptCommand.kindOf(script) != ScriptCommand.Kind.RUNS ->
+          List.of();
       case Step.Script _,
           Step.Make _,
           Step.Retime _,

@@ -192,14 +192,16 @@ public final class GuardedRouter implements Router {
   private void submit(
       BiConsumer<Request, Consumer<Outcome>> execution, Request asked, Consumer<Outcome> whenDone) {
     KeyRights rights = rights();
-    Request request = ScriptGuard.withRights(asked, rights);
+    boolean hasScript = ScriptGuard.hasScript(asked.operation());
+    Request request = hasScript ? ScriptGuard.withRights(asked, rights) : asked;
     Refusal unfit = unfit(request.operation(), limits.get());
     if (unfit != null) {
       whenDone.accept(new Outcome.Refused(unfit));
       return;
     }
     Consumer<Outcome> answer =
-        audit.includesWrites() && request.operation() instanceof Operation.Write write
+        (hasScript || audit.includesWrites())
+                && request.operation() instanceof Operation.Write write
             ? new AuditedWrite(write, keyspace().name(), caller.asOfNow(), audit, whenDone)
             : whenDone;
     if (rights.areUnlimited()) {

@@ -9,14 +9,18 @@ import java.util.List;
 final class ScriptGuard {
   private ScriptGuard() {}
 
+  static boolean hasScript(Operation operation) {
+    return (operation instanceof Operation.Steps steps && hasScript(steps.steps()))
+        || (operation instanceof Operation.Exec exec && hasScript(exec.steps().steps()));
+  }
+
   static Request withRights(Request request, KeyRights rights) {
-    if (request.operation() instanceof Operation.Steps steps && hasScript(steps.steps())) {
-      return request.of(withRights(steps, rights));
-    }
-    return request.operation() instanceof Operation.Exec(var steps, boolean needsRevisions)
-            && hasScript(steps.steps())
-        ? request.of(new Operation.Exec(withRights(steps, rights), needsRevisions))
-        : request;
+    return switch (request.operation()) {
+      case Operation.Steps steps -> request.of(withRights(steps, rights));
+      case Operation.Exec(var steps, boolean needsRevisions) ->
+          request.of(new Operation.Exec(withRights(steps, rights), needsRevisions));
+      default -> request;
+    };
   }
 
   private static boolean hasScript(List<Step> steps) {

@@ -219,6 +219,16 @@ class KeyCommandsTest {
   }
 
   @Test
+  void callShowsTheErrorsOfScripts() {
+    assertThat(cli("call", "eval", "return {1, {err='MINE'}}", "0"))
+        .isEqualTo("1) 1\n2) (error) MINE");
+    Ended failed = at(url, "call", "eval", "error('own')", "0");
+    assertThat(failed.code()).isEqualTo(KeyCommand.UNKNOWN);
+    assertThat(failed.err()).contains("own");
+    assertThat(cli("call", "script", "flush")).isEqualTo("OK");
+  }
+
+  @Test
   void getReadsListsAndStreamsInPages() {
     List<String> values = IntStream.range(1, 201).mapToObj(Integer::toString).toList();
     cli(Stream.concat(Stream.of("call", "rpush", "long"), values.stream()).toArray(String[]::new));

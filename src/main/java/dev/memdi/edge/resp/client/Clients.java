@@ -1,6 +1,7 @@
 package dev.memdi.edge.resp.client;
 
 import dev.memdi.access.Need;
+import dev.memdi.edge.resp.protocol.ErrorCounts;
 import dev.memdi.edge.resp.protocol.InputBudget;
 import java.util.Collection;
 import java.util.Optional;
@@ -17,6 +18,7 @@ public final class Clients {
   private final AtomicLong lastId = new AtomicLong();
   private final LongAdder commands = new LongAdder();
   private final LongAdder requests = new LongAdder(); // since the start
+  private final ErrorCounts errors = new ErrorCounts();
   private final LongAdder cutOff = new LongAdder();
   private final AtomicLong errorLoggedAt = new AtomicLong(); // time of the last log line about one
   private final AtomicLong unparsed = new AtomicLong();
@@ -42,6 +44,11 @@ public final class Clients {
     receivedBefore = lastId.get();
     commands.reset();
     cutOff.reset();
+    errors.reset();
+  }
+
+  public ErrorCounts errors() {
+    return errors;
   }
 
   /** The received bytes of all clients that are not parsed yet. */

@@ -11,7 +11,9 @@ import dev.memdi.access.User;
 import dev.memdi.access.Verb;
 import dev.memdi.admin.GuardedAdministration;
 import dev.memdi.api.Bytes;
+import dev.memdi.api.CollectionType;
 import dev.memdi.api.Database;
+import dev.memdi.api.ElementQuery;
 import dev.memdi.api.Key;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Operation;
@@ -21,6 +23,7 @@ import dev.memdi.api.Result;
 import dev.memdi.api.Status;
 import dev.memdi.client.protocol.SessionTicket;
 import dev.memdi.command.CommandException;
+import dev.memdi.command.registry.ScriptCommand;
 import dev.memdi.command.scan.Glob;
 import dev.memdi.edge.resp.plan.Errors;
 import dev.memdi.edge.resp.protocol.WireRequest;
@@ -192,6 +195,23 @@ public final class GuardedNode {
       }
     }
     return sizes;
+  }
+
+  /** The number of loaded scripts in this node's replica of shard 0; needs {@link Need#STATUS}. */
+  public CompletableFuture<Long> loadedScripts(
+      Keyspace keyspace, List<Status.Replica> replicas, Duration timeout) {
+    Router router = node.routers().named(keyspace.name()).orElse(null);
+    if (router == null
+        || keyspace.isLeaderless()
+        || replicas.stream().noneMatch(one -> one.shard() == keyspace.first() && one.keys() > 0)) {
+      return CompletableFuture.completedFuture(0L);
+    }
+    var size =
+        new Operation.Elements(ScriptCommand.LOADED, CollectionType.HASH, new ElementQuery.Size());
+    CompletableFuture<Outcome> read = new CompletableFuture<>();
+    router.readOwnReplica(0, size, timeout, read::complete);
+    return read.thenApply(outcome ->
+        outcome instanceof Outcome.Done(Result.Counted(long fields), _) ? fields / 2 : 0L);
   }
 
   private static long[] addCounts(long[] sizes, Outcome ofReplica) {

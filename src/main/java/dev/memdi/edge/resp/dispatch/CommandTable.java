@@ -10,19 +10,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 
 /** Finds commands by name, for the dispatcher, {@code COMMAND} and docs/redis.md. */
 public final class CommandTable {
-
-  /**
-   * Commands for scripts and functions, which are not supported. They have their own error: some
-   * clients send a script again forever after "unknown command", and others after NOSCRIPT.
-   */
-  private static final Set<String> SCRIPTING =
-      Set.of("eval", "eval_ro", "evalsha", "evalsha_ro", "script", "fcall", "fcall_ro", "function");
-
   private final TreeMap<String, Command> commands = new TreeMap<>();
 
   /** Commands without subcommands, by their name in lower and in upper case. */
@@ -79,11 +70,6 @@ public final class CommandTable {
    */
   CommandException unknown(WireRequest request, boolean maySecretsBeIn) {
     List<Bytes> words = request.words();
-    if (SCRIPTING.contains(request.name())) {
-      return new CommandException(
-          "ERR scripts and functions are not supported: '%s' did nothing"
-              .formatted(request.name()));
-    }
     if (commands.containsKey(request.name())) {
       return new CommandException(
           "ERR unknown subcommand '%s'. Try %s HELP."

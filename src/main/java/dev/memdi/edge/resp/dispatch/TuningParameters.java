@@ -9,9 +9,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The parameters of Redis that only tune how it encodes values and frees memory. They have no
- * effect in memdi. A node keeps their values until it restarts, so that a program that sets them
- * can run. Thread-safe.
+ * The parameters of Redis that only tune how it encodes values, frees memory, and when it answers
+ * BUSY during a script. They have no effect in memdi. A node keeps their values until it restarts,
+ * so that a program that sets them can run. Thread-safe.
  */
 public final class TuningParameters {
   private enum Kind {
@@ -29,6 +29,7 @@ public final class TuningParameters {
   private final Map<String, Parameter> parameters = new ConcurrentHashMap<>();
 
   public TuningParameters() {
+    add("busy-reply-threshold", Kind.COUNT, "5000");
     add("hash-max-listpack-entries", Kind.COUNT, "512");
     add("hash-max-listpack-value", Kind.BYTES, "64");
     add("hll-sparse-max-bytes", Kind.BYTES, "3000");
@@ -56,7 +57,9 @@ public final class TuningParameters {
   public void addTo(Map<String, String> all) {
     parameters.forEach((name, parameter) -> {
       all.put(name, parameter.value());
-      if (!name.startsWith("set-")) { // sets never had ziplists
+      if (name.equals("busy-reply-threshold")) {
+        all.put("lua-time-limit", parameter.value());
+      } else if (!name.startsWith("set-")) { // sets never had ziplists
         all.put(name.replace("listpack", "ziplist"), parameter.value());
       }
     });
@@ -64,7 +67,9 @@ public final class TuningParameters {
 
   /** Today's name for one of the names of {@link #addTo}. */
   public static String currentName(String name) {
-    return name.replace("ziplist", "listpack");
+    return name.equals("lua-time-limit")
+        ? "busy-reply-threshold"
+        : name.replace("ziplist", "listpack");
   }
 
   public boolean has(String name) {

@@ -7,6 +7,7 @@ import io.netty.buffer.ByteBufAllocator;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Encodes replies in version 2 or 3 of the protocol. */
 public final class ReplyWriter {
@@ -21,6 +22,7 @@ public final class ReplyWriter {
   private byte[] array;
   private int length;
   private int version;
+  private @Nullable ErrorCounts errors;
 
   public ReplyWriter(int version) {
     this(version, 0);
@@ -30,6 +32,12 @@ public final class ReplyWriter {
   public ReplyWriter(int version, int bytes) {
     this.version = version;
     this.array = new byte[Math.max(SMALL, bytes)];
+  }
+
+  /** Counts the errors that are written from now on. */
+  public ReplyWriter counting(ErrorCounts counts) {
+    errors = counts;
+    return this;
   }
 
   /** The number of bytes written. */
@@ -67,6 +75,9 @@ public final class ReplyWriter {
   }
 
   public void error(String line) {
+    if (errors != null) {
+      errors.count(line);
+    }
     line('-', oneLine(line));
   }
 

@@ -47,6 +47,13 @@ class CommandRpcTest extends GrpcEdgeFixture {
   }
 
   @Test
+  void scriptRepliesOrFails() {
+    assertThat(run("EVAL return(redis.call('incr',KEYS[1])) 1 n").getReply().getInteger()).isOne();
+    assertThat(run("EVAL error('own') 0").getReply().getError()).contains("own");
+    assertThat(failure(() -> run("EVALSHA 1 0")).getStatus().getDescription()).contains("NOSCRIPT");
+  }
+
+  @Test
   void repliesKeepTheirTypes() {
     RunCommandResponse added = run("ZADD scores inf a");
     assertThat(added.getReply().getInteger()).isEqualTo(1);

@@ -60,6 +60,15 @@ class CommandRouteTest extends HttpEdgeFixture {
   }
 
   @Test
+  void scriptRunsWithTheRightsOfItsCaller() {
+    access.withAnonymous("read,write default/a");
+    String eval = "EVAL return(redis.call('incr',ARGV[1])) 0 ";
+    assertThat(run("", eval + "a").text()).isEqualTo("{\"reply\":1}");
+    assertThat(run("", eval + "b").text()).startsWith("{\"reply\":{\"error\":\"ERR ACL failure");
+    assertThat(run("", "SCRIPT FLUSH").status()).isEqualTo(403);
+  }
+
+  @Test
   void examplesAnswerAsThePageSays() throws IOException {
     List<MatchResult> rows =
         Pattern.compile("\\| `(\\{\"words\".*)` \\| `(.*)` \\|")

@@ -90,7 +90,24 @@ class CommandNeedsTest {
       EXEC
       FLUSHALL
       FLUSHDB
+      EVAL return 0
+      EVAL_RO return 0
+      EVALSHA 1 0
+      EVALSHA_RO 1 0
+      FCALL f 0
+      FCALL_RO f 0
+      SCRIPT EXISTS 1
+      SCRIPT FLUSH
+      SCRIPT KILL
+      SCRIPT LOAD return
+      FUNCTION DELETE library
+      FUNCTION DUMP
       FUNCTION FLUSH
+      FUNCTION KILL
+      FUNCTION LIST
+      FUNCTION LOAD x
+      FUNCTION RESTORE x
+      FUNCTION STATS
       HELLO 3 AUTH admin secret
       HSCAN h 0
       INFO
@@ -134,8 +151,16 @@ class CommandNeedsTest {
       VDEL k context
       """;
 
-  /** These write, and tell what was there. */
-  private static final Set<String> ALSO_READ = Set.of("flushall", "flushdb");
+  /** These write, and tell what was there, or change what others run. */
+  private static final Set<String> ALSO_READ =
+      Set.of(
+          "flushall",
+          "flushdb",
+          "script|flush",
+          "function|delete",
+          "function|flush",
+          "function|load",
+          "function|restore");
 
   private static final CommandTable TABLE = StandardCommands.table();
 
@@ -280,13 +305,15 @@ class CommandNeedsTest {
       return;
     }
     Verb verb = need.verb().orElseThrow();
-    assertThat(answerTo(request, EnumSet.complementOf(EnumSet.of(verb)))).startsWith("-NOPERM");
+    EnumSet<Verb> any =
+        need == Need.READ_OR_WRITE ? EnumSet.of(verb, Verb.WRITE) : EnumSet.of(verb);
+    assertThat(answerTo(request, EnumSet.complementOf(any))).startsWith("-NOPERM");
     Set<Verb> enough = EnumSet.of(verb);
     if (ALSO_READ.contains(command.name())) {
       assertThat(answerTo(request, enough)).startsWith("-NOPERM");
       enough.add(Verb.READ);
     }
-    assertThat(answerTo(request, enough)).doesNotStartWith("-NO");
+    assertThat(answerTo(request, enough)).doesNotMatch("(?s)-NO(?!SCRIPT|TBUSY).*");
   }
 
   /** Checks too that a command that was refused has changed nothing. */

@@ -2,10 +2,8 @@ package dev.memdi.edge.resp.dispatch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.memdi.api.Bytes;
 import dev.memdi.command.KeySpec;
 import dev.memdi.edge.resp.StandardCommands;
-import dev.memdi.edge.resp.protocol.WireRequest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,8 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class CommandTableTest {
   private static final Path REDIS =
@@ -54,27 +50,6 @@ class CommandTableTest {
           assertThat(command.keys().first()).isLessThan(least);
           assertThat(command.keys().last()).isLessThan(least);
         });
-  }
-
-  /** Redisson repeats a script for ever at the first of these words, and others at the second. */
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "EVAL",
-        "EVAL_RO",
-        "EVALSHA",
-        "evalsha_ro",
-        "SCRIPT",
-        "FCALL",
-        "FCALL_RO",
-        "FUNCTION"
-      })
-  void scriptIsRefusedWithAnErrorThatClientsDoNotRetry(String name) {
-    WireRequest request = new WireRequest(List.of(Bytes.utf8(name), Bytes.utf8("load")));
-    assertThat(commands.find(request.words())).isEmpty();
-    assertThat(commands.unknown(request, false).line())
-        .startsWith("ERR scripts and functions are not supported")
-        .doesNotContain("unknown command", "NOSCRIPT");
   }
 
   private static String line(Command command) {

@@ -1,7 +1,6 @@
 package dev.memdi.edge.resp.command.data;
 
 import dev.memdi.access.Need;
-import dev.memdi.api.ClusterView;
 import dev.memdi.command.registry.ScriptCommand;
 import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.dispatch.Call;
@@ -48,11 +47,11 @@ public final class ScriptCommandRows {
   }
 
   private static Plan plan(ScriptCommand command, Call call) {
-    if (call.leadersHave(ClusterView.Node.TRANSACTIONS)) {
+    if (call.backend().usesCoordinators(call.client())) {
       return Plan.one(command.step(call.words(), call), answers -> answers.replied(0));
     }
     // Test suites send it to empty a server, and these keyspaces can have no functions.
-    if (command == ScriptCommand.FUNCTION_FLUSH && call.backend().topology().hasJoined()) {
+    if (command == ScriptCommand.FUNCTION_FLUSH) {
       command.checkFlush(call.in());
       return Plan.now(Reply.OK);
     }

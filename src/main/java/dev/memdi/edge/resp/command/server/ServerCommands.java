@@ -80,15 +80,27 @@ public final class ServerCommands {
   private static CompletionStage<Map<String, Map<String, Object>>> everything(
       Call call, Status.Node node, Predicate<String> wants) {
     Map<String, Map<String, Object>> sections = sections(call);
-    sections.put(MEMORY, memory(node.memory()));
+    CompletionStage<Map<String, Map<String, Object>>> withMemory =
+        call.client()
+            .node()
+            .loadedScripts(
+                call.client().router().keyspace(),
+                node.replicas(),
+                call.client().options().timeout())
+            .thenApply(scripts -> {
+              sections.put(MEMORY, memory(node.memory(), scripts));
+              return sections;
+            });
     if (!wants.test(KEYSPACE)) {
-      return CompletableFuture.completedFuture(sections);
+      return withMemory;
     }
     return keyspace(call, node)
-        .thenApply(lines -> {
-          sections.put(KEYSPACE, lines);
-          return sections;
-        });
+        .thenCombine(
+            withMemory,
+            (lines, _) -> {
+              sections.put(KEYSPACE, lines);
+              return sections;
+            });
   }
 
   /**
@@ -97,7 +109,7 @@ public final class ServerCommands {
    */
   private static Map<String, Map<String, Object>> ofAnyUser(Call call) {
     Map<String, Map<String, Object>> sections = sections(call);
-    sections.keySet().removeAll(Set.of("Clients", "Stats"));
+    sections.keySet().removeAll(Set.of("Clients", "Stats", "Errorstats"));
     sections.put(MEMORY, Map.of(POLICY, NO_EVICTION));
     return sections;
   }
@@ -146,9 +158,10 @@ public final class ServerCommands {
   }
 
   /** Memory of the data and its limit; tools compare these two values. */
-  private static Map<String, Object> memory(Status.Memory memory) {
+  private static Map<String, Object> memory(Status.Memory memory, long scripts) {
     Map<String, Object> lines = new LinkedHashMap<>();
     lines.put("used_memory", memory.used());
+    lines.put("number_of_cached_scripts", scripts);
     lines.put("maxmemory", memory.limit());
     lines.put(POLICY, NO_EVICTION);
     return lines;
@@ -183,6 +196,7 @@ public final class ServerCommands {
     stats.put("memdi_clients_cut_off", clients.cutOff());
     sections.put("Stats", stats);
     sections.put("Replication", Map.of("role", "master"));
+    sections.put("Errorstats", clients.errors().lines());
     Map<String, Object> cluster = new LinkedHashMap<>();
     cluster.put("cluster_enabled", backend.redirection().isOn() ? 1 : 0);
     cluster.put("memdi_shards", call.client().node().shards());

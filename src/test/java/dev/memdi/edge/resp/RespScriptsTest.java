@@ -1,0 +1,198 @@
+package dev.memdi.edge.resp;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.memdi.KeyValues;
+import dev.memdi.MemdiClient;
+import dev.memdi.access.AuditLog;
+import dev.memdi.api.ReplyValue;
+import dev.memdi.command.registry.ScriptCommand;
+import dev.memdi.testing.Await;
+import dev.memdi.testing.SharesClusters;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Scripts and functions in a cluster. The keys a, b and c are in three shards. */
+@Tag("cluster")
+@SharesClusters
+class RespScriptsTest {
+  static final String INCR = "return redis.call('incr', KEYS[1])";
+  private static final String NO_SCRIPT = "-NOSCRIPT No matching script. Please use EVAL.";
+  private static final String ANY = "return redis.call(unpack(ARGV))";
+
+  private RespNode nodes;
+  private RawRespClient client;
+  private RawRespClient other;
+
+  @BeforeEach
+  void connect() {
+    nodes = RespNode.sharedThree();
+    client = nodes.raw(0);
+    other = nodes.raw(1);
+  }
+
+  @AfterEach
+  void disconnect() {
+    client.close();
+    other.close();
+  }
+
+  static String library(String reply) {
+    return "#!lua name=lib\nredis.register_function('f', function() return '%s' end)"
+        .formatted(reply);
+  }
+
+  @Test
+  void loadsAndFlushesHoldAtAllNodesAtOnce() {
+    String sha = client.call("SCRIPT", "LOAD", INCR);
+    for (String version : List.of("1", "2")) {
+      assertThat(client.call("FUNCTION", "LOAD", "REPLACE", library(version))).isEqualTo("lib");
+      for (String key : List.of("a", "b", "c")) {
+        assertThat(other.call("EVALSHA", sha, "1", key)).isEqualTo(":" + version);
+        assertThat(other.call("FCALL", "f", "1", key)).isEqualTo(version);
+      }
+    }
+    assertThat(client.call("SCRIPT", "FLUSH")).isEqualTo("+OK");
+    assertThat(other.call("EVALSHA", sha, "1", "a")).isEqualTo(NO_SCRIPT);
+    assertThat(client.call("FUNCTION", "DELETE", "lib")).isEqualTo("+OK");
+    assertThat(other.call("FCALL", "f", "1", "a")).isEqualTo("-ERR Function not found");
+
+    client.send("EVAL", INCR, "1", "a");
+    client.send("EVALSHA", sha, "1", "c");
+    assertThat(List.of(client.read(), client.read())).containsExactly(":3", ":3");
+    assertThat(other.call("SCRIPT", "EXISTS", sha, "0".repeat(40))).isEqualTo("[:1, :0]");
+  }
+
+  @Test
+  void transactionLoadsAndRunsAScript() {
+    client.write("MULTI\r\nSET b 5\r\nSCRIPT LOAD \"return 1\"\r\n");
+    client.send("EVALSHA", "e0e1f9fabfc9d4800c877a703b823ac0578ff8db", "1", "a");
+    client.send("EVAL", ANY, "0", "RENAME", "b", "c");
+    client.write("GET c\r\nEXEC\r\n");
+    for (int i = 0; i < 6; i++) {
+      assertThat(client.read()).isIn("+OK", "+QUEUED");
+    }
+    assertThat(client.read())
+        .isEqualTo("[+OK, e0e1f9fabfc9d4800c877a703b823ac0578ff8db, :1, +OK, 5]");
+  }
+
+  @Test
+  void textsAreNoKeysForClients() {
+    String sha = client.call("SCRIPT", "LOAD", "return redis.call('keys', '*')");
+    assertThat(client.call("FLUSHALL")).isEqualTo("+OK");
+    assertThat(client.call("EVALSHA", sha, "1", "a")).isEqualTo("[]");
+    assertThat(client.call("KEYS", "*")).isEqualTo("[]");
+    assertThat(client.call("DBSIZE")).isEqualTo(":0");
+    assertThat(client.call("RANDOMKEY")).isEqualTo("nil");
+    assertThat(client.call("SELECT", "16")).startsWith("-ERR");
+    StringBuilder name = new StringBuilder();
+    for (byte part : ScriptCommand.LOADED.bytes().array()) {
+      name.append("\\%03d".formatted(part & 0xff));
+    }
+    for (String command : List.of("del", "hgetall", "llen", "zcard")) {
+      assertThat(client.call("EVAL", "return redis.call('%s', '%s')".formatted(command, name), "0"))
+          .contains("reserved");
+    }
+  }
+
+  @Test
+  void messagesAreSentAndTextsCauseNoNotifications() {
+    assertThat(other.call("CONFIG", "SET", "notify-keyspace-events", "EA")).isEqualTo("+OK");
+    try (RawRespClient listener = nodes.raw(1)) {
+      assertThat(listener.call("PSUBSCRIBE", "*")).contains("psubscribe");
+      assertThat(client.call("EVAL", ANY, "1", "a", "PUBLISH", "news", "x")).startsWith(":");
+      assertThat(listener.read()).isEqualTo("[pmessage, *, news, x]");
+      assertThat(client.call("EVAL", INCR, "1", "a")).isEqualTo(":1");
+      assertThat(client.call("DEL", "a")).isEqualTo(":1");
+      assertThat(listener.read()).endsWith(":incrby, a]");
+      assertThat(listener.read()).endsWith(":del, a]");
+    } finally {
+      assertThat(other.call("CONFIG", "SET", "notify-keyspace-events", "")).isEqualTo("+OK");
+    }
+  }
+
+  @Test
+  void scriptOverALimitWritesNothingWhileItsShardServes() {
+    String write = "redis.call('set', KEYS[1], 1) ";
+    client.send("EVAL", write + "while true do end", "1", "a");
+    assertThat(other.call("SET", "{a}2", "2")).isEqualTo("+OK");
+    assertThat(other.call("MGET", "a", "{a}2")).isEqualTo("[nil, 2]");
+    assertThat(client.read()).startsWith("-ERR").contains("steps").endsWith("It changed nothing");
+    for (String rest :
+        List.of(
+            "return ('x'):rep(2^30)",
+            "local function f() return 1 + f() end f()",
+            "redis.call('set', 'b', ('x'):rep(2^21))")) {
+      assertThat(client.call("EVAL", write + rest, "1", "a")).as(rest).startsWith("-");
+    }
+    assertThat(other.call("EXISTS", "a", "b")).isEqualTo(":0");
+    String deep = "local function f(n) return n == 0 and 0 or 1 + f(n - 1) end return f(1000)";
+    assertThat(client.call("EVAL", deep, "0")).isEqualTo(":1000");
+  }
+
+  @Test
+  void rightsHoldForEachCallOfAScript() {
+    GuardedRespNode node = new GuardedRespNode(nodes.cluster().node(0));
+    try (RawRespClient shop = node.user("shop", "read,write default/a", "read default/b");
+        RawRespClient writer = node.user("writer", "read,write")) {
+      assertThat(shop.call("EVAL", ANY, "0", "SET", "a", "1")).isEqualTo("+OK");
+      assertThat(shop.call("EVAL", ANY, "0", "GET", "b")).isEqualTo("nil");
+      assertThat(shop.call("EVAL", ANY, "0", "SET", "b", "1")).contains("ACL failure");
+      assertThat(shop.call("EVAL", ANY, "0", "GET", "c")).contains("ACL failure");
+      assertThat(shop.call("EVAL", ANY, "1", "c", "PING")).startsWith("-NOPERM");
+      assertThat(writer.call("EVAL", ANY, "0", "PUBLISH", "news", "x")).contains("ACL failure");
+      shop.write("MULTI\r\nEVAL \"" + ANY + "\" 0 SET b 1\r\nEXEC\r\n");
+      assertThat(List.of(shop.read(), shop.read(), shop.read()).getLast()).contains("ACL failure");
+      assertThat(writer.call("MGET", "a", "b")).isEqualTo("[1, nil]");
+
+      assertThat(shop.call("SCRIPT", "FLUSH")).startsWith("-NOPERM");
+      assertThat(shop.call("FUNCTION", "LOAD", library("x"))).startsWith("-NOPERM");
+      assertThat(writer.call("FUNCTION", "LOAD", library("x"))).isEqualTo("lib");
+      assertThat(shop.call("FCALL", "f", "0")).isEqualTo("x");
+      assertThat(node.access().records())
+          .filteredOn(entry -> entry.outcome() == AuditLog.Outcome.DONE)
+          .anyMatch(
+              entry -> entry.user().equals("writer") && entry.action().equals("function|load"));
+    }
+  }
+
+  @Test
+  void javaRunsScriptsInTheNodeAndOverTheNetwork() {
+    String sha = client.call("SCRIPT", "LOAD", INCR);
+    try (MemdiClient remote = MemdiClient.connect("memdi://127.0.0.1:" + nodes.port(2))) {
+      int expected = 0;
+      for (KeyValues store : List.of(nodes.cluster().keyValues(1), remote.keyValues())) {
+        assertThat(store.call("EVALSHA", sha, "1", "a").toCompletableFuture().join())
+            .isEqualTo(ReplyValue.integer(++expected));
+        assertThat(store.call("EVAL", "return {err='MY own'}", "0").toCompletableFuture().join())
+            .isEqualTo(new ReplyValue.Failure("MY own"));
+        assertThat(store.call("SCRIPT", "EXISTS", sha).toCompletableFuture().join())
+            .isEqualTo(ReplyValue.array(ReplyValue.integer(1)));
+      }
+    }
+  }
+
+  @Test
+  void infoCountsScriptsAndErrors() {
+    assertThat(client.call("SCRIPT", "FLUSH")).isEqualTo("+OK");
+    assertThat(client.call("SCRIPT", "LOAD", INCR)).hasSize(40);
+    Await.value(
+        "the replica has the script",
+        () -> client.call("INFO", "memory"),
+        info -> info.contains("number_of_cached_scripts:1\r"));
+    assertThat(client.call("CONFIG", "RESETSTAT")).isEqualTo("+OK");
+    assertThat(client.call("EVAL", "return {err='MY own'}", "0")).isEqualTo("-MY own");
+    assertThat(client.call("INFO", "errorstats")).contains("errorstat_MY:count=1\r");
+  }
+
+  @Test
+  void leaderlessKeyspaceRefusesScripts() {
+    assertThat(client.call("CLIENT", "KEYSPACE", "carts")).isEqualTo("+OK");
+    assertThat(client.call("EVAL", "return 1", "0")).contains("needs a leader");
+    assertThat(client.call("SCRIPT", "LOAD", INCR)).contains("needs a leader");
+    assertThat(client.call("FUNCTION", "FLUSH")).isEqualTo("+OK");
+  }
+}

@@ -1,0 +1,175 @@
+package dev.memdi.script;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.HashSlot;
+import dev.memdi.api.Key;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Refusal;
+import dev.memdi.api.ReplyValue;
+import dev.memdi.api.Result;
+import dev.memdi.api.Step;
+import dev.memdi.command.CommandContext;
+import dev.memdi.command.CommandException;
+import dev.memdi.command.ScriptKeys;
+import dev.memdi.command.Words;
+import dev.memdi.command.registry.ScriptCommand;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Where the texts of scripts and functions are kept, and for how long. */
+class KeyspaceScriptsTest implements ScriptKeys {
+  private static final int SHARDS = 8;
+  private static final String NO_SCRIPT = "NOSCRIPT No matching script. Please use EVAL.";
+
+  private final ScriptedShard data = new ScriptedShard();
+  private final List<Step> steps = new ArrayList<>(); // of the last command
+  private Step.Script.Allowed allowed = Step.Script.Allowed.ALL;
+  private long now = 1_700_000_000_000L;
+  private KeyspaceScripts scripts = new KeyspaceScripts(data.scripts, SHARDS);
+
+  @Override
+  public Outcome run(Step step) {
+    steps.add(step);
+    return data.run(step);
+  }
+
+  @Override
+  public List<Key> names(Bytes prefix, Optional<Key> after, int limit) {
+    return data.names(prefix, after, limit);
+  }
+
+  @Override
+  public void afterCommit(Runnable action) {}
+
+  private String send(String... line) {
+    steps.clear();
+    List<Bytes> words = Stream.of(line).map(ScriptReplies::bytes).toList();
+    var context = new CommandContext.InShard(0, now, 1);
+    Step.Script step = ScriptCommand.of(words).orElseThrow().step(words, context).with(allowed);
+    return switch (scripts.run(step, this)) {
+      case Outcome.Refused(Refusal refusal) -> CommandException.line(refusal);
+      case Outcome.Done(Result.Replied(ReplyValue.Bulk(Bytes text)), _) -> Words.latin1(text);
+      case Outcome.Done(Result.Replied(ReplyValue.Simple(String text)), _) -> text;
+      case Outcome other -> other.toString();
+    };
+  }
+
+  /** As at another node, whose caches are empty. */
+  private void moveTo(int shards) {
+    scripts = new KeyspaceScripts(new ScriptedShard().scripts, shards);
+  }
+
+  private static String sha(String text) {
+    return LuaScripts.sha(Bytes.utf8(text));
+  }
+
+  private static String library(String name, String function, String reply) {
+    return "#!lua name=%s\nredis.register_function('%s', function() return '%s' end)"
+        .formatted(name, function, reply);
+  }
+
+  private static int shardOf(Key key) {
+    return HashSlot.shardOf(HashSlot.of(key), SHARDS);
+  }
+
+  private void assertOnlyReadsShardOf(String key) {
+    assertThat(shardOf(Key.utf8(key))).isPositive();
+    assertThat(steps).isNotEmpty().allMatch(step -> step instanceof Step.Inspect);
+    assertThat(steps).allMatch(step -> shardOf(step.keys().getFirst()) == shardOf(Key.utf8(key)));
+  }
+
+  @Test
+  void secondCallInAShardOnlyReadsThatShard() {
+    String sha = send("SCRIPT", "LOAD", "return 'x'");
+    assertThat(send("FUNCTION", "LOAD", library("l", "f", "y"))).isEqualTo("l");
+    for (String key : List.of("a", "b")) {
+      assertThat(send("EVALSHA", sha, "1", key)).isEqualTo("x");
+      assertThat(send("FCALL", "f", "1", key)).isEqualTo("y");
+      moveTo(SHARDS);
+      assertThat(send("EVALSHA", sha, "1", key)).isEqualTo("x");
+      assertOnlyReadsShardOf(key);
+      assertThat(send("FCALL", "F", "1", key)).isEqualTo("y");
+      assertOnlyReadsShardOf(key);
+    }
+  }
+
+  @Test
+  void textOfEvalEndsAWeekAfterItsLastUse() {
+    String loaded = send("SCRIPT", "LOAD", "return 'loaded'");
+    for (String name : List.of("used", "unused", "loaded")) {
+      assertThat(send("EVAL", "return '" + name + "'", "0")).isEqualTo(name);
+    }
+    for (int round = 0; round < 2; round++) {
+      now += Duration.ofDays(4).toMillis();
+      assertThat(send("EVALSHA", sha("return 'used'"), "0")).isEqualTo("used");
+    }
+    assertThat(send("EVAL", "return 'new'", "0")).isEqualTo("new");
+    assertThat(send("EVALSHA", sha("return 'unused'"), "0")).isEqualTo(NO_SCRIPT);
+    assertThat(send("EVALSHA", sha("return 'used'"), "0")).isEqualTo("used");
+    assertThat(send("EVALSHA", loaded, "0")).isEqualTo("loaded");
+  }
+
+  @Test
+  void shardKeepsABoundedNumberAndSizeOfTexts() {
+    for (int count : new int[] {501, 5}) {
+      String padding = count == 5 ? " ".repeat(1_000_000) : "";
+      List<String> texts =
+          IntStream.range(0, count).mapToObj(i -> "return 'x' -- " + i + padding).toList();
+      assertThat(send("SCRIPT", "FLUSH")).isEqualTo("OK");
+      for (String text : texts) {
+        now++;
+        assertThat(send("EVAL", text, "0")).isEqualTo("x");
+      }
+      assertThat(send("EVALSHA", sha(texts.get(0)), "0")).isEqualTo(NO_SCRIPT);
+      assertThat(send("EVALSHA", sha(texts.get(1)), "0")).isEqualTo("x");
+    }
+  }
+
+  @Test
+  void readerLoadsOnlyIntoTheBoundedCache() {
+    allowed = new Step.Script.Allowed(List.of(Bytes.EMPTY), List.of(), List.of());
+    String sha = send("SCRIPT", "LOAD", "return 'x'");
+    assertThat(steps).noneMatch(step -> step.keys().contains(ScriptCommand.LOADED));
+    assertThat(send("EVALSHA_RO", sha, "1", "a")).isEqualTo("x");
+  }
+
+  @Test
+  void textsSurviveAnotherNumberOfShardsAndLeaveNoStaleCopy() {
+    String sha = send("SCRIPT", "LOAD", "return 'x'");
+    assertThat(send("FUNCTION", "LOAD", library("l", "f", "old"))).isEqualTo("l");
+    assertThat(send("FCALL", "f", "1", "a")).isEqualTo("old");
+    moveTo(1);
+    assertThat(send("EVALSHA", sha, "1", "a")).isEqualTo("x");
+    assertThat(send("FUNCTION", "LOAD", "REPLACE", library("l", "f", "new"))).isEqualTo("l");
+    moveTo(SHARDS);
+    assertThat(send("FCALL", "f", "1", "a")).isEqualTo("new");
+    assertThat(HashSlot.of(ScriptCommand.LOADED)).isZero();
+  }
+
+  @Test
+  void restoreTakesOnlyAnIntactDump() {
+    assertThat(send("FUNCTION", "LOAD", library("l", "f", "y"))).isEqualTo("l");
+    assertThat(send("FUNCTION", "LOAD", library("m", "F", "z")))
+        .isEqualTo("ERR Function F already exists");
+    String dump = send("FUNCTION", "DUMP");
+    assertThat(send("FUNCTION", "RESTORE", dump)).isEqualTo("ERR Library l already exists");
+    assertThat(send("FUNCTION", "DELETE", "l")).isEqualTo("OK");
+    for (int at = 0; at < dump.length(); at++) {
+      String flipped =
+          dump.substring(0, at) + (char) (dump.charAt(at) ^ 1) + dump.substring(at + 1);
+      for (String damaged : List.of(flipped, dump.substring(0, at))) {
+        assertThat(send("FUNCTION", "RESTORE", damaged)).endsWith("checksum are wrong");
+      }
+    }
+    assertThat(send("FCALL", "f", "0")).isEqualTo("ERR Function not found");
+    assertThat(send("FUNCTION", "RESTORE", dump)).isEqualTo("OK");
+    assertThat(send("FCALL", "f", "0")).isEqualTo("y");
+  }
+}
