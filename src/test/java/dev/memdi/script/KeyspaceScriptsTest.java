@@ -48,6 +48,16 @@ class KeyspaceScriptsTest implements ScriptKeys {
   @Override
   public void afterCommit(Runnable action) {}
 
+  @Override
+  public void countSteps(long count) {
+    data.countSteps(count);
+  }
+
+  @Override
+  public long work() {
+    return data.work();
+  }
+
   private String send(String... line) {
     steps.clear();
     List<Bytes> words = Stream.of(line).map(ScriptReplies::bytes).toList();

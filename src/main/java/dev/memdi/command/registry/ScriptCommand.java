@@ -9,7 +9,7 @@ import dev.memdi.command.CommandContext;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.KeySpec;
 import dev.memdi.command.Words;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -53,7 +53,7 @@ public enum ScriptCommand {
   private static final int LONGEST_WORD = 16;
   private static final KeySpec DECLARED = KeySpec.counted(2, KeySpec.Access.READ_WRITE);
   private static final KeySpec DECLARED_READ = KeySpec.counted(2, KeySpec.Access.READ);
-  private static final Map<String, ScriptCommand> NAMED = new HashMap<>();
+  private static final Map<String, ScriptCommand> NAMED = new LinkedHashMap<>();
 
   static {
     for (ScriptCommand command : values()) {

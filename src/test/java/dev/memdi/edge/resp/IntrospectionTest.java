@@ -49,7 +49,9 @@ class IntrospectionTest {
       assertThat(client.call("ACL", "CAT", "dangerous"))
           .contains("client|kill", "config|set", "flushall", "info", "keys")
           .doesNotContain("[get,", " get,");
-      assertThat(client.call("ACL", "CAT", "scripting")).isEqualTo("[function|flush]");
+      assertThat(client.call("ACL", "CAT", "scripting"))
+          .startsWith("[eval, eval_ro, evalsha, evalsha_ro, fcall, fcall_ro, function|delete, ")
+          .endsWith("script|load]");
       assertThat(client.call("ACL", "WHOAMI")).isEqualTo("default");
       assertThat(client.call("ACL", "SETUSER", "bob", "on"))
           .isEqualTo("-ERR this node has no file of users: name one in memdi.access.file");

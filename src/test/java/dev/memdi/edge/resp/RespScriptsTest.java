@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /** Scripts and functions in a cluster. The keys a, b and c are in three shards. */
 @Tag("cluster")
+@Tag("long")
 @SharesClusters
 class RespScriptsTest {
   static final String INCR = "return redis.call('incr', KEYS[1])";

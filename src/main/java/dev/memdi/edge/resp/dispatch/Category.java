@@ -34,6 +34,9 @@ public enum Category {
     EnumSet<Category> all = EnumSet.noneOf(Category.class);
     all.addAll(named);
     flags.forEach(flag -> all.addAll(impliedBy(flag)));
+    if (all.contains(SCRIPTING)) {
+      all.remove(READ); // as in Redis, where the right to read allows no scripts
+    }
     if (!all.contains(FAST)) {
       all.add(SLOW);
     }

@@ -48,9 +48,11 @@ public record Command(
     BLOCKING,
     LOADING,
     STALE,
+    SKIP_MONITOR,
     SKIP_SLOWLOG,
     FAST,
     NO_AUTH,
+    NO_MANDATORY_KEYS,
     ALLOW_BUSY,
     MOVABLEKEYS;
 

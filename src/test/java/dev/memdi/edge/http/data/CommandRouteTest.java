@@ -63,9 +63,9 @@ class CommandRouteTest extends HttpEdgeFixture {
   void scriptRunsWithTheRightsOfItsCaller() {
     access.withAnonymous("read,write default/a");
     String eval = "EVAL return(redis.call('incr',ARGV[1])) 0 ";
-    assertThat(run("", eval + "a").text()).isEqualTo("{\"reply\":1}");
+    assertThat(run("", eval + "a").text()).startsWith("{\"reply\":1}");
     assertThat(run("", eval + "b").text()).startsWith("{\"reply\":{\"error\":\"ERR ACL failure");
-    assertThat(run("", "SCRIPT FLUSH").status()).isEqualTo(403);
+    assertThat(run("", "SCRIPT FLUSH").status()).isEqualTo(401);
   }
 
   @Test

@@ -277,6 +277,8 @@ class CommandNeedsTest {
           .isEqualTo("-ERR Invalid arguments specified for command");
       assertThat(client.call("COMMAND", "GETKEYSANDFLAGS", "COPY", "a", "b"))
           .isEqualTo("[[a, [+RO, +access]], [b, [+RW, +update]]]");
+      assertThat(client.call("COMMAND", "GETKEYS", "EVAL", "x", "1", "a", "b")).isEqualTo("[a]");
+      assertThat(client.call("COMMAND", "GETKEYS", "EVAL", "x", "0")).isEqualTo("[]");
       assertThat(client.call("COMMAND", "INFO", "lmpop")).contains("+movablekeys");
     }
   }

@@ -31,19 +31,21 @@ public final class ScriptCommandRows {
             .noScript()
             .keys(command.keys())
             .needs(Need.READ_OR_WRITE);
-    return switch (command.kind()) {
-      case RUNS -> row.flags(Flag.STALE, Flag.MOVABLEKEYS);
-      case RUNS_READ_ONLY ->
-          row.flags(Flag.READONLY, Flag.STALE, Flag.MOVABLEKEYS).needs(Need.READ);
-      case OPEN -> row.alone();
-      case MANAGES ->
-          switch (command) {
-            case SCRIPT_FLUSH -> row.needs(Need.WRITE).alone();
-            case FUNCTION_LOAD, FUNCTION_RESTORE ->
-                row.flags(Flag.WRITE).denyOom().needs(Need.WRITE).alone();
-            default -> row.flags(Flag.WRITE).needs(Need.WRITE).alone();
-          };
+    return switch (command) {
+      case EVAL, EVALSHA, FCALL -> running(row);
+      case EVAL_RO, EVALSHA_RO, FCALL_RO -> running(row).flags(Flag.READONLY).needs(Need.READ);
+      case SCRIPT_LOAD -> row.flags(Flag.STALE).alone();
+      case SCRIPT_EXISTS, FUNCTION_LIST, FUNCTION_DUMP -> row.alone();
+      case SCRIPT_KILL, FUNCTION_KILL, FUNCTION_STATS -> row.flags(Flag.ALLOW_BUSY).alone();
+      case SCRIPT_FLUSH -> row.needs(Need.WRITE).alone();
+      case FUNCTION_DELETE, FUNCTION_FLUSH -> row.flags(Flag.WRITE).needs(Need.WRITE).alone();
+      case FUNCTION_LOAD, FUNCTION_RESTORE ->
+          row.flags(Flag.WRITE).denyOom().needs(Need.WRITE).alone();
     };
+  }
+
+  private static CommandRow running(CommandRow row) {
+    return row.flags(Flag.STALE, Flag.SKIP_MONITOR, Flag.NO_MANDATORY_KEYS, Flag.MOVABLEKEYS);
   }
 
   private static Plan plan(ScriptCommand command, Call call) {

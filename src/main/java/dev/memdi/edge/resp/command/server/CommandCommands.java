@@ -168,7 +168,7 @@ public final class CommandCommands {
       Reply key = Reply.bulk(words.get(use.position()));
       found.add(withFlags ? Reply.array(List.of(key, flags(command.get(), use))) : key);
     }
-    if (found.isEmpty()) {
+    if (found.isEmpty() && !command.get().has(Command.Flag.NO_MANDATORY_KEYS)) {
       throw new CommandException("ERR Invalid arguments specified for command");
     }
     return Plan.now(Reply.array(found));
