@@ -69,11 +69,10 @@ final class ExecQueue {
           && nowMillis - request.arrivedMillis > limits.patience().toMillis()) {
         request.refusal = Optional.of(tooLate(request));
       }
-      if (request.refusal.isPresent()) {
-        batch.add(request);
-      } else if (request.awaited.filter(silentShards::contains).isPresent()) {
+      if (request.refusal.isEmpty() && request.awaited.filter(silentShards::contains).isPresent()) {
         continue;
-      } else if (!request.exec.needsRevisions()) {
+      }
+      if (request.refusal.isPresent() || !request.exec.needsRevisions()) {
         batch.add(request);
       } else if (onlyReads(request)) {
         last.add(request);
