@@ -696,9 +696,9 @@ paths:
       tags: [many]
       summary: Execute several operations atomically, under conditions
       description: >
-        All keys must be in one shard: give them a common hash tag, as in `{user:7}name` and
+        In a leaderless keyspace, the keys need a common hash tag, as in `{user:7}name` and
         `{user:7}mail`. If every condition holds and every operation is possible, all operations are
-        executed in order and at one revision. Each sees the effects of the earlier ones. Otherwise
+        executed in order, at one revision in each shard. Each sees the effects of the earlier ones. Otherwise
         nothing changes.
       parameters:
         - $ref: '#/components/parameters/keyspace'
@@ -803,7 +803,7 @@ paths:
     post:
       operationId: runCommand
       tags: [many]
-      summary: Run a Redis command on keys of one shard
+      summary: Run a Redis command on keys
       description: All or nothing. A blocking command waits until the request's timeout at most, and then replies with null.
       parameters:
         - $ref: '#/components/parameters/keyspace'
@@ -1980,7 +1980,7 @@ components:
 
   responses:
     invalid:
-      description: The request is invalid (invalid), its keys are in different shards (cross-shard), or the keyspace is unknown (no-such-keyspace)
+      description: The request is invalid (invalid), its keys must share a shard here (cross-shard), or the keyspace is unknown (no-such-keyspace)
       content:
         application/problem+json:
           schema: {$ref: '#/components/schemas/Problem'}

@@ -121,8 +121,8 @@ public final class KeyValues {
   }
 
   /**
-   * Runs a Redis command on keys of one shard, in a keyspace with leaders. An error of the command
-   * is a refusal with a {@link Refusal.Invalid#commandError}, or the usual one for a wrong type. A
+   * Runs a Redis command on any keys, in a keyspace with leaders. An error of the command is a
+   * refusal with a {@link Refusal.Invalid#commandError}, or the usual one for a wrong type. A
    * blocking command waits until its own timeout. A script that fails by itself keeps its earlier
    * writes, so its error is no refusal but a {@link ReplyValue.Failure}.
    */
@@ -297,7 +297,9 @@ public final class KeyValues {
     return done(new Operation.Count(prefix), Result.Counted.class).thenApply(Result.Counted::keys);
   }
 
-  /** Applies all changes atomically if all checks hold. The keys must be in one shard. */
+  /**
+   * Applies all changes atomically if all checks hold. Without leaders, the keys need one hash tag.
+   */
   public CompletionStage<Result.Many> batch(
       List<Operation.Check> checks, List<Operation.Change> changes) {
     return done(new Operation.Batch(checks, changes), Result.Many.class);

@@ -4,7 +4,7 @@ import java.util.List;
 
 /**
  * A Redis command with all that its result depends on besides the data. So every replica that runs
- * it gets the same result. All its keys must be in one shard.
+ * it gets the same result.
  *
  * @param words the name of the command and its arguments
  * @param keyPositions which of the words are keys, ascending

@@ -193,9 +193,9 @@ public sealed interface Operation {
   }
 
   /**
-   * Changes several keys of one shard, all or none. If every check holds and every change is
-   * possible, the changes are made in order, and each sees those before it. Otherwise nothing
-   * changes. Returns {@link Result.Many}, with one result for each change.
+   * Changes several keys, all or none. If every check holds and every change is possible, the
+   * changes are made in order, and each sees those before it. Otherwise nothing changes. Returns
+   * {@link Result.Many}, with one result for each change.
    */
   record Batch(List<Check> checks, List<Change> changes) implements Write {
     public Batch {
@@ -212,11 +212,11 @@ public sealed interface Operation {
   }
 
   /**
-   * Executes steps on keys of one shard, in order and without other writes in between. If a check
-   * fails, the operation is refused. Otherwise each step sees those before it; a step that is
-   * impossible changes nothing, and the next one follows. Returns {@link Result.Many}, with one
-   * result for each step and {@link Result.Failed} for a refused one. A transaction changes nothing
-   * if the memory for data has no room for one of its steps.
+   * Executes steps on keys, in order and without other writes in between. If a check fails, the
+   * operation is refused. Otherwise each step sees those before it; a step that is impossible
+   * changes nothing, and the next one follows. Returns {@link Result.Many}, with one result for
+   * each step and {@link Result.Failed} for a refused one. A transaction changes nothing if the
+   * memory for data has no room for one of its steps.
    */
   record Steps(List<Check> checks, List<Step> steps) implements Write {
     public Steps {

@@ -57,9 +57,16 @@ final class ClusterMaps {
   /** The shard that decides which node is asked; see {@link ClientRequest}. */
   int shardOf(String keyspace, Operation operation) {
     List<Key> keys = operation.keys();
-    return keys.isEmpty()
-        ? ClientRequest.ANY
-        : HashSlot.shardOf(HashSlot.of(keys.getFirst()), of(keyspace).leaders().size());
+    if (keys.isEmpty()) {
+      return ClientRequest.ANY;
+    }
+    int shards = of(keyspace).leaders().size();
+    int first = HashSlot.shardOf(HashSlot.of(keys.getFirst()), shards);
+    boolean spansShards =
+        (operation instanceof Operation.Batch || operation instanceof Operation.Steps)
+            && keys.size() > 1
+            && keys.stream().anyMatch(key -> HashSlot.shardOf(HashSlot.of(key), shards) != first);
+    return spansShards ? 0 : first; // the leader of shard 0 coordinates such writes
   }
 
   /** The name of the leader of a shard; empty if it is unknown. */

@@ -11,8 +11,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys of one shard, for one command. A key of another type throws {@code WRONGTYPE}. Any
- * exception undoes all changes of the command. A command that does too much work is refused.
+ * The keys, as one command sees them. A key of another type throws {@code WRONGTYPE}. Any exception
+ * undoes all changes of the command. A command that does too much work is refused.
  */
 public interface Keys {
   /** The type of a key's collection; null if it holds a string or does not exist. */

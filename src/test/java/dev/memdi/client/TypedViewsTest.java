@@ -12,10 +12,14 @@ import dev.memdi.SortedSets.Member;
 import dev.memdi.Streams;
 import dev.memdi.Wait;
 import dev.memdi.api.Bytes;
+import dev.memdi.api.Condition;
 import dev.memdi.api.Key;
+import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.ReplyValue;
+import dev.memdi.api.Result;
+import dev.memdi.api.Step;
 import dev.memdi.testing.SharedClusters;
 import dev.memdi.testing.SharesClusters;
 import java.io.IOException;
@@ -27,6 +31,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -88,11 +93,59 @@ class TypedViewsTest {
     return stage.toCompletableFuture().orTimeout(30, TimeUnit.SECONDS).join();
   }
 
+  private static void isRefused(CompletionStage<Outcome> stage, Class<? extends Refusal> why) {
+    assertThat(await(stage))
+        .isInstanceOfSatisfying(
+            Outcome.Refused.class, refused -> assertThat(refused.refusal()).isInstanceOf(why));
+  }
+
   private static void isRefused(CompletionStage<?> stage, String message) {
     assertThatThrownBy(() -> await(stage))
         .cause()
         .isInstanceOf(RefusedException.class)
         .hasMessageContaining(message);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void batchesAndCommandsUseKeysOfAllShards(Place place) {
+    KeyValues store = place.store();
+    List<Key> keys = IntStream.range(0, 12).mapToObj(i -> Key.utf8("any" + place + i)).toList();
+    List<Operation.Change> sets =
+        keys.stream().<Operation.Change>map(key -> Operation.Set.of(key, A)).toList();
+    List<Operation.Check> absent = List.of(new Operation.Check(keys.getLast(), Condition.ABSENT));
+
+    List<Result> results = await(store.batch(absent, sets)).results();
+    for (int i = 0; i < keys.size(); i++) {
+      assertThat(await(store.get(keys.get(i))).orElseThrow().revision())
+          .isEqualTo(((Result.Written) results.get(i)).revision());
+    }
+    assertThat(await(store.execute(new Operation.Batch(absent, sets))))
+        .isEqualTo(
+            new Outcome.Refused(
+                new Refusal.ConditionFailed(
+                    keys.getLast(), ((Result.Written) results.getLast()).revision())));
+
+    for (String command : List.of("EXISTS", "DEL")) {
+      Stream<String> names = keys.stream().map(key -> key.bytes().utf8());
+      String[] words = Stream.concat(Stream.of(command), names).toArray(String[]::new);
+      assertThat(await(store.call(words))).isEqualTo(ReplyValue.integer(keys.size()));
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void messagesOfCoordinatorsAreRefused(Place place) {
+    isRefused(place.store().execute(new Operation.Coordination(A)), Refusal.Invalid.class);
+    isRefused(place.store().execute(new Operation.Fetch(A)), Refusal.Invalid.class);
+  }
+
+  /** Its steps could name other keys than their commands use. */
+  @Test
+  void clientMayNotSendStepsToACoordinator() {
+    Operation.Steps steps = new Operation.Steps(List.of(), List.of(new Step.Look(Key.utf8("a"))));
+    isRefused(
+        Place.CLIENT.store().execute(new Operation.Exec(steps, false)), Refusal.Invalid.class);
   }
 
   @ParameterizedTest

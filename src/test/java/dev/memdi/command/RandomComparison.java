@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -72,39 +73,63 @@ public abstract class RandomComparison {
   }
 
   protected void compare(String settings, int seeds) throws IOException {
-    Set<String> succeeded = new HashSet<>();
     try (RespNode node = RespNode.start(1, settings);
         RedisServer redis = RedisServer.start(directory)) {
-      for (int i = 0; i < Integer.getInteger("test.seeds", seeds); i++) {
-        try (Server ours = new Server(node.raw(0), node.raw(0), 2 + i % 2);
-            Server theirs = new Server(redis.raw(), redis.raw(), 2 + i % 2)) {
-          compare(TestProfile.firstSeed() + i, ours, theirs, succeeded);
+      assertThat(compare(node, redis, 0, seeds, false))
+          .containsAll(covers().stream().map(DataCommand::name).toList());
+    }
+  }
+
+  /**
+   * Returns the names of the commands that have succeeded.
+   *
+   * @param grouped whether to send pipelines, and transactions over several shards
+   */
+  Set<String> compare(RespNode node, RedisServer redis, int first, int seeds, boolean grouped) {
+    Set<String> succeeded = new HashSet<>();
+    for (int i = first; i < first + Integer.getInteger("test.seeds", seeds); i++) {
+      try (Server ours = new Server(node.raw(0), node.raw(0), 2 + i % 2);
+          Server theirs = new Server(redis.raw(), redis.raw(), 2 + i % 2)) {
+        compare(TestProfile.firstSeed() + i, grouped, ours, theirs, succeeded);
+      }
+    }
+    return succeeded;
+  }
+
+  private void compare(
+      long seed, boolean grouped, Server ours, Server theirs, Set<String> succeeded) {
+    Random random = new Random(seed * 0x9E3779B97F4A7C15L);
+    List<String> sent = new ArrayList<>();
+    while (sent.size() < COMMANDS_PER_SEED) {
+      List<List<String>> group =
+          Stream.generate(() -> next(random)).limit(grouped ? 1 + random.nextInt(8) : 1).toList();
+      boolean atomic = grouped && random.nextInt(3) > 0;
+      List<WireReply> theirReplies = theirs.call(group, atomic);
+      List<WireReply> ourReplies = ours.call(group, atomic);
+      for (int i = 0; i < group.size(); i++) {
+        List<String> words = group.get(i);
+        WireReply expected = comparable(words, theirReplies.get(i));
+        String place = grouped ? (atomic ? "MULTI " : "pipeline ") + i + ": " : "";
+        sent.add(place + String.join(" ", words) + " -> " + expected);
+        assertThat(comparable(words, ourReplies.get(i)))
+            .as(() ->
+                "seed "
+                    + seed
+                    + ", last of:\n"
+                    + String.join("\n", sent.subList(Math.max(0, sent.size() - 12), sent.size())))
+            .isEqualTo(expected);
+        if (expected.kind() != '-') {
+          String name = words.getFirst().toLowerCase(Locale.ROOT);
+          succeeded.add(name);
+          succeeded.add(
+              words.size() > 1 ? name + "|" + words.get(1).toLowerCase(Locale.ROOT) : name);
         }
       }
     }
-    assertThat(succeeded).containsAll(covers().stream().map(DataCommand::name).toList());
+    compareEvents(seed, ours, theirs);
   }
 
-  private void compare(long seed, Server ours, Server theirs, Set<String> succeeded) {
-    Random random = new Random(seed * 0x9E3779B97F4A7C15L);
-    List<String> sent = new ArrayList<>();
-    for (int i = 0; i < COMMANDS_PER_SEED; i++) {
-      List<String> words = next(random);
-      WireReply expected = comparable(words, theirs.call(words));
-      sent.add(String.join(" ", words) + " -> " + expected);
-      assertThat(comparable(words, ours.call(words)))
-          .as(() ->
-              "seed "
-                  + seed
-                  + ", last of:\n"
-                  + String.join("\n", sent.subList(Math.max(0, sent.size() - 12), sent.size())))
-          .isEqualTo(expected);
-      if (expected.kind() != '-') {
-        String name = words.getFirst().toLowerCase(Locale.ROOT);
-        succeeded.add(name);
-        succeeded.add(words.size() > 1 ? name + "|" + words.get(1).toLowerCase(Locale.ROOT) : name);
-      }
-    }
+  private static void compareEvents(long seed, Server ours, Server theirs) {
     Map<String, List<String>> expected = theirs.events();
     Map<String, List<String>> events = ours.events();
     assertThat(events.keySet()).as("keys with events, seed %d", seed).isEqualTo(expected.keySet());
@@ -123,8 +148,20 @@ public abstract class RandomComparison {
       subscriber.call("PSUBSCRIBE", "__keyspace@*");
     }
 
-    WireReply call(List<String> words) {
-      return client.exactly(words);
+    /** A reply for each command. In an aborted transaction, it is its own error or EXEC's. */
+    List<WireReply> call(List<List<String>> commands, boolean atomic) {
+      List<List<String>> all = new ArrayList<>(commands);
+      if (atomic) {
+        all.addFirst(List.of("MULTI"));
+        all.add(List.of("EXISTS", "far 1", "far 2")); // of two shards
+        all.add(List.of("EXEC"));
+      }
+      List<WireReply> replies = client.pipeline(all);
+      WireReply last = replies.getLast();
+      if (atomic && last.kind() == '-') {
+        return replies.stream().skip(1).map(own -> own.kind() == '-' ? own : last).toList();
+      }
+      return atomic ? last.items() : replies;
     }
 
     Map<String, List<String>> events() {

@@ -12,8 +12,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "batch",
     description = {
-      "Does several changes, or none of them. Their keys must be in one shard: give them a common"
-          + " {hash tag}.",
+      "Does several changes, or none of them.",
       "",
       "The changes are JSON, as for the route /batch:",
       "  {\"operations\": [{\"op\": \"incr\", \"key\": \"{7}stock\", \"by\": -1}]}",

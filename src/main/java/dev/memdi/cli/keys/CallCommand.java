@@ -15,7 +15,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "call",
     description = {
-      "Runs a Redis command on keys of one shard, and prints its reply.",
+      "Runs a Redis command on keys, and prints its reply.",
       "",
       "  call rpush jobs a b",
       "  call --json zrange ranks 0 -1 withscores",

@@ -189,7 +189,8 @@ public final class DataCommands {
           || HashSlot.of(prefix) != HashSlot.of(call.keys().getFirst())) {
         return Optional.of(
             Refusal.Invalid.ofCommand(
-                "CROSSSLOT Keys of a pattern may be in different shards: put the key's {hash tag} before the *, or use a keyspace with one shard"));
+                "CROSSSLOT Keys of a pattern may be in different shards, and redirects are on or"
+                    + " a node has an earlier version: put the key's {hash tag} before the *"));
       }
     }
     return Optional.empty();

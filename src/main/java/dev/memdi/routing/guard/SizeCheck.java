@@ -54,6 +54,7 @@ public final class SizeCheck {
       case Operation.Exec exec -> operation(exec.steps(), limits);
       case Operation.Coordination _, Operation.Fetch _ ->
           new Refusal.Invalid("only a coordinator may send this");
+      case Operation.ReadEach each -> first(each.reads(), limits, SizeCheck::operation);
       case Operation.Read read -> first(read.keys(), limits, SizeCheck::key);
       case Operation.Change change -> change(change, limits);
       case Operation.SetMany many -> first(many.sets(), limits, SizeCheck::change);

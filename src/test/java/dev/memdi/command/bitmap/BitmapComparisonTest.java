@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 /** Compares the commands on bits, and {@code LCS}. */
 @Tag("cluster")
 @Tag("long")
-class BitmapComparisonTest extends RandomComparison {
+public class BitmapComparisonTest extends RandomComparison {
   @Override
   protected List<String> next(Random random) {
     String a = any(random, "a", "b", "c", "d");

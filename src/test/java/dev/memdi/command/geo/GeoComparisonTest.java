@@ -2,6 +2,7 @@ package dev.memdi.command.geo;
 
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.RandomComparison;
+import dev.memdi.command.WireReply;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -9,7 +10,7 @@ import org.junit.jupiter.api.Tag;
 
 @Tag("cluster")
 @Tag("long")
-class GeoComparisonTest extends RandomComparison {
+public class GeoComparisonTest extends RandomComparison {
   @Override
   protected List<String> next(Random random) {
     List<String> words = new ArrayList<>(List.of(line(random).split(" ", -1)));
@@ -109,6 +110,12 @@ class GeoComparisonTest extends RandomComparison {
 
   private static String unit(Random random) {
     return any(random, " km", " KM", " km", " m", " mi", " ft");
+  }
+
+  /** Redis promises no order with {@code ANY}, unless one is asked for. */
+  @Override
+  protected WireReply comparable(List<String> words, WireReply answer) {
+    return words.contains("ANY") && !words.contains("ASC") ? answer.sorted(1) : answer;
   }
 
   @Override

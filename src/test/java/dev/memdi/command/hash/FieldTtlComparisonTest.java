@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
  */
 @Tag("cluster")
 @Tag("long")
-class FieldTtlComparisonTest extends RandomComparison {
+public class FieldTtlComparisonTest extends RandomComparison {
   private static final long SLOT = 10_000;
 
   private final long start = Instant.now().getEpochSecond();

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Tag;
 
 @Tag("cluster")
 @Tag("long")
-class HyperLogLogComparisonTest extends RandomComparison {
+public class HyperLogLogComparisonTest extends RandomComparison {
   private static final String HEADER = "HYLL\1\0\0\0\0\0\0\0\0\0\0\u0080";
 
   @Override

@@ -17,14 +17,12 @@ class DatabaseComparisonTest extends RandomComparison {
   /** The last name is stored behind the keys of all other databases. */
   private static final String[] NAMES = {"a", "b", "c", "", "\u00ff\u00ffdb", "\u00ff\u00ffz"};
 
-  private boolean severalShards;
   private int sent;
   private int queued = -1; // the number of commands until EXEC
 
   @Test
   void answersAsRedisDoesWithSeveralShards() throws IOException {
-    severalShards = true;
-    compare("memdi.cluster.shards = 5", 6);
+    compare("memdi.cluster.shards = 8", 6);
   }
 
   @Override
@@ -39,9 +37,9 @@ class DatabaseComparisonTest extends RandomComparison {
       case 4, 5 -> List.of("DBSIZE");
       case 6 -> List.of("SCAN", "0", "COUNT", "1000", "MATCH", any(random, "*", "b*"));
       case 7 -> List.of("BLPOP", any(random, NAMES), "0.001");
-      case 8 -> severalShards ? List.of("DBSIZE") : List.of("WATCH", any(random, NAMES));
+      case 8 -> List.of("WATCH", any(random, NAMES));
       case 9, 10 -> {
-        queued = severalShards || nearEnd ? -1 : random.nextInt(6);
+        queued = nearEnd ? -1 : random.nextInt(6);
         yield List.of(queued < 0 ? "DBSIZE" : "MULTI");
       }
       default -> onKeys(random);
@@ -50,7 +48,7 @@ class DatabaseComparisonTest extends RandomComparison {
 
   private List<String> onKeys(Random random) {
     String key = any(random, NAMES);
-    String other = severalShards ? key : any(random, NAMES);
+    String other = any(random, NAMES);
     String database =
         random.nextInt(8) == 0
             ? any(random, "16", "-1", "x", "4294967297", "")

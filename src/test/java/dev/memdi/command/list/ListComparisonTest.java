@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Tag;
 
 @Tag("cluster")
 @Tag("long")
-class ListComparisonTest extends RandomComparison {
+public class ListComparisonTest extends RandomComparison {
   @Override
   protected List<String> next(Random random) {
     List<String> words = new ArrayList<>(valid(random));

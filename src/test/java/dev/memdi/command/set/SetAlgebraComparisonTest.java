@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 /** Compares set algebra, and the commands that return random elements. */
 @Tag("cluster")
 @Tag("long")
-class SetAlgebraComparisonTest extends RandomComparison {
+public class SetAlgebraComparisonTest extends RandomComparison {
   @Override
   protected List<String> next(Random random) {
     String a = key(random);

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Tag;
 
 @Tag("cluster")
 @Tag("long")
-class SortComparisonTest extends RandomComparison {
+public class SortComparisonTest extends RandomComparison {
   @Override
   protected List<String> next(Random random) {
     String element = any(random, "1", "2", "3", "10", "-4", "2.5", "1e1", "0", "-0", " 7", "");

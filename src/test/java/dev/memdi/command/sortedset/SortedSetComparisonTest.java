@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Tag;
 
 @Tag("cluster")
 @Tag("long")
-class SortedSetComparisonTest extends RandomComparison {
+public class SortedSetComparisonTest extends RandomComparison {
   private static final int LARGE = 700;
 
   @Override

@@ -46,11 +46,21 @@ public final class RawRespClient implements AutoCloseable {
   }
 
   public void send(String... words) {
-    StringBuilder request = new StringBuilder("*" + words.length + "\r\n");
+    write(encoded(List.of(words)));
+  }
+
+  /** Sends the commands at once, and returns their answers. */
+  public List<WireReply> pipeline(List<List<String>> commands) {
+    write(String.join("", commands.stream().map(RawRespClient::encoded).toList()));
+    return commands.stream().map(_ -> readExactly()).toList();
+  }
+
+  private static String encoded(List<String> words) {
+    StringBuilder request = new StringBuilder("*" + words.size() + "\r\n");
     for (String word : words) {
       request.append('$').append(word.length()).append("\r\n").append(word).append("\r\n");
     }
-    write(request.toString());
+    return request.toString();
   }
 
   public void write(String bytes) {

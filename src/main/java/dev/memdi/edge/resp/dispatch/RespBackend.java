@@ -44,7 +44,8 @@ public record RespBackend(
    * can't know yet. It assumes so, since the router's refusal is better than a write in parts.
    */
   public boolean usesCoordinators(Client client) {
-    return client.leadersHave(ClusterView.Node.TRANSACTIONS)
-        || (!client.router().keyspace().isLeaderless() && !topology.hasJoined());
+    int level = client.router().level();
+    return !client.router().keyspace().isLeaderless()
+        && (level >= ClusterView.Node.TRANSACTIONS || (level == 0 && !topology.hasJoined()));
   }
 }

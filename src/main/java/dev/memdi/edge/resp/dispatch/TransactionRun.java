@@ -6,6 +6,7 @@ import dev.memdi.api.Consistency;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
@@ -23,6 +24,7 @@ import dev.memdi.routing.ExecRouting;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /**
@@ -31,6 +33,9 @@ import java.util.function.Supplier;
  * was queued before the writes. Runs on the connection's thread.
  */
 public final class TransactionRun {
+  /** Without an element they reply as {@code LMOVE} does here, and not as after a timeout. */
+  private static final Set<String> BLOCKING_MOVES = Set.of("blmove", "brpoplpush");
+
   private final List<Call> calls;
   private final WatchedKeys watched;
   private final Client client;
@@ -182,7 +187,11 @@ public final class TransactionRun {
     for (int i = 0; i < plans.size(); i++) {
       if (plans.get(i) instanceof Plan.Keyed keyed) {
         int end = next + keyed.steps().size();
-        plans.set(i, Plan.now(keyed.replyTo(new StepAnswers(outcomes, next, end))));
+        boolean missedMove =
+            BLOCKING_MOVES.contains(calls.get(i).command().name())
+                && outcomes[next] instanceof Outcome.Done(Result.Replied(ReplyValue.Blocked _), _);
+        Reply reply = missedMove ? Reply.NULL : keyed.replyTo(new StepAnswers(outcomes, next, end));
+        plans.set(i, Plan.now(reply));
         next = end;
       }
     }

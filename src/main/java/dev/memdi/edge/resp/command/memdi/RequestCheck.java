@@ -67,7 +67,8 @@ record RequestCheck(Limits limits) {
   }
 
   Optional<Refusal> refuse(Operation operation) {
-    if (operation instanceof Operation.Steps steps && !isEdit(steps)) {
+    if (operation instanceof Operation.Exec
+        || (operation instanceof Operation.Steps steps && !isEdit(steps))) {
       return Optional.of(new Refusal.Invalid("steps are not served over the network: use a batch"));
     }
     int parts =
