@@ -4,7 +4,10 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
 import dev.memdi.engine.EngineReader;
+import dev.memdi.table.Elements;
 import dev.memdi.table.OrderedCells;
+import dev.memdi.table.RowCodec;
+import dev.memdi.table.StoredValue;
 import dev.memdi.table.Table;
 import java.util.Collections;
 import java.util.LinkedHashSet;
@@ -67,12 +70,41 @@ public final class FetchedRows implements EngineReader {
         Bytes value = in.takeBytes();
         if (knownUntil(row).equals(row)) {
           rows.put(row, value);
+          forgetElementsOf(row, value);
         }
       }
       Bytes first = knownFrom(from);
       Bytes end = knownUntil(to);
       known.subMap(first, end).clear();
       known.put(first, end);
+    }
+  }
+
+  /** Rows with the number of a new key's collection are of another key, or of an earlier time. */
+  private void forgetElementsOf(Bytes row, Bytes value) {
+    if (row.at(0) != RowKind.KEY.code) {
+      return;
+    }
+    StoredValue stored =
+        RowCodec.decode(new ByteReader(row.array(), 1, row.length() - 1), new ByteReader(value));
+    if (stored.isCollection()) {
+      forget(RowKind.ELEMENT, stored.number());
+      forget(RowKind.SIZE, stored.number());
+    }
+  }
+
+  private void forget(RowKind kind, long number) {
+    Bytes from = Bytes.wrap(kind.row(Elements.prefix(number)));
+    Bytes to = Bytes.wrap(kind.row(Elements.prefix(number + 1)));
+    Bytes first = knownFrom(from);
+    Bytes end = knownUntil(to);
+    rows.subMap(from, to).clear();
+    known.subMap(first, end).clear();
+    if (!first.equals(from)) {
+      known.put(first, from);
+    }
+    if (!end.equals(to)) {
+      known.put(to, end);
     }
   }
 
