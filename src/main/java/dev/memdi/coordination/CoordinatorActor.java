@@ -20,7 +20,6 @@ import dev.memdi.store.PublishedTable;
 import dev.memdi.store.StateMachine;
 import dev.memdi.store.StoreBounds;
 import dev.memdi.store.StoreListener;
-import dev.memdi.store.transaction.BatchId;
 import dev.memdi.store.transaction.CommitRules;
 import java.time.Duration;
 import java.util.List;
@@ -43,8 +42,6 @@ import org.jspecify.annotations.Nullable;
 public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Command> {
   /** How long the replica on this node may take to publish its table. */
   private static final Duration REPLICA_TIMEOUT = Duration.ofMillis(100);
-
-  private static final Duration LOCK_CHECK = Duration.ofSeconds(2);
 
   public sealed interface Command {}
 
@@ -92,7 +89,6 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
   private @Nullable TransactionCoordinator coordinator;
   private boolean used;
   private boolean proceeding;
-  private Optional<BatchId> lockedBy = Optional.empty(); // at the last check
 
   private CoordinatorActor(
       ActorContext<Command> context, TimerScheduler<Command> timers, int home, Setup setup) {
@@ -182,7 +178,7 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
         recover();
       }
       case Task(Runnable task) -> task.run();
-      case CheckLock _ -> checkLock();
+      case CheckLock _ -> Optional.ofNullable(present).ifPresent(TransactionCoordinator::checkLock);
       case Arrived _, Stop _ -> {} // the edge repeats its requests at the next leader
     }
   }
@@ -203,9 +199,8 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
   private void recover() {
     if (used && coordinator != null) {
       proceedSoon();
-      if (home != 0) {
-        timers.startTimerWithFixedDelay(CheckLock.class, new CheckLock(), LOCK_CHECK, LOCK_CHECK);
-      }
+      timers.startTimerWithFixedDelay(
+          CheckLock.class, new CheckLock(), CoordinatorLimits.LOCK_CHECK);
     }
   }
 
@@ -214,16 +209,6 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
     if (!proceeding) {
       proceeding = true;
       getContext().getSelf().tell(new Proceed());
-    }
-  }
-
-  /** If shard 0 has lost its log, it does not know of its old locks. Any request makes it begin. */
-  private void checkLock() {
-    Optional<BatchId> before = lockedBy;
-    lockedBy = host.replica(home).flatMap(PublishedTable::lockedBy);
-    if (lockedBy.isPresent() && lockedBy.equals(before)) {
-      var nothing = new Operation.Exec(new Operation.Steps(List.of(), List.of()), false);
-      host.submit(0, nothing, LOCK_CHECK, _ -> {});
     }
   }
 

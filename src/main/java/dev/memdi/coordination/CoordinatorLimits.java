@@ -12,6 +12,9 @@ public record CoordinatorLimits(long operationBytes, Duration patience) {
   /** Keys in other shards stay locked while a batch waits for one that does not answer. */
   static final Duration LOCK_TIMEOUT = Duration.ofSeconds(1);
 
+  /** How often a coordinator looks whether its shard has stayed locked. */
+  static final Duration LOCK_CHECK = Duration.ofSeconds(2);
+
   static final Duration PAUSE = Duration.ofMillis(50);
   static final int MOST_REQUESTS = 1024;
   static final long LONGEST_RUN_MILLIS = 20;

@@ -16,6 +16,7 @@ import dev.memdi.api.codec.LoggedCommand;
 import dev.memdi.command.Scripts;
 import dev.memdi.raft.environment.CoordinatorEvent;
 import dev.memdi.routing.ShardCopy;
+import dev.memdi.store.PublishedTable;
 import dev.memdi.store.transaction.BatchAnswer;
 import dev.memdi.store.transaction.BatchId;
 import dev.memdi.store.transaction.CommitDecision;
@@ -48,6 +49,9 @@ import org.apache.pekko.actor.typed.ActorRef;
  * earlier coordinator has executed the request.
  */
 final class TransactionCoordinator {
+  private static final Operation.Exec NOTHING =
+      new Operation.Exec(new Operation.Steps(List.of(), List.of()), false);
+
   private final CoordinatorContext context;
   private final ShardMessenger messenger;
   private final ExecQueue queue;
@@ -55,8 +59,10 @@ final class TransactionCoordinator {
   private long count;
   private boolean busy;
   private boolean pausing;
+  private boolean suspectsLock; // a shard may have a lock of an earlier batch
   private boolean contended; // the last batch has met other writes
   private List<BatchAnswer> amended = List.of();
+  private Optional<BatchId> lockedBy = Optional.empty(); // at the last check
 
   TransactionCoordinator(
       int home,
@@ -79,6 +85,7 @@ final class TransactionCoordinator {
       if (writes.next() instanceof LoggedCommand.Client write
           && write.write() instanceof Operation.Exec exec) {
         queue.add(new WaitingExec(write, exec, replyTo, arrivedMillis));
+        suspectsLock |= exec.equals(NOTHING);
       }
     }
   }
@@ -91,6 +98,9 @@ final class TransactionCoordinator {
     if (epoch == 0) {
       begin(0);
       return;
+    }
+    if (suspectsLock) {
+      dropOldLocks();
     }
     List<WaitingExec> requests = queue.next(messenger.silent(), context.host().millis());
     List<WaitingExec> others = requests.stream().takeWhile(one -> !one.opensSnapshots()).toList();
@@ -111,6 +121,19 @@ final class TransactionCoordinator {
     }
   }
 
+  /**
+   * Sends an empty request to the home of a lock that has stayed since the last check. Its
+   * coordinator may not know of the lock: a deposed one has begun later, or a shard has lost
+   * writes.
+   */
+  void checkLock() {
+    Optional<BatchId> before = lockedBy;
+    lockedBy = context.host().replica(context.home()).flatMap(PublishedTable::lockedBy);
+    if (lockedBy.isPresent() && lockedBy.equals(before)) {
+      context.host().submit(lockedBy.get().home(), NOTHING, CoordinatorLimits.LOCK_CHECK, _ -> {});
+    }
+  }
+
   /** The leadership has ended. The next coordinator completes or aborts what is under way. */
   void stop() {
     messenger.cancelAll();
@@ -128,20 +151,22 @@ final class TransactionCoordinator {
           epoch = begun.epoch();
           count = 0;
           amended = List.of();
+          suspectsLock = true;
           begun
               .last()
               .filter(_ -> context.rules().completesLastDecision())
-              .ifPresentOrElse(last -> release(last, this::dropOldLocks), this::dropOldLocks);
+              .ifPresentOrElse(last -> release(last, this::next), this::next);
         });
   }
 
+  /** Safe between batches, since all shards have applied the last decision. */
   private void dropOldLocks() {
+    suspectsLock = false;
     for (int shard = 0; shard < context.shards(); shard++) {
       if (shard != context.home() && context.mayUse(shard) && context.rules().dropsOldLocks()) {
-        messenger.abort(shard, new BatchId(context.home(), epoch, 0));
+        messenger.abort(shard, new BatchId(context.home(), epoch, count));
       }
     }
-    next();
   }
 
   /** Has all shards apply a decision. It never gives up, and nothing else is sent meanwhile. */
@@ -154,7 +179,10 @@ final class TransactionCoordinator {
                 decision.provisional().stream()
                     .map(answer -> answer.with(PendingRevisions.resolve(answer.outcome(), applied)))
                     .toList();
-            answer(amended);
+            // Else a later coordinator has gone on, and the home has kept the true revisions.
+            if (!applied.containsValue(0L)) {
+              answer(amended);
+            }
             then.run();
           }
         };

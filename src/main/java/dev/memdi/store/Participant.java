@@ -122,7 +122,9 @@ final class Participant {
     if (rules.keepsAnswers()) {
       commit.answers().forEach(this::keep);
     }
-    Optional.ofNullable(commit.effects().get(id.home())).ifPresent(this::apply);
+    Optional.ofNullable(commit.effects().get(id.home()))
+        .map(ShardEffects::read)
+        .ifPresent(this::apply);
     state = state.finishing(id).with(commit.decisionAt(index));
     return new CommitReply.Applied(index);
   }
@@ -150,9 +152,9 @@ final class Participant {
   private CommitReply release(CommitMessage.Release release, WriteBounds.Room room, long index) {
     BatchId id = release.id();
     ShardLock held = lock();
-    if (release.effects().isPresent()
-        && rules.appliesRelease(held != null && held.id().equals(id), room)) {
-      apply(release.effects().get());
+    Optional<ShardEffects> effects = release.effects().map(ShardEffects::read);
+    if (effects.isPresent() && rules.appliesRelease(covers(held, id, effects.get()), room)) {
+      apply(effects.get());
       state = state.with(new ParticipantState.Released(id, index));
     }
     state = state.finishing(held == null ? id : rules.endedByRelease(id, held.id()));
@@ -160,8 +162,14 @@ final class Participant {
         state.released().filter(last -> last.id().equals(id)).map(last -> last.index()).orElse(0L));
   }
 
-  private void apply(Bytes encoded) {
-    ShardEffects effects = ShardEffects.read(encoded);
+  /** An accepted loss may have taken a part of the lock, and the state that the batch has read. */
+  private static boolean covers(@Nullable ShardLock lock, BatchId id, ShardEffects effects) {
+    return lock != null
+        && lock.id().equals(id)
+        && effects.writes().stream().allMatch(write -> lock.holds(new Key(write.stored().key())));
+  }
+
+  private void apply(ShardEffects effects) {
     // All keys give up their collections first, since others may have got them by a rename.
     effects.writes().forEach(write -> clear(write, effects.shardTime()));
     for (ShardEffects.KeyWrite write : effects.writes()) {

@@ -15,6 +15,7 @@ import java.util.function.ToIntFunction;
  *     into one group that is too large to search
  * @param steps how much work may be spent on a history before it is given up as undecided; a step
  *     is one task tried in one state, and takes about a microsecond
+ * @param transactions whether batches and steps are atomic over shards too
  */
 public record CheckerRules(
     ToIntFunction<Key> shardOf,
@@ -22,30 +23,35 @@ public record CheckerRules(
     Duration slack,
     double drift,
     int widestRead,
-    long steps) {
+    long steps,
+    boolean transactions) {
 
   /** The rules of a single perfect process: one shard, and TTLs that are exact to a millisecond. */
   public static final CheckerRules STRICT =
-      new CheckerRules(key -> 0, true, Duration.ofMillis(1), 0, 64, 2_000_000);
+      new CheckerRules(key -> 0, true, Duration.ofMillis(1), 0, 64, 2_000_000, false);
 
   public CheckerRules withShards(ToIntFunction<Key> shardOf) {
-    return new CheckerRules(shardOf, revisions, slack, drift, widestRead, steps);
+    return new CheckerRules(shardOf, revisions, slack, drift, widestRead, steps, transactions);
+  }
+
+  public CheckerRules withTransactions() {
+    return new CheckerRules(shardOf, revisions, slack, drift, widestRead, steps, true);
   }
 
   public CheckerRules withoutRevisions() {
-    return new CheckerRules(shardOf, false, slack, drift, widestRead, steps);
+    return new CheckerRules(shardOf, false, slack, drift, widestRead, steps, transactions);
   }
 
   public CheckerRules withSlack(Duration slack, double drift) {
-    return new CheckerRules(shardOf, revisions, slack, drift, widestRead, steps);
+    return new CheckerRules(shardOf, revisions, slack, drift, widestRead, steps, transactions);
   }
 
   public CheckerRules withWidestRead(int widestRead) {
-    return new CheckerRules(shardOf, revisions, slack, drift, widestRead, steps);
+    return new CheckerRules(shardOf, revisions, slack, drift, widestRead, steps, transactions);
   }
 
   public CheckerRules withSteps(long steps) {
-    return new CheckerRules(shardOf, revisions, slack, drift, widestRead, steps);
+    return new CheckerRules(shardOf, revisions, slack, drift, widestRead, steps, transactions);
   }
 
   /** Returns the tolerance, in nanoseconds, for the end of a TTL of {@code nanos}. */

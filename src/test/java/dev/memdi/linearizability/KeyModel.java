@@ -208,12 +208,15 @@ final class KeyModel {
       @Nullable Bytes value,
       @Nullable Lifetime lifetime,
       boolean again) {
+    // The requests of a batch share a revision, and only the last one of a key is told it.
+    boolean shares =
+        again || (rules.transactions() && (!old.exact() || revision != CallPart.UNTOLD));
     if (revision == CallPart.UNTOLD) {
       boolean exact = again && old.exact() && value != null;
-      long lowest = rules.revisions() && !again ? old.revision() + 1 : old.revision();
+      long lowest = rules.revisions() && !shares ? old.revision() + 1 : old.revision();
       return value == null ? KeyState.absent(lowest) : new KeyState(value, lowest, exact, lifetime);
     }
-    if (again ? revision < old.revision() : revision <= old.revision()) {
+    if (shares ? revision < old.revision() : revision <= old.revision()) {
       return null;
     }
     return value == null

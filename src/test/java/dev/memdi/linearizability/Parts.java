@@ -7,6 +7,7 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
 import dev.memdi.api.Step;
+import dev.memdi.store.transaction.PendingRevisions;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -60,7 +61,8 @@ final class Parts {
   }
 
   long told(Revision revision) {
-    return rules.revisions() ? revision.index() : CallPart.UNTOLD;
+    boolean pending = rules.transactions() && revision.index() >= PendingRevisions.FIRST;
+    return rules.revisions() && !pending ? revision.index() : CallPart.UNTOLD;
   }
 
   private List<CallPart> batch(Operation.Batch batch, @Nullable Result result) {
@@ -114,7 +116,10 @@ final class Parts {
                   universe.number(copy.to()),
                   copy,
                   result,
-                  revision(result)));
+                  // A rename between shards has two revisions, and its result tells only one.
+                  rules.shardOf().applyAsInt(copy.from()) == rules.shardOf().applyAsInt(copy.to())
+                      ? revision(result)
+                      : CallPart.UNTOLD));
     };
   }
 

@@ -86,21 +86,23 @@ final class RevisionOrder {
   }
 
   private Optional<Contradiction> made(Task task) {
-    Shown before = newestOfShard.get(shard(task));
-    long revision = CallPart.UNTOLD;
-    for (long made : task.made) {
+    Map<Integer, Long> revisions = new HashMap<>();
+    for (int i = 0; i < task.keys.length; i++) {
+      int shard = universe.shard(task.keys[i]);
+      Shown before = newestOfShard.get(shard);
+      long made = task.made[i];
       if (made == CallPart.UNTOLD) {
         continue;
-      } else if (revision != CallPart.UNTOLD && revision != made) {
+      } else if (revisions.getOrDefault(shard, made) != made) {
         return broken(task, task, "one write to a shard has two revisions");
       } else if (before != null && before.revision() >= made) {
         return broken(before.by(), task, "revisions go backwards within a shard");
       }
-      Task maker = makers.putIfAbsent(new Made(shard(task), made), task);
+      Task maker = makers.putIfAbsent(new Made(shard, made), task);
       if (maker != null && maker != task) {
         return broken(maker, task, "two writes to a shard have one revision");
       }
-      revision = made;
+      revisions.put(shard, made);
     }
     return Optional.empty();
   }
@@ -134,7 +136,8 @@ final class RevisionOrder {
     for (int i = 0; i < task.keys.length; i++) {
       long shown = Math.max(task.made[i], task.lowest(task.keys[i]));
       if (shown != CallPart.UNTOLD) {
-        newestOfShard.merge(shard(task), new Shown(shown, task), RevisionOrder::newer);
+        newestOfShard.merge(
+            universe.shard(task.keys[i]), new Shown(shown, task), RevisionOrder::newer);
         newestOfKey.merge(task.keys[i], new Shown(shown, task), RevisionOrder::newer);
       }
     }
@@ -142,10 +145,6 @@ final class RevisionOrder {
 
   private static Shown newer(Shown one, Shown other) {
     return other.revision() > one.revision() ? other : one;
-  }
-
-  private int shard(Task task) {
-    return universe.shard(task.keys[0]);
   }
 
   private Optional<Contradiction> broken(Task one, Task other, String reason) {

@@ -76,7 +76,8 @@ final class Translation {
   }
 
   private void unanswered(ClientCall call) {
-    if (call.operation() instanceof Operation.Write write && !crossesShards(write)) {
+    if (call.operation() instanceof Operation.Write write
+        && (rules.transactions() || !crossesShards(write))) {
       write(call, write, null, Task::optional);
     } else {
       dropped++;
@@ -126,11 +127,13 @@ final class Translation {
       Operation.Write write,
       @Nullable Result result,
       java.util.function.BiFunction<ClientCall, List<CallPart>, Task> task) {
-    if (crossesShards(write)) {
+    if (crossesShards(write) && !rules.transactions()) {
       misfits.put(call, "a batch over several shards can't be done");
       return;
     }
-    byShard(parts.of(write, result)).forEach(own -> tasks.add(task.apply(call, own)));
+    List<CallPart> all = parts.of(write, result);
+    (crossesShards(write) && !all.isEmpty() ? List.of(all) : byShard(all))
+        .forEach(own -> tasks.add(task.apply(call, own)));
   }
 
   private boolean crossesShards(Operation.Write write) {

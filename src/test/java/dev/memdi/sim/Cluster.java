@@ -45,6 +45,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Props;
@@ -88,6 +89,8 @@ final class Cluster {
 
   private static final Duration REMOVAL_IS_KNOWN = Duration.ofMillis(200);
 
+  private static final long MEMORY_BYTES = 1L << 50;
+
   private final World world;
   private final Scenario scenario;
   private final Config config;
@@ -100,6 +103,7 @@ final class Cluster {
   private final TreeMap<String, Boolean> withoutData = new TreeMap<>(); // and whether others know
   private final TreeSet<NodeId> ofEarlierRelease = new TreeSet<>();
   private final TreeMap<String, CatalogFiles> catalogFiles = new TreeMap<>();
+  private final TreeMap<String, DataMemory> memories = new TreeMap<>();
   private final TreeMap<String, Life> lives = new TreeMap<>();
   private final TreeSet<NodeId> stoppedGracefully = new TreeSet<>();
   private final TreeMap<NodeId, Boolean> members = new TreeMap<>(); // and whether each is reachable
@@ -187,6 +191,8 @@ final class Cluster {
     String name = id.name();
     String address = machine.address().host().get() + ":" + machine.address().port().get();
     Clock clock = new SimClock(machine);
+    DataMemory memory = new DataMemory(MEMORY_BYTES);
+    memories.put(machine.name(), memory);
     return new NodeParts(
         new Peer(id, address),
         LiveSettings.fixed(settingsOf(name)),
@@ -198,7 +204,7 @@ final class Cluster {
         shard -> watchers.storeListener(name, shard),
         () -> new Status.Node(id, "", Duration.ZERO, true, "", List.of()),
         () -> new Status.NodeLosses(id, 0, 0, List.of()),
-        new DataMemory(Long.MAX_VALUE),
+        memory,
         ClusterLimits.none(),
         () -> 0,
         new NoMembership(),
@@ -487,6 +493,16 @@ final class Cluster {
             }
           }
         });
+  }
+
+  /** Other data fill the memory of a node for a while, unless it restarts. */
+  void fillMemory(SimNode machine, Duration lasting) {
+    DataMemory memory = memories.get(machine.name());
+    // Real nodes learn this from their status board.
+    IntStream.range(0, shards()).forEach(shard -> memory.share(shard).heldBy(true, _ -> true));
+    DataMemory.Share others = memory.share(Integer.MAX_VALUE);
+    others.changed(MEMORY_BYTES);
+    world.schedule(lasting, () -> others.changed(-MEMORY_BYTES));
   }
 
   /** Registers a listener for the end of any process. */

@@ -72,6 +72,7 @@ final class Simulation implements AutoCloseable {
   private final Optional<Directories> directories;
   private final DiskNemesis disks;
   private Optional<FieldWriters> fieldWriters = Optional.empty();
+  private Optional<SimTransactions> transactions = Optional.empty();
 
   Simulation(long seed, Scenario scenario) {
     this(seed, scenario, RunTrace.ofHash());
@@ -115,11 +116,18 @@ final class Simulation implements AutoCloseable {
     return this;
   }
 
+  /** Others use keys of several shards together meanwhile. */
+  Simulation withTransactions(TransactionClients.Checked checked) {
+    transactions = Optional.of(new SimTransactions(world, cluster, scenario, coverage, checked));
+    return this;
+  }
+
   Report run() {
     cluster.remind();
     await(() -> cluster.isWhole(voters()), BOOTSTRAP_WITHIN, "the shards do not bootstrap");
     Workload workload = new Workload(world, cluster, scenario, recorder, coverage);
     fieldWriters.ifPresent(FieldWriters::play);
+    transactions.ifPresent(SimTransactions::play);
     playFaults();
     disturbLeadership();
     new Removals(world, cluster, scenario, coverage).play();
@@ -158,6 +166,7 @@ final class Simulation implements AutoCloseable {
         "the cluster does not recover");
     workload.stop();
     fieldWriters.ifPresent(FieldWriters::stop);
+    transactions.ifPresent(clients -> clients.finish(watchers));
     world.run(Duration.ofSeconds(6)); // whatever is under way ends or times out
     readEverything(workload);
     findNothingElsewhere(workload);

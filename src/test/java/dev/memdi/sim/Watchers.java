@@ -11,6 +11,7 @@ import dev.memdi.raft.core.loss.RemovedWriteRules;
 import dev.memdi.raft.environment.ReplicaListener;
 import dev.memdi.sim.engine.World;
 import dev.memdi.sim.invariant.AppliedPrefixesAgree;
+import dev.memdi.sim.invariant.CommitInvariant;
 import dev.memdi.sim.invariant.CommitOnlyGrows;
 import dev.memdi.sim.invariant.CommittedIsHeld;
 import dev.memdi.sim.invariant.CommittedNeverLost;
@@ -85,6 +86,7 @@ final class Watchers implements Invariant.Replicas {
             new MembersAgree(),
             catalogs,
             ledgers);
+    CommitInvariant.all().forEach(this::checkAlso);
   }
 
   /** For a run that loses committed entries on purpose, which the other invariants forbid. */
@@ -103,6 +105,9 @@ final class Watchers implements Invariant.Replicas {
       public void stepped(int shard, RaftCore before, Input input, StepResult step) {
         replicas.put(new Place(shard, node), new Held(step.next(), clock));
         coverage.stepped(before, input, step);
+        if (input instanceof Input.Propose propose) {
+          check(i -> propose.bursts().forEach(burst -> i.proposed(shard, burst)));
+        }
         check(invariantsOf(machine), i -> i.stepped(shard, before, input, step, Watchers.this));
       }
 
@@ -163,6 +168,11 @@ final class Watchers implements Invariant.Replicas {
         check(i -> i.applied(shard, node, state.appliedIndex(), state));
       }
     };
+  }
+
+  /** All faults and requests ended a while ago. */
+  void ended() {
+    check(Invariant::ended);
   }
 
   /** The identity of a node's replica, if it has one now. */

@@ -1,9 +1,13 @@
 package dev.memdi.store;
 
+import dev.memdi.api.Burst;
 import dev.memdi.api.Bytes;
+import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** Lets tests apply entries to state machines, and compare their states. */
 public final class StateMachines {
@@ -21,6 +25,39 @@ public final class StateMachines {
   private static final long ODD = 0x9E3779B97F4A7C15L; // 2^64 / golden ratio: spreads bits well
 
   private StateMachines() {}
+
+  /** Applies an entry of one burst, which takes the indices up to {@code lastIndex}. */
+  public static void apply(
+      StateMachine state, long stamp, Burst burst, long lastIndex, Consumer<Outcome> outcomes) {
+    state.apply(
+        state.appliedIndex() + 1,
+        stamp,
+        List.of(burst),
+        new StateMachine.OutcomeListener() {
+          @Override
+          public void answered(int position, long sequence, Outcome outcome) {
+            outcomes.accept(outcome);
+          }
+
+          @Override
+          public void expired(long untilMillis) {}
+        });
+    if (lastIndex > state.appliedIndex()) {
+      state.skipTo(lastIndex);
+    }
+  }
+
+  public static boolean isLocked(StateMachine state, Operation operation) {
+    return state.isLocked(operation);
+  }
+
+  /** A table with a view of the present state. */
+  public static PublishedTable published(StateMachine state) {
+    PublishedTable table = new PublishedTable();
+    var _ = table.look();
+    table.changed(state, StoreBounds.DEFAULT);
+    return table;
+  }
 
   /** A fingerprint of the whole state: equal for equal states, whatever led to them. */
   public static long digest(StateMachine state) {

@@ -14,7 +14,9 @@ public sealed interface CommitReply {
   record Locked(long index, long shardTime, WriteBounds.Room room, List<Long> revisions)
       implements CommitReply {}
 
-  /** A commit or a release is done. Its changes have that revision. */
+  /**
+   * A commit or a release is done. Its changes have that revision; 0 if the shard does not know it.
+   */
   record Applied(long index) implements CommitReply {}
 
   /**

@@ -19,6 +19,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Encodes and decodes the messages and the state of two-phase commit. They are stored on disk, so
@@ -136,7 +137,7 @@ public final class TransactionCodec {
           new CommitReply.Locked(
               in.takeVarint(),
               in.takeSigned(),
-              WriteBounds.Room.valueOf(in.takeText()),
+              takeRoom(in),
               in.takeList("revisions", in::takeVarint));
       case APPLIED -> new CommitReply.Applied(in.takeVarint());
       case REJECTED -> new CommitReply.Rejected(takeAnswers(in));
@@ -177,6 +178,14 @@ public final class TransactionCodec {
     id.write(out);
     putAll(keys, out, key -> out.putBytes(key.bytes()));
     out.putBoolean(whole);
+  }
+
+  private static WriteBounds.Room takeRoom(ByteReader in) {
+    String name = in.takeText();
+    return Stream.of(WriteBounds.Room.values())
+        .filter(room -> room.name().equals(name))
+        .findFirst()
+        .orElseThrow(() -> new MalformedBytesException("unknown room " + name));
   }
 
   private static List<Key> takeKeys(ByteReader in) {

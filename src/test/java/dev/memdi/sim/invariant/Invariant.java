@@ -1,5 +1,6 @@
 package dev.memdi.sim.invariant;
 
+import dev.memdi.api.Burst;
 import dev.memdi.api.NodeId;
 import dev.memdi.raft.core.Effect;
 import dev.memdi.raft.core.Input;
@@ -15,6 +16,12 @@ public interface Invariant {
    */
   default void stepped(
       int shard, RaftCore before, Input input, StepResult step, Replicas replicas) {}
+
+  /** A leader is about to append a burst to its log. */
+  default void proposed(int shard, Burst burst) {}
+
+  /** All faults and requests ended a while ago. */
+  default void ended() {}
 
   /** A replica is about to do what had to wait until its changes were durable. */
   default void settled(int shard, NodeId self, List<Effect> effects) {}

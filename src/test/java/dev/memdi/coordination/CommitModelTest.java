@@ -1,0 +1,92 @@
+package dev.memdi.coordination;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.memdi.sim.CommitBugs;
+import dev.memdi.sim.TransactionClients.Checked;
+import dev.memdi.store.StoreRules;
+import dev.memdi.store.transaction.CommitRules;
+import dev.memdi.testing.PlantedBug;
+import dev.memdi.testing.TestProfile;
+import java.lang.reflect.Method;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Random schedules of the {@link CommitModel}, without bugs and with each planted one. {@code
+ * -Dmodel.seed=SEED} sets the first seed, and {@code -Dmodel.seeds=N} their number.
+ */
+class CommitModelTest {
+  private static final int MOST_SEEDS = 1_000;
+
+  /** Each row has a bug, the check that must catch it, and the seed that last did. */
+  private static final String CAUGHT =
+      """
+      a write ignores a lock | LockedKeysStay | 0
+      a commit of one round ignores a lock | LockedKeysStay | 1
+      a read ignores a lock | StrictSerializability | 3
+      a lock replaces that of another home | LockedKeysStay | 1
+      a late lock of a finished batch is taken | EffectsAppliedOnce | 7
+      a locked key expires | LockedKeysStay | 2
+      a commit of an old epoch succeeds | NoCommitAfterLaterBegin | 0
+      a commit does not keep the answers | RequestsCommitOnce | 0
+      a release is applied twice | EffectsAppliedOnce | 0
+      a release is refused for full memory | DecisionsAreCompleted | 0
+      a release drops a newer lock | DecisionsAreCompleted | 0
+      the next batch begins before all releases are answered | DecisionsAreCompleted | 0
+      the second run is skipped | ConstantSum | 1
+      the second run reads a replica that is behind | EachJobOnce | 42
+      the second run uses new keys without a lock | DecisionsAreCompleted | 3
+      recovery does not send the last decision again | DecisionsAreCompleted | 0
+      recovery leaves old locks | NoLockRemains | 10
+      a snapshot lacks the lock | LockedKeysStay | 0
+      a snapshot lacks the decision | DecisionsAreCompleted | 0
+      """;
+
+  static Stream<PlantedBug> bugs() {
+    return CAUGHT.lines().map(PlantedBug::parse);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void invariantsHold(Checked checked) {
+    long first = Long.getLong("model.seed", TestProfile.firstSeed());
+    int seeds = Integer.getInteger("model.seeds", TestProfile.count(8, 300));
+    Map<String, Integer> done = new TreeMap<>();
+    for (long seed = first; seed < first + seeds; seed++) {
+      try {
+        new CommitModel(seed, StoreRules.SOUND, checked)
+            .run()
+            .forEach((kind, count) -> done.merge(kind, count, Integer::sum));
+      } catch (AssertionError | RuntimeException failure) {
+        throw new AssertionError("seed " + seed + ": " + failure, failure);
+      }
+    }
+    assertThat(done).as("requests that were done, by kind").doesNotContainValue(0);
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @MethodSource("bugs")
+  void isCaught(PlantedBug bug) {
+    StoreRules rules = CommitBugs.all().get(bug.name());
+    Checked checked = bug.name().contains("full memory") ? Checked.COUNTS : Checked.ALL;
+    bug.assertCaught(MOST_SEEDS, seed -> new CommitModel(seed, rules, checked).run());
+  }
+
+  @Test
+  void everyRuleIsBroken() {
+    Stream<String> broken =
+        CommitBugs.all().values().stream()
+            .flatMap(bug -> Stream.of(bug.getClass().getDeclaredMethods()))
+            .map(Method::getName);
+    assertThat(CommitRules.class.getDeclaredMethods())
+        .extracting(Method::getName)
+        .filteredOn(name -> !name.equals("pausesForBackups")) // BackupSimulationTest breaks it
+        .isSubsetOf(broken.toList());
+  }
+}

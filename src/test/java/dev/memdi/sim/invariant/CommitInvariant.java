@@ -1,0 +1,49 @@
+package dev.memdi.sim.invariant;
+
+import dev.memdi.store.StateMachine;
+import dev.memdi.store.transaction.CommitDecision;
+import dev.memdi.store.transaction.ParticipantState;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * An invariant of two-phase commit in the first keyspace. It follows the replica of each shard that
+ * is furthest ahead. So it sees each lock and decision before a coordinator can act on it.
+ */
+public abstract class CommitInvariant implements Invariant {
+  /** A shard's state after that index. */
+  record StateAt(long index, ParticipantState state) {}
+
+  private static final StateAt FIRST = new StateAt(0, ParticipantState.UNUSED);
+
+  final Map<Integer, StateAt> latest = new TreeMap<>();
+
+  public static List<Invariant> all() {
+    return List.of(
+        new EffectsAppliedOnce(),
+        new LockedKeysStay(),
+        new NoCommitAfterLaterBegin(),
+        new DecisionsAreCompleted(),
+        new RequestsCommitOnce(),
+        new NoLockRemains());
+  }
+
+  @Override
+  public final void applied(int shard, String node, long index, StateMachine state) {
+    StateAt before = latest.getOrDefault(shard, FIRST);
+    if (index >= before.index) { // the same index again shows what a snapshot has lost
+      latest.put(shard, new StateAt(index, state.transactions()));
+      advanced(shard, before, state);
+    }
+  }
+
+  abstract void advanced(int shard, StateAt before, StateMachine after);
+
+  /** The decision of {@code after}, if {@code before} had another one. */
+  static Optional<CommitDecision> newDecision(StateAt before, StateMachine after) {
+    Optional<Long> known = before.state.decision().map(CommitDecision::index);
+    return after.transactions().decision().filter(last -> !known.equals(Optional.of(last.index())));
+  }
+}
