@@ -1,6 +1,7 @@
 package dev.memdi.multijvm;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.memdi.Ports;
 import dev.memdi.testing.Await;
@@ -14,6 +15,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import redis.clients.jedis.HostAndPort;
+import redis.clients.jedis.Jedis;
 
 /**
  * Three nodes of the last release are upgraded to this build, one after the other and under load.
@@ -72,10 +75,35 @@ class RollingUpgradeIT {
         String created = "after-" + node;
         create(node == nodes.getFirst() ? node : nodes.getLast(), created, "shards=1");
         application.ask("features " + created);
+        useSeveralShards(node, node == nodes.getLast());
       }
       application.ask("check");
       clients.judge();
       assertThat(clients.troubles()).isEmpty();
+    }
+  }
+
+  /** Transactions and backups span shards as soon as no node of the release is left. */
+  private static void useSeveralShards(Node node, boolean upgraded) {
+    try (Jedis redis =
+        new Jedis(HostAndPort.from(CLIENT_ADDRESSES.get(CLUSTER.nodes().indexOf(node))))) {
+      redis.mset("{a}from", "1", "{b}to", "2");
+      if (upgraded) {
+        Await.success("the level of transactions", () -> redis.rename("{a}from", "{b}to"));
+        assertThat(redis.mget("{a}from", "{b}to")).containsExactly(null, "1");
+      } else {
+        assertThatThrownBy(() -> redis.rename("{a}from", "{b}to"))
+            .hasMessageContaining("CROSSSLOT");
+        assertThat(redis.mget("{a}from", "{b}to")).containsExactly("1", "2");
+      }
+    }
+    String file = CLUSTER.logs().resolve("upgrade.backup").toString();
+    for (Node asked : List.of(node, CLUSTER.nodes().getLast())) {
+      Commands.Said said = Commands.memdi(asked, "backup", "--overwrite", file);
+      assertThat(said.exitCode()).as(said.text()).isZero();
+      assertThat(said.text().contains("from different moments"))
+          .as(said.text())
+          .isEqualTo(!upgraded);
     }
   }
 
