@@ -144,8 +144,8 @@ final class DoubleRead {
 
   private void verify(List<ShardPart> earlier) {
     for (ShardPart part : parts) {
-      if (part.first instanceof Outcome refused && !(refused instanceof Outcome.Done)) {
-        whenDone.accept(refused);
+      if (!(part.first instanceof Outcome.Done)) {
+        whenDone.accept(Objects.requireNonNull(part.first));
         return;
       }
     }
