@@ -52,7 +52,7 @@ class ArrangedCommitsTest {
     }
   }
 
-  private List<ModelShard> shards = shards(StoreRules.SOUND);
+  private List<PerfectShard> shards = shards(StoreRules.SOUND);
   private final Map<Integer, Stepped> leaders = new HashMap<>();
   private long sessions = 100;
 
@@ -152,10 +152,10 @@ class ArrangedCommitsTest {
     assertThat(isLocked(1)).isFalse();
   }
 
-  private static List<ModelShard> shards(StoreRules rules) {
+  private static List<PerfectShard> shards(StoreRules rules) {
     Invariant invariant = new LockedKeysStay();
     return IntStream.range(0, CommitModel.SHARDS)
-        .mapToObj(n -> new ModelShard(n, rules, check -> check.accept(invariant)))
+        .mapToObj(n -> new PerfectShard(n, rules, check -> check.accept(invariant)))
         .toList();
   }
 

@@ -59,7 +59,7 @@ final class CommitModel implements TransactionClients.Nodes {
   private final StoreRules rules;
   private final Checked checked;
   private final List<Invariant> invariants;
-  private final List<ModelShard> shards = new ArrayList<>();
+  private final List<PerfectShard> shards = new ArrayList<>();
   private final List<Leadership> leaderships = new ArrayList<>();
   private final Map<WaitingExec.Id, Consumer<Outcome>> requests = new HashMap<>();
   private long now;
@@ -73,7 +73,7 @@ final class CommitModel implements TransactionClients.Nodes {
     this.invariants =
         checked == Checked.NOTHING ? List.of(new NoLockRemains()) : CommitInvariant.all();
     for (int shard = 0; shard < SHARDS; shard++) {
-      shards.add(new ModelShard(shard, rules, this::check));
+      shards.add(new PerfectShard(shard, rules, this::check));
       elect(shard);
     }
   }
@@ -101,7 +101,7 @@ final class CommitModel implements TransactionClients.Nodes {
       return;
     }
     int number = random.nextInt(SHARDS);
-    ModelShard shard = shards.get(number);
+    PerfectShard shard = shards.get(number);
     switch (random.nextInt(20)) {
       case 0, 1, 2 -> elect(random.nextBoolean() ? 0 : number);
       case 3, 4 -> shard.restart();
@@ -211,7 +211,7 @@ final class CommitModel implements TransactionClients.Nodes {
   }
 
   private void arrive(int number, long session, Operation operation, Consumer<Outcome> reply) {
-    ModelShard shard = shards.get(number);
+    PerfectShard shard = shards.get(number);
     if (now < shard.awayUntil) {
       return;
     }

@@ -68,7 +68,10 @@ class SoakTest {
       }
       Scenario scenario = ROTA.get((int) (seed % ROTA.size()));
       try (Simulation simulation = new Simulation(seed, scenario)) {
-        add(simulation.run());
+        boolean overShards = seed / 10 % 2 == 1; // every other run of each scenario
+        add(
+            (overShards ? simulation.withTransactions(TransactionClients.Checked.ALL) : simulation)
+                .run());
       } catch (AssertionError | RuntimeException e) {
         failures.add("seed " + seed + " of " + scenario + ": " + e);
         System.out.println(failures);

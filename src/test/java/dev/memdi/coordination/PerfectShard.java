@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /** A shard of the {@link CommitModel}: a log, a leader that applies it at once, and a follower. */
-final class ModelShard {
+final class PerfectShard {
   private static final long HISTORY_BYTES = 1 << 20;
   private static final long LOSS_SKIPS = 1_000;
 
@@ -34,7 +34,7 @@ final class ModelShard {
   WriteBounds.Room room = WriteBounds.Room.FREE;
   long awayUntil;
 
-  ModelShard(int number, StoreRules rules, Consumer<Consumer<Invariant>> invariants) {
+  PerfectShard(int number, StoreRules rules, Consumer<Consumer<Invariant>> invariants) {
     this.number = number;
     this.rules = rules;
     this.invariants = invariants;
