@@ -9,7 +9,9 @@ import dev.memdi.api.Revision;
 import dev.memdi.api.Step;
 import dev.memdi.store.transaction.PendingRevisions;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,9 +46,32 @@ final class Parts {
         for (int i = 0; i < steps.steps().size(); i++) {
           parts.addAll(step(steps.steps().get(i), part(result, i)));
         }
-        yield parts;
+        yield rules.transactions() ? withoutSharedRevisions(parts) : parts;
       }
     };
+  }
+
+  /**
+   * A step may see the revision that an earlier request of its batch has given to a key. A later
+   * step that changes the key does not raise it then. Edits and copies may not tell that.
+   */
+  private static List<CallPart> withoutSharedRevisions(List<CallPart> parts) {
+    Set<Integer> edited = new HashSet<>();
+    List<CallPart> backward = new ArrayList<>();
+    for (CallPart part : parts.reversed()) {
+      backward.add(
+          switch (part) {
+            case CallPart.Look(int key, var result, var whole, _) when edited.contains(key) ->
+                new CallPart.Look(key, result, whole, CallPart.UNTOLD);
+            case CallPart.Denied(int key, var refusal, _, var tried) when edited.contains(key) ->
+                new CallPart.Denied(key, refusal, CallPart.UNTOLD, tried);
+            default -> part;
+          });
+      if (part instanceof CallPart.Edit || part instanceof CallPart.Copy) {
+        edited.addAll(part.keys());
+      }
+    }
+    return backward.reversed();
   }
 
   List<CallPart> checks(List<Operation.Check> checks) {

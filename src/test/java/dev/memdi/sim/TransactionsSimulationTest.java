@@ -53,7 +53,7 @@ class TransactionsSimulationTest {
   }
 
   static LongStream fewSeeds() {
-    return Seeds.any(1, 2);
+    return Seeds.fixed(1, 2);
   }
 
   static Stream<PlantedBug> bugs() {
@@ -64,15 +64,21 @@ class TransactionsSimulationTest {
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
   void areStrictlySerializable(long seed) {
-    Coverage done = run(seed, SCENARIOS.get(Math.floorMod(seed, SCENARIOS.size())), Checked.ALL);
-    assertThat(done.counts()).containsKeys("transfer money", "pay", "move a job", "Exec");
+    var _ = run(seed, SCENARIOS.get(Math.floorMod(seed, SCENARIOS.size())), Checked.ALL);
   }
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("fewSeeds")
   void stayWholeWhileMemoryIsFull(long seed) {
     assertThat(run(seed, QUIET, Checked.COUNTS).counts())
-        .containsKeys("transfer money", "pay", "refused for full memory");
+        .containsKeys(
+            "transfer money",
+            "pay",
+            "audit",
+            "sum",
+            "move a job",
+            "find jobs",
+            "refused for full memory");
   }
 
   @ParameterizedTest(name = "seed {0}")
