@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.memdi.Ports;
+import dev.memdi.api.HashSlot;
+import dev.memdi.api.Key;
 import dev.memdi.testing.Await;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -33,18 +35,17 @@ import redis.clients.jedis.exceptions.JedisConnectionException;
 import redis.clients.jedis.exceptions.JedisDataException;
 import redis.clients.jedis.params.XReadGroupParams;
 
-/** Producers and blocking consumers with {@code conf/redis.conf}, while leaders are killed. */
+/** Producers and blocking consumers with default settings, while leaders are killed. */
 @Tag("long")
 class QueuesIT {
-  /** The only shard of the keyspace {@code redis}. */
-  private static final int SHARD = 1;
+  private static final int SHARDS = 8;
 
   private static final Path JOBS =
       Path.of("src/test/resources/dev/memdi/multijvm/sidekiq-jobs.rb").toAbsolutePath();
   private static final Map<Node, Integer> PORTS = new HashMap<>();
 
   @RegisterExtension
-  static final RealCluster CLUSTER = RealCluster.direct(1).preparing(QueuesIT::prepare);
+  static final RealCluster CLUSTER = RealCluster.direct(SHARDS).preparing(QueuesIT::prepare);
 
   private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
   private final List<Jedis> connections = new ArrayList<>();
@@ -52,7 +53,6 @@ class QueuesIT {
 
   private static void prepare(Node node) {
     PORTS.put(node, Ports.free());
-    node.configure(Path.of("conf/redis.conf"));
     node.set("memdi.node.resp.enabled", "on");
     node.set("memdi.node.resp.port", PORTS.get(node));
   }
@@ -69,8 +69,9 @@ class QueuesIT {
     return connections.getLast();
   }
 
-  private static Node leader() {
-    return CLUSTER.awaitLeader(SHARD, CLUSTER.nodes());
+  private static Node leaderOf(String key) {
+    return CLUSTER.awaitLeader(
+        HashSlot.shardOf(HashSlot.of(Key.utf8(key)), SHARDS), CLUSTER.nodes());
   }
 
   private static void restart(Node node) throws IOException {
@@ -81,9 +82,9 @@ class QueuesIT {
   @Test
   void noAcknowledgedElementIsLostOrHandedOutTwice() throws Exception {
     for (int round = 0; round < 2; round++) {
-      String list = "list" + round;
-      String stream = "stream" + round;
-      Node leader = leader();
+      String list = "list{" + round + "}";
+      String stream = "stream{" + round + "}";
+      Node leader = leaderOf(list);
       Queue<String> acknowledged = new ConcurrentLinkedQueue<>();
       Queue<String> received = new ConcurrentLinkedQueue<>();
       AtomicBoolean producing = new AtomicBoolean(true);
@@ -164,7 +165,7 @@ class QueuesIT {
 
   @Test
   void aNodeThatStopsClosesTheConnectionsOfWaitersWhichTakeNothing() throws Exception {
-    Node leader = leader();
+    Node leader = leaderOf("left");
     Node stopping = CLUSTER.without(leader).getFirst();
     Jedis waiter = connect(stopping);
     Future<?> popped = threads.submit(() -> waiter.blpop(0, "left"));
@@ -181,10 +182,11 @@ class QueuesIT {
 
   @Test
   void sidekiqDoesEachJobOnce() throws Exception {
-    Node leader = leader();
+    Node leader = CLUSTER.awaitLeader(0, CLUSTER.nodes()); // it coordinates commands over shards
     Node edge = CLUSTER.without(leader).getFirst();
     Jedis redis = connect(edge);
-    Process sidekiq = ruby(edge, "sidekiq", "-c", "5", "-r", JOBS.toString());
+    Process sidekiq =
+        ruby(edge, "sidekiq", "-c", "5", "-q", "critical", "-q", "default", "-r", JOBS.toString());
     Process client = ruby(CLUSTER.without(leader).getLast(), "ruby", JOBS.toString());
     List<String> jobs = new ArrayList<>();
     try (PrintStream toClient = new PrintStream(client.getOutputStream(), true, UTF_8)) {
@@ -208,7 +210,7 @@ class QueuesIT {
 
   private static void enqueue(PrintStream toClient, List<String> jobs, int count) {
     for (int i = 0; i < count; i++) {
-      jobs.add((i % 5 == 0 ? "later" : "now") + jobs.size());
+      jobs.add(List.of("later", "urgent", "now", "now", "now").get(i % 5) + jobs.size());
       toClient.println(jobs.getLast());
     }
   }

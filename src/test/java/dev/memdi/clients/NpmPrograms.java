@@ -1,6 +1,7 @@
 package dev.memdi.clients;
 
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,8 +20,10 @@ public final class NpmPrograms {
   public static synchronized boolean install() throws IOException, InterruptedException {
     if (!installed && Programs.isInstalled("node") && Programs.isInstalled("npm")) {
       Files.createDirectories(WORK);
-      for (String file : List.of("package.json", "package-lock.json", "clients.mjs", "grpc.mjs")) {
-        Files.write(WORK.resolve(file), Files.readAllBytes(SOURCE.resolve(file)));
+      try (DirectoryStream<Path> files = Files.newDirectoryStream(SOURCE, "*.{json,mjs}")) {
+        for (Path file : files) {
+          Files.write(WORK.resolve(file.getFileName()), Files.readAllBytes(file));
+        }
       }
       Process npm =
           new ProcessBuilder("npm", "ci", "--ignore-scripts", "--no-audit", "--no-fund")
@@ -33,10 +36,17 @@ public final class NpmPrograms {
     return installed;
   }
 
+  /** The command that runs Node.js where it finds the programs and the packages. */
+  public static ProcessBuilder node(List<String> arguments) {
+    List<String> command = new ArrayList<>(List.of("node"));
+    command.addAll(arguments);
+    return new ProcessBuilder(command).directory(WORK.toFile());
+  }
+
   /** The command that runs the gRPC client. */
   public static ProcessBuilder grpcClient() {
     String protos = Path.of("src", "main", "proto").toAbsolutePath().toString();
-    return new ProcessBuilder("node", "grpc.mjs", protos).directory(WORK.toFile());
+    return node(List.of("grpc.mjs", protos));
   }
 
   /**
@@ -46,8 +56,8 @@ public final class NpmPrograms {
    * @param mode {@code plain} or {@code cluster}
    */
   public static ProcessBuilder program(String library, String mode, List<Integer> ports) {
-    List<String> command = new ArrayList<>(List.of("node", "clients.mjs", library, mode));
-    ports.forEach(port -> command.add(port.toString()));
-    return new ProcessBuilder(command).directory(WORK.toFile());
+    List<String> arguments = new ArrayList<>(List.of("clients.mjs", library, mode));
+    ports.forEach(port -> arguments.add(port.toString()));
+    return node(arguments);
   }
 }

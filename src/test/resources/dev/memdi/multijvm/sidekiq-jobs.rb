@@ -9,23 +9,15 @@ class Note
   end
 end
 
-# Sidekiq's own scheduler needs a Lua script. docs/redis.md shows this class.
-class EnqueueWithoutScript
-  def enqueue_jobs
-    Sidekiq.redis do |redis|
-      %w[retry schedule].each do |set|
-        redis.zrangebyscore(set, "-inf", Time.now.to_f, limit: [0, 1000]).each do |job|
-          Sidekiq::Client.push(Sidekiq.load_json(job)) if redis.zrem(set, job)
-        end
-      end
-    end
-  end
-end
-Sidekiq.options[:scheduled_enq] = EnqueueWithoutScript
+# By default, the scheduler would begin after 10 to 15 seconds.
 Sidekiq.options[:poll_interval_average] = 0.2
 
 if __FILE__ == $PROGRAM_NAME
   $stdin.each_line(chomp: true) do |name|
-    name.start_with?("later") ? Note.perform_in(0.5, name) : Note.perform_async(name)
+    case name
+    when /^later/ then Note.perform_in(0.5, name)
+    when /^urgent/ then Note.set(queue: "critical").perform_async(name)
+    else Note.perform_async(name)
+    end
   end
 end
