@@ -66,7 +66,7 @@ final class BatchRun implements MergedTable.Shards {
       return requests;
     }
     for (WaitingExec request : requests) {
-      if (!answered.isEmpty() && isFull()) {
+      if (!answered.isEmpty() && isFull(startMillis - requests.getFirst().arrivedMillis)) {
         break;
       }
       if (request.refusal.isPresent()) {
@@ -91,9 +91,9 @@ final class BatchRun implements MergedTable.Shards {
     return lacksData();
   }
 
-  private boolean isFull() {
+  private boolean isFull(long waitedMillis) {
     return table.bytes() + answerBytes > context.limits().batchBytes()
-        || context.host().millis() - startMillis > CoordinatorLimits.LONGEST_RUN_MILLIS;
+        || context.host().millis() - startMillis > CoordinatorLimits.runMillis(waitedMillis);
   }
 
   private void execute(WaitingExec request, boolean mayFetch) {

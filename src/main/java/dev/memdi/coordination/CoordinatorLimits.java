@@ -18,11 +18,20 @@ public record CoordinatorLimits(long operationBytes, Duration patience) {
   static final Duration PAUSE = Duration.ofMillis(50);
   static final int MOST_REQUESTS = 1024;
   static final long LONGEST_RUN_MILLIS = 20;
+  private static final long LONGEST_RUN_WITH_BACKLOG_MILLIS = 400;
 
   /** The lock of this round takes all shards whole, so that the next run is the last. */
   static final int LAST_LOCK_ROUND = 3;
 
   static final int MOST_FETCH_ROUNDS = 200;
+
+  /**
+   * A run takes no further request after this time. It grows with the wait of its first request. On
+   * a slow node, each request would otherwise pay for the rounds of a batch alone.
+   */
+  static long runMillis(long waitedMillis) {
+    return Math.clamp(waitedMillis / 4, LONGEST_RUN_MILLIS, LONGEST_RUN_WITH_BACKLOG_MILLIS);
+  }
 
   /** A batch takes no further request once it has this size. */
   long batchBytes() {
