@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 // Jobs per second of BullMQ, with its default settings and key names, at memdi or Redis:
 //
-//   bench/bullmq.mjs PORT [WORKERS=50] [SECONDS=10] [WARM_UP_SECONDS=5]
+//   bench/bullmq.mjs PORT [WORKERS=50] [SECONDS=10] [WARM_UP_SECONDS=5] [QUEUE=bench]
 //
 // Each worker has its own connections and does one empty job at a time. As many producers add jobs,
 // one at a time, and pause while ten jobs for each worker are waiting. Completed jobs are removed.
@@ -13,9 +13,10 @@ import { createRequire } from 'node:module';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 
-const [port, workerCount = 50, seconds = 10, warmUp = 5] = process.argv.slice(2).map(Number);
+const [port, workerCount = 50, seconds = 10, warmUp = 5] = process.argv.slice(2, 6).map(Number);
+const name = process.argv[6] ?? 'bench';
 if (!(port > 0 && workerCount > 0 && seconds > 0 && warmUp >= 0)) {
-  console.error('usage: bench/bullmq.mjs PORT [WORKERS] [SECONDS] [WARM_UP_SECONDS]');
+  console.error('usage: bench/bullmq.mjs PORT [WORKERS] [SECONDS] [WARM_UP_SECONDS] [QUEUE]');
   process.exit(2);
 }
 
@@ -33,7 +34,7 @@ function fail(error) {
 }
 
 const connection = { host: '127.0.0.1', port };
-const queue = new Queue('bench', { connection }).on('error', fail);
+const queue = new Queue(name, { connection }).on('error', fail);
 await queue.obliterate({ force: true });
 
 let added = 0;
@@ -41,7 +42,7 @@ let completed = 0;
 let producing = true;
 const paused = [];
 const workers = Array.from({ length: workerCount }, () =>
-  new Worker('bench', async () => {}, { connection }).on('error', fail).on('completed', () => {
+  new Worker(name, async () => {}, { connection }).on('error', fail).on('completed', () => {
     completed++;
     paused.pop()?.();
   }));

@@ -1,0 +1,152 @@
+#!/usr/bin/env python3
+"""What scripts and work over several shards cost, on three nodes with default settings.
+
+    bench/transactions.py [--other FOLDER] [--only PART[,PART...]] [--out bench/results/FILE.json]
+
+parts: other   SET, GET and an MGET of ten keys, beside the build in the folder --other
+       script  a rate limiter's script beside INCR
+       bullmq  BullMQ with 50 workers, beside a queue whose keys are all in one shard, and Redis with two replicas
+
+The first two have 50 connections, with pipelines of 1 and 16. All systems keep running, so that their turns can be
+short. A ratio is the median of those within a round. CPU time is that of the servers, without their compilers.
+
+It takes under five minutes on two cores. Needs redis-tools and redis-server (Debian's names), Node.js and npm.
+"""
+import argparse, json, os, statistics, subprocess, tempfile, time
+
+from cluster import ROOT
+from loads import HERE, redis_benchmark
+from peers import GET, SET
+from systems import Memdi, Redis, end
+from write_cost import Costs
+
+INCR = ["INCR", "count:__rand_int__"]
+MGET = ["MGET"] + 10 * GET[1:]
+LIMITER = """local count = redis.call('INCR', KEYS[1])
+if count == 1 then redis.call('EXPIRE', KEYS[1], ARGV[1]) end
+return count <= tonumber(ARGV[2]) and 1 or 0"""
+IN_FIRST_SHARD = "{06S}"  # slot 0, so both queues have the same coordinator
+
+
+def costs(system):
+    return Costs([process.pid for process in system.processes()])
+
+
+def by_redis_benchmark(system, command, pipeline, seconds):
+    rate = 2000
+
+    def ask():
+        nonlocal rate
+        requests, used = 50 * pipeline * max(2, int(rate * seconds / 50 / pipeline)), costs(system)
+        row = redis_benchmark(system.resp, command, 50, pipeline, 0, requests=requests)
+        rate = row["per_second"]
+        return {"per_second": rate, "cpu_us": used.since(requests)[0]["cpu_us"]}
+    return ask
+
+
+def by_bullmq(system, queue, seconds):
+    def ask():
+        out = subprocess.run([os.path.join(HERE, "bullmq.mjs"), str(system.resp), "50", str(seconds), "2", queue],
+                             stdout=subprocess.PIPE, text=True, check=True).stdout
+        return {"per_second": int(out.split()[0])}
+    return ask
+
+
+def compare(works, warm_seconds, rounds):
+    """Each work has contenders by name; the first is set beside the others."""
+    until = time.monotonic() + warm_seconds
+    while time.monotonic() < until:
+        for contenders in works.values():
+            for name, ask in contenders.items():
+                if name != "redis":  # only a JVM needs it
+                    ask()
+    found = {work: {name: [] for name in contenders} for work, contenders in works.items()}
+    for number in range(rounds):
+        for work, contenders in works.items():
+            for name in reversed(contenders) if number % 2 else contenders:
+                found[work][name].append(contenders[name]())
+    return {work: summary(work, rows) for work, rows in found.items()}
+
+
+def summary(work, found):
+    first, *others = found
+    keys = found[first][0]
+    medians = {name: {key: round(statistics.median(row[key] for row in rows), 1) for key in keys}
+               for name, rows in found.items()}
+    ratios = {name: {key: round(statistics.median(a[key] / b[key] for a, b in zip(found[first], found[name])), 2)
+                     for key in keys} for name in others}
+    print("%s: %s\n  ratios: %s" % (work, medians, ratios), flush=True)
+    return {"medians": medians, "ratios": ratios, "all": found}
+
+
+def other(memdi, folder, args):
+    old = Memdi(folder, durable=False, number=1, root=args.other)
+    try:
+        old.await_ready()
+        for system in (memdi, old):
+            redis_benchmark(system.resp, SET, 50, 16, 0, requests=100000)
+        return compare({"%s, 50x%d" % (command[0], pipeline):
+                        {"memdi": by_redis_benchmark(memdi, command, pipeline, 0.5),
+                         "other build": by_redis_benchmark(old, command, pipeline, 0.5)}
+                        for command in (SET, GET, MGET) for pipeline in (1, 16)}, 3 * args.warm, args.rounds)
+    finally:
+        end(old)
+
+
+def script(memdi, folder, args):
+    sha = subprocess.run(["redis-cli", "-p", str(memdi.resp), "SCRIPT", "LOAD", LIMITER], stdout=subprocess.PIPE,
+                         text=True, check=True).stdout.strip()
+    limiter = ["EVALSHA", sha, "1", "limit:__rand_int__", "60", "100"]
+    return compare({"rate limiter, 50x%d" % pipeline: {"script": by_redis_benchmark(memdi, limiter, pipeline, 0.5),
+                                                       "INCR": by_redis_benchmark(memdi, INCR, pipeline, 0.5)}
+                    for pipeline in (1, 16)}, 1.5 * args.warm, args.rounds)
+
+
+def bullmq(memdi, folder, args):
+    redis = Redis(folder, replicas=2, append_only=False)
+    try:
+        redis.await_ready()
+        return compare({"BullMQ": {"memdi": by_bullmq(memdi, "bench", 3),
+                                   "one shard": by_bullmq(memdi, IN_FIRST_SHARD, 3),
+                                   "redis": by_bullmq(redis, "bench", 3)}}, args.warm, args.rounds // 3 + 1)
+    finally:
+        end(redis)
+
+
+PARTS = {"other": other, "script": script, "bullmq": bullmq}
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("--only", help="by default all parts; the first only with --other")
+    parser.add_argument("--other", help="the folder of another build")
+    parser.add_argument("--rounds", type=int, default=7, help="BullMQ has a third of them")
+    parser.add_argument("--warm", type=int, default=20, help="about the seconds of load before a contender's first round")
+    parser.add_argument("--out", help="a file for the result")
+    args = parser.parse_args()
+    names = args.only.split(",") if args.only else [name for name in PARTS if args.other or name != "other"]
+    if not set(names) <= set(PARTS):
+        parser.error("the parts are " + ", ".join(PARTS))
+    if "other" in names and not args.other:
+        parser.error("the part `other` needs --other")
+    for root in (ROOT, args.other or ROOT):
+        subprocess.run([os.path.join(root, "memdi"), "--version"], check=True)  # builds what is not built
+    commit = subprocess.run(["git", "rev-parse", "--short", "HEAD"], cwd=ROOT, stdout=subprocess.PIPE, text=True).stdout
+    result = {"how": "%s, commit %s; --rounds %d --warm %d; %d cores, load %.1f before" % (
+        time.strftime("%Y-%m-%d"), commit.strip(), args.rounds, args.warm, os.cpu_count(), os.getloadavg()[0])}
+    with tempfile.TemporaryDirectory(prefix="transactions-", dir=os.path.join(ROOT, "target")) as folder:
+        memdi = Memdi(folder, durable=False)
+        try:
+            memdi.await_ready()
+            for name in names:
+                result.update(PARTS[name](memdi, folder, args))
+        finally:
+            end(memdi)
+    if args.out:
+        with open(args.out, "w") as file:
+            json.dump(result, file, indent=1)
+            file.write("\n")
+
+
+if __name__ == "__main__":
+    main()
