@@ -2,6 +2,7 @@ package dev.memdi.raft;
 
 import dev.memdi.api.Burst;
 import dev.memdi.api.Bytes;
+import dev.memdi.api.codec.BurstEncoder;
 import dev.memdi.config.RaftSettings;
 import dev.memdi.durable.DurableLog;
 import dev.memdi.raft.core.Message;
@@ -16,6 +17,7 @@ import dev.memdi.raft.storage.SnapshotNotSavedException;
 import dev.memdi.store.PublishedTable;
 import dev.memdi.store.capacity.DataMemory;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.actor.DeadLetter;
@@ -149,8 +151,9 @@ final class LoneReplicator {
     return new Replicator.Write(number, burst(bytes), List.of(), anyone(), anyone());
   }
 
+  /** A burst of that size with a valid header. A leader reads no more of it. */
   static Burst burst(int bytes) {
-    return new Burst(1, Bytes.wrap(new byte[bytes]));
+    return new Burst(1, Bytes.wrap(Arrays.copyOf(BurstEncoder.forget(0).bytes().array(), bytes)));
   }
 
   static <T> List<T> only(Class<T> type, List<Object> heard) {

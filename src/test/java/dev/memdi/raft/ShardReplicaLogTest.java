@@ -95,7 +95,7 @@ class ShardReplicaLogTest {
         .replicator()
         .tell(
             new Replicator.Write(
-                1, LoneReplicator.burst(1), List.of(), replica.anyone(), replica.anyone()));
+                1, LoneReplicator.burst(10), List.of(), replica.anyone(), replica.anyone()));
     replica.await(RejectedBurst.class);
   }
 
