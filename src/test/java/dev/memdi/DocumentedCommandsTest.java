@@ -33,6 +33,7 @@ class DocumentedCommandsTest {
           docs("http.md"),
           docs("grpc.md"),
           docs("redis.md"),
+          docs("scripts.md"),
           docs("keyspaces.md"),
           docs("leaderless.md"),
           docs("cli.md"));

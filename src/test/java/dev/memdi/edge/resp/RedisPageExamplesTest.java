@@ -7,26 +7,27 @@ import dev.memdi.documents.ShellPage;
 import dev.memdi.testing.SharesClusters;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The examples of docs/redis.md answer as it says. With {@code -Ddocs.rewrite=true} the answers are
- * written there instead.
+ * The examples of docs/redis.md and docs/scripts.md answer as shown. With {@code
+ * -Ddocs.rewrite=true} the answers are written there instead.
  */
 @Tag("cluster")
 @Tag("long")
 @SharesClusters
 class RedisPageExamplesTest {
-  private static final Path PAGE = Path.of("docs", "redis.md");
-
-  @Test
-  void theExamplesAnswerAsThePageSays() throws Exception {
+  @ParameterizedTest
+  @ValueSource(strings = {"redis.md", "scripts.md"})
+  void theExamplesAnswerAsThePageSays(String page) throws Exception {
     assumeTrue(RedisTools.isInstalled("redis-cli"), "there is no redis-cli here");
     try (RespNode open = RespNode.start(1)) {
       GuardedRespNode guarded = new GuardedRespNode();
       guarded.access().with("shop", "mdi_EXAMPLE", "read,write default/orders:");
       ShellPage.compare(
-          PAGE, (command, _) -> run(command, isForUsers(command) ? guarded.port() : open.port(0)));
+          Path.of("docs", page),
+          (command, _) -> run(command, isForUsers(command) ? guarded.port() : open.port(0)));
     }
   }
 
