@@ -5,6 +5,7 @@ import dev.memdi.access.Access;
 import dev.memdi.access.OpenPorts;
 import dev.memdi.admin.AdministratorClient;
 import dev.memdi.admin.EdgeFindings;
+import dev.memdi.admin.NodeStatistics;
 import dev.memdi.api.NodeId;
 import dev.memdi.cluster.Members;
 import dev.memdi.cluster.NodeRole;
@@ -14,6 +15,7 @@ import dev.memdi.edge.grpc.GrpcEdge;
 import dev.memdi.edge.http.HttpEdge;
 import dev.memdi.edge.resp.RespEdge;
 import dev.memdi.link.LoopExecutor;
+import dev.memdi.metrics.NodeMeters;
 import dev.memdi.metrics.PlacementMeters;
 import dev.memdi.metrics.StatusBoard;
 import dev.memdi.node.NodeGuardian;
@@ -104,6 +106,8 @@ public final class Memdi implements Extension {
     DataMemory memory = new DataMemory(settings.limits().memory());
     this.board =
         new StatusBoard(id, version(), settings.cluster(), memory, new SystemClock(), meters);
+    NodeStatistics.of(system).countKeysBy(board);
+    NodeMeters.register(NodeStatistics.of(system), meters);
     StoredKeyspaces stored = DataClaim.make(system, settings);
     NodeEngines engines = NodeEngines.start(system, settings, stored);
     DiskGuard.start(system, live, board, engines);
@@ -204,7 +208,7 @@ public final class Memdi implements Extension {
                     system,
                     LoopExecutor.threadsOf(system).toCompletableFuture().join(),
                     live,
-                    routers,
+                    NodeStatistics.of(system).measuring(NodeStatistics.Protocol.HTTP, routers),
                     administration,
                     access,
                     meters)
@@ -252,7 +256,7 @@ public final class Memdi implements Extension {
             system,
             LoopExecutor.threadsOf(system).toCompletableFuture().join(),
             live,
-            routers,
+            NodeStatistics.of(system).measuring(NodeStatistics.Protocol.GRPC, routers),
             administration,
             access,
             meters));

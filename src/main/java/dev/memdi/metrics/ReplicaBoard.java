@@ -23,11 +23,13 @@ import dev.memdi.store.capacity.DataMemory;
 import dev.memdi.store.capacity.KeyspaceUse;
 import dev.memdi.store.transaction.BatchId;
 import dev.memdi.store.transaction.ShardLock;
+import dev.memdi.table.TtlCounts;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -82,10 +84,14 @@ final class ReplicaBoard implements StoreListener {
       new AtomicReference<>(RemovedWrites.empty(RemovedWriteRules.SOUND));
   private final ReplicaFaults faults;
   private volatile long replaysUntil; // the end of a long log that the replica has started with
+  private volatile long startedWith; // entries up to this index were counted before a restart
   private volatile long persistedIndex;
   private volatile long appliedIndex;
   private volatile long keys;
   private volatile long bytes;
+  private volatile TtlCounts ttls = new TtlCounts();
+  private final LongAdder expired; // of the node
+  private long expiredBefore; // in the store, before its latest entry
   private final DataMemory.Share memory;
   private final LogHealth log;
   private volatile @Nullable KeyspaceUse use;
@@ -93,7 +99,8 @@ final class ReplicaBoard implements StoreListener {
   private final LeaderReports reports;
   private final SnapshotTransfers copies;
 
-  ReplicaBoard(int shard, DataMemory memory, Clock clock) {
+  ReplicaBoard(int shard, DataMemory memory, Clock clock, LongAdder expired) {
+    this.expired = expired;
     this.shard = shard;
     this.clock = clock;
     this.memory = memory.share(shard);
@@ -101,6 +108,10 @@ final class ReplicaBoard implements StoreListener {
     this.faults = new ReplicaFaults(shard);
     this.reports = new LeaderReports(shard);
     this.copies = new SnapshotTransfers(shard);
+  }
+
+  TtlCounts ttls() {
+    return ttls;
   }
 
   int shard() {
@@ -111,6 +122,7 @@ final class ReplicaBoard implements StoreListener {
     RaftCore core = step.next();
     Seen last = seen;
     if (last == null) {
+      startedWith = before.log().lastIndex();
       replaysUntil = before.log().bytes() > LONG_LOG_BYTES ? before.log().lastIndex() : 0;
       appliedIndex = replaysUntil > 0 ? 0 : appliedIndex; // it may be that of an earlier store
     }
@@ -176,6 +188,7 @@ final class ReplicaBoard implements StoreListener {
     persistedIndex = 0;
     appliedIndex = 0;
     keys = 0;
+    ttls = new TtlCounts();
     bytes = 0;
     takes(0);
     memory.heldBy(false, _ -> false);
@@ -193,6 +206,7 @@ final class ReplicaBoard implements StoreListener {
 
   @Override
   public void applying(StateMachine state) {
+    expiredBefore = state.expired();
     if (losses.get().asks()) {
       losses.updateAndGet(ledger -> ledger.after(state.appliedIndex(), state::isSettled));
     }
@@ -200,6 +214,11 @@ final class ReplicaBoard implements StoreListener {
 
   @Override
   public void applied(long firstIndex, long lastIndex, StateMachine state) {
+    if (state.expired() > expiredBefore
+        && firstIndex > startedWith
+        && role() == Status.Role.LEADER) {
+      expired.add(state.expired() - expiredBefore);
+    }
     look(state);
   }
 
@@ -222,6 +241,7 @@ final class ReplicaBoard implements StoreListener {
   private void look(StateMachine state) {
     appliedIndex = state.appliedIndex();
     keys = state.keys();
+    ttls = state.ttls();
     bytes = state.bytes();
     takes(state.footprint());
     ShardLock lock = state.transactions().lock().orElse(null);

@@ -2,6 +2,7 @@ package dev.memdi.metrics;
 
 import dev.memdi.admin.LeaderlessReport;
 import dev.memdi.admin.NodeReport;
+import dev.memdi.admin.NodeStatistics;
 import dev.memdi.admin.Readiness;
 import dev.memdi.api.Clock;
 import dev.memdi.api.ClusterView;
@@ -43,13 +44,14 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The latest state of this node's replicas. Any thread can read it, so that status requests neither
  * delay the actors nor wait for them. Also updates the meters that {@link ShardMeters} lists.
  */
-public final class StatusBoard implements ReplicaListener, NodeReport {
+public final class StatusBoard implements ReplicaListener, NodeReport, NodeStatistics.KeyCounts {
   private final NodeId self;
   private final String version;
   private final ClusterSettings settings;
@@ -64,6 +66,7 @@ public final class StatusBoard implements ReplicaListener, NodeReport {
   private final Shard catalog;
   private final LoadMeter load;
   private final LongAdder blockedClients = new LongAdder();
+  private final LongAdder expired = new LongAdder();
   private volatile @Nullable EngineMeters engines;
   private volatile boolean hasCatalog;
 
@@ -209,7 +212,7 @@ public final class StatusBoard implements ReplicaListener, NodeReport {
   }
 
   private Shard shard(int number, Keyspace keyspace) {
-    ReplicaBoard replica = new ReplicaBoard(number, memory, clock);
+    ReplicaBoard replica = new ReplicaBoard(number, memory, clock, expired);
     return new Shard(keyspace, replica, new ShardMeters(number, keyspace, replica, registry));
   }
 
@@ -237,7 +240,9 @@ public final class StatusBoard implements ReplicaListener, NodeReport {
 
   private ReplicaBoard board(int shard) {
     Shard found = shard(shard);
-    return found == null ? new ReplicaBoard(shard, new DataMemory(0), clock) : found.replica();
+    return found == null
+        ? new ReplicaBoard(shard, new DataMemory(0), clock, expired)
+        : found.replica();
   }
 
   /** The replicas of all keyspaces, by the numbers of their shards. */
@@ -346,6 +351,18 @@ public final class StatusBoard implements ReplicaListener, NodeReport {
   @Override
   public Latencies latencies() {
     return load.latencies();
+  }
+
+  @Override
+  public long expired() {
+    return expired.sum();
+  }
+
+  @Override
+  public long withTtl(Keyspace keyspace, int database) {
+    return IntStream.range(keyspace.first(), keyspace.end())
+        .mapToLong(shard -> board(shard).ttls().in(database))
+        .sum();
   }
 
   @Override

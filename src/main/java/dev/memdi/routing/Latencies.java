@@ -2,9 +2,11 @@ package dev.memdi.routing;
 
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /**
  * A histogram of latencies, with buckets an eighth of their value wide. The counts only grow:
@@ -15,41 +17,68 @@ public final class Latencies {
   private static final int STEPS = 1 << BITS; // between a time and its double
   private static final int DOUBLINGS = 28; // up to four minutes
 
-  private final AtomicLongArray counts = new AtomicLongArray(STEPS * DOUBLINGS);
+  private final LongAdder[] counts =
+      Stream.generate(LongAdder::new).limit(STEPS * DOUBLINGS).toArray(LongAdder[]::new);
+  private final LongAdder sum = new LongAdder();
 
   void add(long nanos) {
-    counts.incrementAndGet(indexOf(TimeUnit.NANOSECONDS.toMicros(nanos)));
+    add(nanos, 1);
+  }
+
+  /** Adds several answers that took the same time. */
+  public void add(long nanos, int answers) {
+    counts[indexOf(TimeUnit.NANOSECONDS.toMicros(nanos))].add(answers);
+    sum.add(nanos * answers);
   }
 
   /** A reading of all buckets. */
   public Counts counts() {
-    long[] copy = new long[counts.length()];
-    for (int i = 0; i < copy.length; i++) {
-      copy[i] = counts.get(i);
-    }
-    return new Counts(copy);
+    return new Counts(Stream.of(counts).mapToLong(LongAdder::sum).toArray(), sum.sum());
   }
 
   /** The number of answers in each bucket. */
   public static final class Counts {
     private final long[] counts;
+    private final long nanos;
 
-    private Counts(long[] counts) {
+    private Counts(long[] counts, long nanos) {
       this.counts = counts;
+      this.nanos = nanos;
+    }
+
+    /** The number of answers. */
+    public long total() {
+      return LongStream.of(counts).sum();
+    }
+
+    /** The sum of their latencies. */
+    public long nanos() {
+      return nanos;
+    }
+
+    /** The number of answers that took less than {@code micros}, which is a power of two. */
+    public long below(long micros) {
+      return LongStream.of(counts).limit(indexOf(micros)).sum();
+    }
+
+    public Counts plus(Counts other) {
+      return with(other, 1);
     }
 
     /** The answers since an earlier reading. */
     public Counts since(Counts earlier) {
-      long[] later = counts.clone();
-      for (int i = 0; i < later.length; i++) {
-        later[i] -= earlier.counts[i];
-      }
-      return new Counts(later);
+      return with(earlier, -1);
+    }
+
+    private Counts with(Counts other, int sign) {
+      long[] sums = new long[counts.length];
+      Arrays.setAll(sums, i -> counts[i] + sign * other.counts[i]);
+      return new Counts(sums, nanos + sign * other.nanos);
     }
 
     /** The latency at a quantile, such as 0.99; zero if there are no answers. */
     public Duration within(double part) {
-      long left = (long) Math.ceil(LongStream.of(counts).sum() * part);
+      long left = (long) Math.ceil(total() * part);
       int index = 0;
       while (left > 0) {
         left -= counts[index++];

@@ -43,6 +43,7 @@ final class History {
   private int count;
   private long bytes;
   private long first;
+  private long expired; // keys, also those whose changes were dropped
   private long lastRemoval; // no key was removed after this revision
   private final TreeMap<Long, Long> skips = new TreeMap<>(); // the first and the last position
 
@@ -66,8 +67,13 @@ final class History {
     ring[place] = change.cell();
     causes[place] = ofChange;
     count++;
+    expired += ofChange.contains(Cause.EXPIRED) ? 1 : 0;
     lastRemoval = change.isRemoval() ? change.revision() : lastRemoval;
     bytes += weight(count - 1);
+  }
+
+  long expired() {
+    return expired;
   }
 
   /** The log has skipped these positions, both inclusive. */

@@ -18,6 +18,7 @@ import dev.memdi.store.waiting.WaitedKeys;
 import dev.memdi.table.MemoryTable;
 import dev.memdi.table.StoredValue;
 import dev.memdi.table.Table;
+import dev.memdi.table.TtlCounts;
 import dev.memdi.table.layered.Delta;
 import dev.memdi.table.layered.LayeredTable;
 import java.util.ArrayList;
@@ -182,6 +183,15 @@ public final class StateMachine implements WaitedKeys.Source {
 
   public long keys() {
     return table.count();
+  }
+
+  public TtlCounts ttls() {
+    return table.ttls();
+  }
+
+  /** The number of keys that expired in the entries that this object has applied. */
+  public long expired() {
+    return history.expired();
   }
 
   /** The bytes of all keys and values. */

@@ -114,6 +114,7 @@ public final class MemoryTable extends Table {
     footprint = 0;
     trees.keys.scan(stored -> {
       footprint += HeapUse.of(stored);
+      ttls().replace(null, stored);
       if (stored.nextDeadline() != StoredValue.NO_DEADLINE) {
         deadlines.add(stored.key().array(), stored.nextDeadline());
       }

@@ -37,6 +37,7 @@ public abstract class Table implements WritableTable {
   public record Cached(OrderedCells keys, @Nullable OrderedCells elements) {}
 
   private final Deadlines deadlines;
+  private final TtlCounts ttls = new TtlCounts();
   private long nextDeadline = StoredValue.NO_DEADLINE; // cached, since every command needs it
 
   protected Table(Deadlines deadlines) {
@@ -44,6 +45,10 @@ public abstract class Table implements WritableTable {
   }
 
   public abstract long count();
+
+  public TtlCounts ttls() {
+    return ttls;
+  }
 
   /** The bytes of all keys, elements and values. */
   public abstract long bytes();
@@ -81,6 +86,7 @@ public abstract class Table implements WritableTable {
   @Override
   public @Nullable StoredValue put(byte[] key, StoredValue stored) {
     StoredValue before = putKey(key, stored);
+    ttls.replace(before, stored);
     long was = before == null ? StoredValue.NO_DEADLINE : before.nextDeadline();
     long next = stored.nextDeadline();
     if (was != next) {
@@ -98,6 +104,7 @@ public abstract class Table implements WritableTable {
     byte[] bytes = key.bytes().array();
     StoredValue before = removeKey(bytes);
     if (before != null) {
+      ttls.replace(before, null);
       unschedule(bytes, before.nextDeadline());
     }
     return before;
@@ -106,6 +113,7 @@ public abstract class Table implements WritableTable {
   /** Replaces the contents by those of a view of the same kind of table. */
   public void restore(View view) {
     deadlines.clear();
+    ttls.restore(List.of());
     replace(view, deadlines);
     nextDeadline = deadlines.next();
   }
@@ -217,7 +225,7 @@ public abstract class Table implements WritableTable {
     }
   }
 
-  private static int databaseOf(StoredValue stored) {
+  static int databaseOf(StoredValue stored) {
     return stored.startsWith(Database.MARK) ? Database.of(new Key(stored.key())) : 0;
   }
 

@@ -98,11 +98,12 @@ public final class LayeredTable extends Table {
     LayeredView other = (LayeredView) view;
     store.restore(other.delta());
     size = other.keySize();
+    ttls().restore(other.ttls());
     elements.restore(other.elementSize());
   }
 
   private List<Long> counters() {
-    return LayeredView.counters(size, elements.total());
+    return LayeredView.counters(size, elements.total(), ttls().toList());
   }
 
   private static final class Builder implements TableBuilder {
@@ -129,6 +130,7 @@ public final class LayeredTable extends Table {
     private void write(List<StoredValue> keys, List<StoredValue> elements) {
       for (StoredValue stored : keys) {
         table.keys.write(stored);
+        table.ttls().replace(null, stored);
         table.size = table.size.replacing(null, stored);
         if (stored.nextDeadline() != StoredValue.NO_DEADLINE) {
           deadlines.add(stored.key().array(), stored.nextDeadline());

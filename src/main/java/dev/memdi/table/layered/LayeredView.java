@@ -4,6 +4,7 @@ import dev.memdi.table.OrderedCells;
 import dev.memdi.table.Pieces;
 import dev.memdi.table.Table;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The contents of a {@link LayeredTable} at one moment. Its reads wait for the disk. */
 public final class LayeredView implements Table.View {
@@ -19,8 +20,9 @@ public final class LayeredView implements Table.View {
   }
 
   /** The counters of a table's delta. */
-  static List<Long> counters(Size keys, Size elements) {
-    return List.of(keys.count(), keys.weight(), elements.count(), elements.weight());
+  static List<Long> counters(Size keys, Size elements, List<Long> ttls) {
+    var sizes = Stream.of(keys.count(), keys.weight(), elements.count(), elements.weight());
+    return Stream.concat(sizes, ttls.stream()).toList();
   }
 
   public Delta delta() {
@@ -29,6 +31,10 @@ public final class LayeredView implements Table.View {
 
   Size keySize() {
     return new Size(delta().counters().get(0), delta().counters().get(1));
+  }
+
+  List<Long> ttls() {
+    return delta().counters().subList(4, delta().counters().size());
   }
 
   Size elementSize() {

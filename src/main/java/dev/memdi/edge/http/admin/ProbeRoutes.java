@@ -1,6 +1,7 @@
 package dev.memdi.edge.http.admin;
 
 import dev.memdi.access.Need;
+import dev.memdi.edge.http.route.HttpBackend;
 import dev.memdi.edge.http.route.Problem;
 import dev.memdi.edge.http.route.ProblemType;
 import dev.memdi.edge.http.route.Rejection;
@@ -9,6 +10,12 @@ import dev.memdi.edge.http.route.Route;
 import dev.memdi.json.StatusJson;
 import dev.memdi.routing.Administration;
 import dev.memdi.routing.Probe;
+import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
+import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
+import io.micrometer.core.instrument.binder.jvm.JvmThreadMetrics;
+import io.micrometer.core.instrument.binder.system.FileDescriptorMetrics;
+import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
+import io.micrometer.core.instrument.binder.system.UptimeMetrics;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -16,6 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import org.apache.pekko.http.javadsl.model.ContentType;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
@@ -99,8 +107,26 @@ public final class ProbeRoutes {
     return AdminRoute.json(200, new StatusJson.Probe(status));
   }
 
+  /** The first scrape adds the JVM's figures, since loading JMX would delay each start. */
+  private synchronized String scrape(HttpBackend backend) {
+    if (meters.find("jvm.memory.used").meter() == null) {
+      JvmGcMetrics collections = new JvmGcMetrics();
+      Stream.of(
+              new JvmMemoryMetrics(),
+              new JvmThreadMetrics(),
+              new ProcessorMetrics(),
+              new UptimeMetrics(),
+              new FileDescriptorMetrics(),
+              collections)
+          .forEach(binder -> binder.bindTo(meters));
+      var _ = backend.system().getWhenTerminated().thenRun(collections::close);
+    }
+    return meters.scrape();
+  }
+
   private CompletionStage<HttpResponse> metrics(RequestContext context) {
-    return CompletableFuture.supplyAsync(meters::scrape, context.backend().executor())
+    HttpBackend backend = context.backend();
+    return CompletableFuture.supplyAsync(() -> scrape(backend), backend.executor())
         .thenApply(text ->
             HttpResponse.create()
                 .withEntity(

@@ -1,0 +1,152 @@
+package dev.memdi.admin;
+
+import dev.memdi.api.Keyspace;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Request;
+import dev.memdi.routing.ForwardingRouter;
+import dev.memdi.routing.Latencies;
+import dev.memdi.routing.Router;
+import dev.memdi.routing.Routers;
+import java.time.Duration;
+import java.util.EnumMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Extension;
+import org.apache.pekko.actor.typed.ExtensionId;
+
+/**
+ * The counters and latencies of one node since its start, for {@code INFO}, {@code /metrics} and
+ * the console. They only grow: subtract two snapshots for an interval. Thread-safe.
+ */
+public final class NodeStatistics implements Extension {
+  private static final ExtensionId<NodeStatistics> ID =
+      new ExtensionId<>() {
+        @Override
+        public NodeStatistics createExtension(ActorSystem<?> system) {
+          return new NodeStatistics();
+        }
+      };
+
+  /** The way by which a request has reached the node. */
+  public enum Protocol {
+    REDIS,
+    HTTP,
+    GRPC,
+    JAVA;
+
+    public String label() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  /**
+   * All figures at the time {@code nanos} of {@link System#nanoTime}. Only the leader of a shard
+   * counts its expired and evicted keys, so the figures of all nodes can be added.
+   */
+  public record Snapshot(
+      long nanos,
+      Map<Protocol, Latencies.Counts> latencies,
+      long hits,
+      long misses,
+      long expired,
+      long evicted) {
+    /** The latencies of all protocols together. */
+    public Latencies.Counts all() {
+      return latencies.values().stream().reduce(Latencies.Counts::plus).orElseThrow();
+    }
+  }
+
+  private final Map<Protocol, Latencies> latencies = new EnumMap<>(Protocol.class);
+  private final LongAdder hits = new LongAdder();
+  private final LongAdder misses = new LongAdder();
+  private final long startedAt = System.nanoTime();
+  private volatile KeyCounts keys = new KeyCounts() {};
+
+  /** The figures of the node's replicas. */
+  public interface KeyCounts {
+    default long expired() {
+      return 0;
+    }
+
+    default long evicted() {
+      return 0;
+    }
+
+    /** The number of keys with a TTL in one database of a keyspace. */
+    default long withTtl(Keyspace keyspace, int database) {
+      return 0;
+    }
+  }
+
+  private NodeStatistics() {
+    Stream.of(Protocol.values()).forEach(protocol -> latencies.put(protocol, new Latencies()));
+  }
+
+  public static NodeStatistics of(ActorSystem<?> system) {
+    return ID.apply(system);
+  }
+
+  public void countKeysBy(KeyCounts replicas) {
+    keys = replicas;
+  }
+
+  public KeyCounts keys() {
+    return keys;
+  }
+
+  public Duration uptime() {
+    return Duration.ofNanos(System.nanoTime() - startedAt);
+  }
+
+  public Snapshot snapshot() {
+    Map<Protocol, Latencies.Counts> counts = new EnumMap<>(Protocol.class);
+    latencies.forEach((protocol, each) -> counts.put(protocol, each.counts()));
+    return new Snapshot(
+        System.nanoTime(), counts, hits.sum(), misses.sum(), keys.expired(), keys.evicted());
+  }
+
+  void add(Protocol protocol, long nanos, int requests, int found, int missed) {
+    Objects.requireNonNull(latencies.get(protocol)).add(nanos, requests);
+    if (found > 0) {
+      hits.add(found);
+    }
+    if (missed > 0) {
+      misses.add(missed);
+    }
+  }
+
+  /** Wraps the routers of a protocol whose requests come one by one, to count each of them. */
+  public Routers measuring(Protocol protocol, Routers routers) {
+    return routers.with(router ->
+        new ForwardingRouter() {
+          @Override
+          protected Router delegate() {
+            return router;
+          }
+
+          @Override
+          public void submit(Request request, Consumer<Outcome> whenDone) {
+            router.submit(request, counting(protocol, request, whenDone));
+          }
+
+          @Override
+          public void submit(int shard, Request request, Consumer<Outcome> whenDone) {
+            router.submit(shard, request, counting(protocol, request, whenDone));
+          }
+        });
+  }
+
+  private Consumer<Outcome> counting(Protocol protocol, Request request, Consumer<Outcome> then) {
+    RequestTally tally = new RequestTally(this, protocol);
+    tally.close(); // so the request counts before its client has the answer
+    return outcome -> {
+      tally.answered(request.operation(), outcome);
+      then.accept(outcome);
+    };
+  }
+}

@@ -1,0 +1,93 @@
+package dev.memdi.admin;
+
+import dev.memdi.admin.NodeStatistics.Protocol;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.ReplyValue;
+import dev.memdi.api.Result;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Counts requests that have arrived together. It uses plain fields, and adds them to the {@link
+ * NodeStatistics} at once, so that a single request costs no clock reading and no atomic operation.
+ */
+public final class RequestTally {
+  private final NodeStatistics node;
+  private final Protocol protocol;
+  private final long began;
+  private @Nullable Thread owner = Thread.currentThread(); // null when closed
+  private int requests;
+  private int hits;
+  private int misses;
+
+  public RequestTally(NodeStatistics node, Protocol protocol) {
+    this(node, protocol, System.nanoTime());
+  }
+
+  private RequestTally(NodeStatistics node, Protocol protocol, long began) {
+    this.node = node;
+    this.protocol = protocol;
+    this.began = began;
+  }
+
+  /** Counts a request on any thread. After {@link #close}, it is timed by itself. */
+  @SuppressWarnings("ReferenceEquality") // threads
+  public void answered(Operation operation, Outcome outcome) {
+    if (owner != Thread.currentThread()) {
+      RequestTally late = new RequestTally(node, protocol, began);
+      late.answered(operation, outcome);
+      late.close();
+      return;
+    }
+    requests++;
+    if (operation instanceof Operation.Read) {
+      read(outcome);
+    }
+  }
+
+  /** Counts the hits and misses of a read. A number does not show whether its key exists. */
+  public void read(Outcome outcome) {
+    if (outcome instanceof Outcome.Done done) {
+      read(done.result());
+    }
+  }
+
+  private void read(Result result) {
+    if (result instanceof Result.Found) { // most reads, and faster than the switch
+      hits++;
+      return;
+    }
+    switch (result) {
+      case Result.Missing _, Result.Replied(ReplyValue.Null _) -> misses++;
+      case Result.Many many -> many.results().forEach(this::read);
+      case Result.Versions versions -> count(versions.versions());
+      case Result.Elements elements -> count(elements.elements());
+      case Result.Replied(ReplyValue.Aggregate aggregate) -> count(aggregate.items());
+      case Result.Replied(ReplyValue.Bulk _), Result.Replied(ReplyValue.Real _) -> hits++;
+      default -> {}
+    }
+  }
+
+  private void count(List<?> found) {
+    hits += found.isEmpty() ? 0 : 1;
+    misses += found.isEmpty() ? 1 : 0;
+  }
+
+  public long elapsedNanos() {
+    return System.nanoTime() - began;
+  }
+
+  /** Ends the tally with the requests that were {@link #answered} so far. */
+  public void close() {
+    close(requests, requests == 0 ? 0 : elapsedNanos());
+  }
+
+  /** Ends the tally with a number of requests, each of which took {@code nanos}. */
+  public void close(int answered, long nanos) {
+    owner = null;
+    if (answered > 0) {
+      node.add(protocol, nanos, answered, hits, misses);
+    }
+  }
+}

@@ -1,0 +1,61 @@
+package dev.memdi.metrics;
+
+import dev.memdi.admin.NodeStatistics;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.prometheus.metrics.model.registry.MultiCollector;
+import io.prometheus.metrics.model.snapshots.ClassicHistogramBuckets;
+import io.prometheus.metrics.model.snapshots.CounterSnapshot;
+import io.prometheus.metrics.model.snapshots.HistogramSnapshot;
+import io.prometheus.metrics.model.snapshots.Labels;
+import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+import java.util.stream.LongStream;
+
+/** Shows the {@link NodeStatistics} to Prometheus. */
+public final class NodeMeters {
+  private static final String DURATION = "memdi_request_duration_seconds";
+
+  /** The upper bounds of the buckets: powers of two, from 16 µs to 17 s. */
+  private static final long[] MICROS = LongStream.rangeClosed(4, 24).map(n -> 1L << n).toArray();
+
+  private NodeMeters() {}
+
+  public static void register(NodeStatistics node, PrometheusMeterRegistry meters) {
+    MultiCollector collector =
+        () -> {
+          NodeStatistics.Snapshot now = node.snapshot();
+          return MetricSnapshots.of(
+              durations(now),
+              counter("memdi_keyspace_hits", "Reads that found their key", now.hits()),
+              counter("memdi_keyspace_misses", "Reads that found nothing", now.misses()),
+              counter("memdi_expired_keys", "Keys whose TTL has ended", now.expired()),
+              counter("memdi_evicted_keys", "Keys that were removed to make room", now.evicted()));
+        };
+    meters.getPrometheusRegistry().register(collector);
+  }
+
+  private static CounterSnapshot counter(String name, String help, long value) {
+    var point = CounterSnapshot.CounterDataPointSnapshot.builder().value((double) value).build();
+    return CounterSnapshot.builder().name(name).help(help).dataPoint(point).build();
+  }
+
+  private static HistogramSnapshot durations(NodeStatistics.Snapshot now) {
+    var all = HistogramSnapshot.builder().name(DURATION).help("Requests, until their answer");
+    now.latencies()
+        .forEach((protocol, counts) -> {
+          var buckets = ClassicHistogramBuckets.builder();
+          long before = 0;
+          for (long micros : MICROS) {
+            buckets.bucket(micros / 1e6, counts.below(micros) - before);
+            before = counts.below(micros);
+          }
+          buckets.bucket(Double.POSITIVE_INFINITY, counts.total() - before);
+          all.dataPoint(
+              HistogramSnapshot.HistogramDataPointSnapshot.builder()
+                  .labels(Labels.of("protocol", protocol.label()))
+                  .classicHistogramBuckets(buckets.build())
+                  .sum(counts.nanos() / 1e9)
+                  .build());
+        });
+    return all.build();
+  }
+}
