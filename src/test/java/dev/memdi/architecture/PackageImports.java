@@ -23,7 +23,8 @@ record PackageImports(String name, List<String> mayImport) {
           row("lua"),
           row("script", "api", "access", "command", "lua"),
           row("engine"),
-          row("command", "api"),
+          row("rdb", "api"),
+          row("command", "api", "rdb"),
           row("json", "api"),
           row("config", "api"),
           row("access", "api", "config"),
@@ -91,6 +92,7 @@ record PackageImports(String name, List<String> mayImport) {
               "json",
               "access", // the file of users, which nodes read and the command writes
               "compression",
+              "rdb",
               "config", // a backup is fsynced like the other files that must last
               "client",
               "tls"), // the REPL speaks through the Java client

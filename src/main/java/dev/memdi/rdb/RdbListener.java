@@ -1,0 +1,25 @@
+package dev.memdi.rdb;
+
+import dev.memdi.api.Bytes;
+import java.io.IOException;
+
+/** Takes the contents of an RDB file in their order, also keys and fields that have expired. */
+public interface RdbListener {
+  void key(RdbKey key) throws IOException;
+
+  /** A part of the last key's value. A key without any is empty, and so does not exist. */
+  void piece(Piece piece) throws IOException;
+
+  default void endOfKey() throws IOException {}
+
+  /** A fact about the file, such as {@code redis-ver} or {@code repl-offset}. */
+  default void aux(Bytes name, Bytes value) throws IOException {}
+
+  /** The code of a library of functions. */
+  default void library(Bytes code) throws IOException {}
+
+  /** The reader has skipped a key of a type that memdi lacks. It goes on if this returns. */
+  default void unsupported(RdbException why) throws IOException {
+    throw why;
+  }
+}

@@ -1,0 +1,253 @@
+package dev.memdi.rdb;
+
+import dev.memdi.api.Bytes;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
+import java.util.regex.Pattern;
+import java.util.zip.CheckedInputStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads what Redis and Valkey write, with bounded memory. New versions of the format add codes and
+ * keep the old ones, so it tries any version, and stops at a code that it does not know.
+ */
+public final class RdbReader {
+  private static final Pattern HEADER = Pattern.compile("REDIS0\\d{3}|VALKEY\\d{3}");
+  private static final int HEADER_BYTES = 9;
+  private static final int FIRST_WITH_CHECKSUM = 5;
+
+  /** A payload ends with its version and its checksum. */
+  private static final int FOOTER_BYTES = Short.BYTES + Long.BYTES;
+
+  private static final int HIGHEST_PAYLOAD_VERSION = 99;
+
+  /** The ID of a module's type has nine of these, and then ten bits of a version. */
+  private static final String MODULE_LETTERS =
+      "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
+
+  private final Crc64 checksum = new Crc64();
+  private final RdbInput in;
+  private final RdbListener listener;
+  private final ValueReader values;
+  private int version;
+  private long database;
+  private long expiresAt = RdbKey.NEVER;
+  private @Nullable Bytes key; // the one that is being read, or else the previous one
+  private long databaseOfKey;
+  private boolean isInKey;
+
+  private RdbReader(InputStream source, RdbListener listener) {
+    this.in = new RdbInput(new CheckedInputStream(source, checksum), Long.MAX_VALUE);
+    this.listener = listener;
+    this.values = new ValueReader(in, listener);
+  }
+
+  /** Whether data that starts with these six or more bytes claims to be an RDB file. */
+  public static boolean isRdb(byte[] start) {
+    String text = new String(start, StandardCharsets.ISO_8859_1);
+    return text.startsWith("REDIS0") || text.startsWith("VALKEY");
+  }
+
+  /**
+   * Reads a file, and not one byte more. The checksum is at its end, so the listener may have got
+   * damaged data by the time that this throws an {@link RdbException}.
+   *
+   * @param source should have a buffer
+   * @return the number of bytes
+   */
+  public static long read(InputStream source, RdbListener listener) throws IOException {
+    RdbReader reader = new RdbReader(source, listener);
+    try {
+      reader.file();
+    } catch (BadData bad) {
+      throw reader.located(String.valueOf(bad.getMessage()));
+    }
+    return reader.checksum.count();
+  }
+
+  /** Whether a payload of {@code DUMP} has a plausible version, and the right checksum. */
+  public static boolean isIntact(Bytes payload) {
+    if (payload.length() < FOOTER_BYTES) {
+      return false;
+    }
+    Crc64 actual = new Crc64();
+    actual.update(payload.array(), 0, payload.length() - Long.BYTES);
+    ByteBuffer footer = footer(payload);
+    return footer.getChar() <= HIGHEST_PAYLOAD_VERSION && footer.getLong() == actual.getValue();
+  }
+
+  /** Reads a payload of {@code DUMP}, as a key of database 0 without a TTL. */
+  public static void readDump(Bytes payload, Bytes key, RdbListener listener) throws IOException {
+    if (!isIntact(payload)) {
+      throw new RdbException(
+          "the payload has a wrong version or checksum", "key '%s'".formatted(key));
+    }
+    readIntactDump(payload, key, Long.MAX_VALUE, listener);
+  }
+
+  /** Reads a payload that {@link #isIntact}, if its compressed strings expand to so many bytes. */
+  public static void readIntactDump(Bytes payload, Bytes key, long mostBytes, RdbListener listener)
+      throws IOException {
+    var body = new ByteArrayInputStream(payload.array(), 0, payload.length() - FOOTER_BYTES);
+    RdbReader reader = new RdbReader(body, listener);
+    reader.version = footer(payload).getChar();
+    reader.in.limitDecompression(mostBytes);
+    try {
+      int code = reader.in.next();
+      if (code == Codes.KEY_METADATA_OR_SLOT_IMPORT && !reader.isValkey()) {
+        reader.skipKeyMetadata();
+        code = reader.in.next();
+      }
+      reader.value(code, key);
+    } catch (BadData bad) {
+      throw reader.located(String.valueOf(bad.getMessage()));
+    }
+  }
+
+  private static ByteBuffer footer(Bytes payload) {
+    return ByteBuffer.wrap(payload.array(), payload.length() - FOOTER_BYTES, FOOTER_BYTES)
+        .order(ByteOrder.LITTLE_ENDIAN);
+  }
+
+  private void file() throws IOException {
+    String header = new String(in.bytes(HEADER_BYTES), StandardCharsets.ISO_8859_1);
+    if (!HEADER.matcher(header).matches()) {
+      throw new BadData("this is not an RDB file: it starts with neither REDIS nor VALKEY");
+    }
+    version = Integer.parseInt(header.substring(HEADER_BYTES - 3));
+    for (int code = in.next(); code != Codes.END; code = in.next()) {
+      record(code);
+    }
+    long actual = checksum.getValue();
+    long stored = version < FIRST_WITH_CHECKSUM ? 0 : in.littleEndian(8);
+    // A server with "rdbchecksum no" writes 0.
+    BadData.check(stored == 0 || stored == actual, "the checksum is wrong, so any key may be");
+  }
+
+  private void record(int code) throws IOException {
+    switch (code) {
+      case Codes.DATABASE -> database = in.length();
+      case Codes.EXPIRY_MILLIS -> expiresAt = Math.max(0, in.littleEndian(8));
+      case Codes.EXPIRY_SECONDS -> expiresAt = 1000 * in.littleEndian(4);
+      case Codes.AUX -> listener.aux(in.string(), in.string());
+      case Codes.LIBRARY -> listener.library(in.string());
+      case Codes.DATABASE_SIZES -> in.skipNumbers(2);
+      case Codes.SLOT_SIZES -> in.skipNumbers(3);
+      case Codes.IDLE_TIME -> in.skipNumbers(1);
+      case Codes.FREQUENCY -> {
+        var _ = in.next();
+      }
+      case Codes.MODULE_AUX -> {
+        in.skipNumbers(1); // the module
+        skipModuleData();
+      }
+      case Codes.KEY_METADATA_OR_SLOT_IMPORT -> {
+        if (isValkey()) {
+          skipSlotImport();
+        } else {
+          skipKeyMetadata();
+        }
+      }
+      default -> value(code, in.string());
+    }
+  }
+
+  private void value(int code, Bytes name) throws IOException {
+    key = name;
+    databaseOfKey = database;
+    isInKey = true;
+    String type = ValueReader.typeOf(code, isValkey());
+    if (type != null) {
+      listener.key(new RdbKey(database, name, type, expiresAt));
+      values.read(code);
+      listener.endOfKey();
+    } else if (code == Codes.MODULE) {
+      RdbException why = lacks("the type '%s' of a module".formatted(moduleType(in.number())));
+      skipModuleData();
+      listener.unsupported(why);
+    } else if (code == Codes.ARRAY && !isValkey()) {
+      RdbException why = lacks("the type 'array'");
+      skipArray();
+      listener.unsupported(why);
+    } else {
+      throw new BadData(
+          "type %d of RDB version %d is unknown: the data is damaged, or needs a newer memdi"
+              .formatted(code, version));
+    }
+    isInKey = false;
+    expiresAt = RdbKey.NEVER;
+  }
+
+  private RdbException lacks(String type) {
+    return located("it has " + type + ", which memdi does not have");
+  }
+
+  private static String moduleType(long id) {
+    StringBuilder name = new StringBuilder();
+    for (int shift = 58; shift >= 10; shift -= 6) {
+      name.append(MODULE_LETTERS.charAt((int) (id >>> shift) & 0x3f));
+    }
+    return name.toString();
+  }
+
+  /** Each item that a module has saved has a tag in front. */
+  private void skipModuleData() throws IOException {
+    for (int tag = in.next(); tag != 0; tag = in.next()) {
+      switch (tag) {
+        case 1, 2 -> in.skipNumbers(1);
+        case 3, 4 -> {
+          var _ = in.bytes(tag == 3 ? Float.BYTES : Double.BYTES);
+        }
+        case 5 -> in.skipString();
+        default -> throw BadData.damaged("the data of a module has an unknown tag");
+      }
+    }
+  }
+
+  /** Skips what modules have attached to the next key. */
+  private void skipKeyMetadata() throws IOException {
+    for (long classes = in.length(); classes > 0; classes--) {
+      var _ = in.bytes(4);
+      skipModuleData();
+    }
+  }
+
+  private void skipSlotImport() throws IOException {
+    in.skipString();
+    for (long ranges = in.length(); ranges > 0; ranges--) {
+      in.skipNumbers(2);
+    }
+  }
+
+  private void skipArray() throws IOException {
+    long count = in.length();
+    in.skipNumbers(in.number() == 0 ? 0 : 1); // the index of the next insert, if it has one
+    for (; count > 0; count--) {
+      in.skipNumbers(1); // the index
+      long tag = in.number();
+      if (tag == 1 || tag == 2) {
+        var _ = in.bytes(8); // an integer or a double
+      } else {
+        in.skipString();
+      }
+    }
+  }
+
+  private boolean isValkey() {
+    return version >= Codes.VALKEY_9;
+  }
+
+  private RdbException located(String reason) {
+    String offset = "offset " + checksum.count();
+    return new RdbException(
+        reason,
+        key == null
+            ? offset + ", before the first key"
+            : "%skey '%s' of database %d, %s"
+                .formatted(isInKey ? "" : "after ", key, databaseOfKey, offset));
+  }
+}
