@@ -11,6 +11,9 @@ public interface LeaderlessReport {
   /** The numbers of its partitions. */
   List<Integer> partitions();
 
+  /** The number of its keys with a TTL; an estimate if this node lacks partitions. */
+  long withTtl();
+
   /** Whether some node has no replica of some partition. */
   boolean isSpread();
 

@@ -104,6 +104,9 @@ public interface NodeReport {
   /** A partition of a leaderless keyspace begins to get data that it lacks, or has all. */
   default void catchesUp(String keyspace, boolean catchesUp) {}
 
+  /** Counts an expired key of a leaderless keyspace. */
+  default void keyExpired() {}
+
   /** A write of this node was replaced by another one of the same time. */
   default void replaced(Status.Loss write) {}
 

@@ -86,7 +86,7 @@ public final class RequestTally {
   /** Ends the tally with a number of requests, each of which took {@code nanos}. */
   public void close(int answered, long nanos) {
     owner = null;
-    if (answered > 0) {
+    if (answered + hits + misses > 0) {
       node.add(protocol, nanos, answered, hits, misses);
     }
   }

@@ -34,7 +34,7 @@ public final class StepAnswers {
     return to - from;
   }
 
-  private Outcome outcome(int step) {
+  public Outcome outcome(int step) {
     return outcomes[from + Objects.checkIndex(step, size())];
   }
 

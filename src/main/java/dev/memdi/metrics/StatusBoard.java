@@ -359,7 +359,18 @@ public final class StatusBoard implements ReplicaListener, NodeReport, NodeStati
   }
 
   @Override
+  public void keyExpired() {
+    expired.increment();
+  }
+
+  @Override
   public long withTtl(Keyspace keyspace, int database) {
+    if (keyspace.isLeaderless()) {
+      return leaderless().stream()
+          .filter(each -> each.keyspace().equals(keyspace.name()))
+          .mapToLong(LeaderlessReport::withTtl)
+          .sum();
+    }
     return IntStream.range(keyspace.first(), keyspace.end())
         .mapToLong(shard -> board(shard).ttls().in(database))
         .sum();

@@ -133,8 +133,13 @@ final class TwinShards {
     assertThat(StateMachines.digest(layered.state)).isEqualTo(StateMachines.digest(memory.state));
   }
 
-  private static List<Long> sizes(StateMachine state) {
-    return List.of(state.appliedIndex(), state.keys(), state.bytes(), state.nextDeadline());
+  private static List<Object> sizes(StateMachine state) {
+    return List.of(
+        state.appliedIndex(),
+        state.keys(),
+        state.bytes(),
+        state.nextDeadline(),
+        state.ttls().toList());
   }
 
   static List<Bytes> chunks(ShardSnapshot snapshot) {

@@ -68,6 +68,8 @@ class TablePropertyTest {
     assertThat(checked.due(shardTime, Integer.MAX_VALUE)).isEqualTo(due);
     assertThat(checked.due(shardTime, 3)).isEqualTo(due.subList(0, Math.min(3, due.size())));
 
+    assertThat(checked.ttls().in(0))
+        .isEqualTo(model.values().stream().filter(StoredValue::hasDeadline).count());
     Bytes prefix = near.bytes();
     long dueBelow = due.stream().filter(key -> key.bytes().startsWith(prefix)).count();
     assertThat(checked.countDue(prefix, shardTime)).isEqualTo(dueBelow);

@@ -8,6 +8,7 @@ import dev.memdi.command.CommandException;
 import dev.memdi.command.StepAnswers;
 import dev.memdi.edge.resp.client.Client;
 import dev.memdi.edge.resp.client.ClientStats;
+import dev.memdi.edge.resp.dispatch.BatchRecord;
 import dev.memdi.edge.resp.dispatch.Command;
 import dev.memdi.edge.resp.dispatch.CommandDispatcher;
 import dev.memdi.edge.resp.dispatch.RespBackend;
@@ -59,6 +60,8 @@ final class CommandPipeline {
   private boolean flushing; // a flush is scheduled
   private long batches; // completed ones
   private int usualBytes; // size of the last replies
+  private int usualCommands; // in the last batch
+  private BatchRecord record; // of the latest batch
 
   /** {@code whenDone} runs after each batch, unless the connection has closed. */
   CommandPipeline(
@@ -72,6 +75,7 @@ final class CommandPipeline {
     this.inbox = inbox;
     this.context = context;
     this.whenDone = whenDone;
+    this.record = new BatchRecord(backend, client, 0);
     this.maxBatchBytes = backend.settings().node().resp().inFlightBytes();
   }
 
@@ -101,6 +105,7 @@ final class CommandPipeline {
   /** Starts the next batch. The queue must not be empty. */
   void startBatch() {
     busy = true;
+    record = new BatchRecord(backend, client, usualCommands);
     CommandBatch batch = new CommandBatch(client.router(), client.options());
     Router.@Nullable Glance[] glances = new Router.Glance[client.router().shards()];
     ReplyWriter out =
@@ -123,6 +128,7 @@ final class CommandPipeline {
       }
       inbox.removeFirst();
       taken++;
+      record.add(found.orElse(null), request);
       client
           .stats()
           .recordCommand(found.isEmpty() ? ClientStats.NO_COMMAND : found.get().name(), now);
@@ -180,7 +186,12 @@ final class CommandPipeline {
             options.timeout(),
             outcome -> onThread(context, () -> unblock(keyed, outcome, out)));
     // only a connection that is read notices that its client has gone
-    call.whenWaiting(() -> onThread(context, () -> context.channel().config().setAutoRead(true)));
+    BatchRecord own = record;
+    call.whenWaiting(() -> {
+      own.waits();
+      onThread(context, () -> context.channel().config().setAutoRead(true));
+    });
+    own.monitor(_ -> client.database());
     unanswered = 1;
     client.stats().setBlocking(Optional.of(call));
     client.router().block(call);
@@ -210,6 +221,7 @@ final class CommandPipeline {
     Outcome outcome =
         waiting.isEmpty() && !coordinated ? glance(keyed.steps(), batch.options(), glances) : null;
     if (outcome != null) {
+      record.read(outcome);
       writeReply(keyed.replyTo(new StepAnswers(outcome)), out);
       return;
     }
@@ -218,7 +230,7 @@ final class CommandPipeline {
       waiting.add(() -> Reply.error(CommandException.line(refusal.get())));
     } else {
       int number = coordinated ? batch.addForCoordinator(keyed.steps()) : batch.add(keyed.steps());
-      waiting.add(() -> keyed.replyTo(batch.answers(number)));
+      waiting.add(() -> record.replyTo(keyed, batch.answers(number)));
     }
   }
 
@@ -291,11 +303,15 @@ final class CommandPipeline {
     busy = false;
     batches++;
     backend.clients().count(requests);
-    if (!context.channel().isActive()) {
-      return;
+    boolean open = context.channel().isActive();
+    for (int i = 0; open && i < waiting.size(); i++) {
+      writeReply(waiting.get(i), out);
     }
-    for (Supplier<Reply> reply : waiting) {
-      writeReply(reply, out);
+    usualCommands = requests;
+    record.monitor(_ -> client.database());
+    record.finish(true);
+    if (!open) {
+      return;
     }
     batchSize.adapt(out.length());
     usualBytes = Math.min(out.length(), LARGE);
@@ -328,8 +344,10 @@ final class CommandPipeline {
 
   private void writeReply(Reply reply, ReplyWriter out) {
     out.setVersion(client.version());
+    int before = out.length();
     if (client.wantsNextReply() || reply instanceof Reply.Pushed) {
       reply.write(out);
     }
+    record.replied(reply, out.length() - before);
   }
 }

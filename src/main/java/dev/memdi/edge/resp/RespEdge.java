@@ -2,6 +2,7 @@ package dev.memdi.edge.resp;
 
 import dev.memdi.access.Access;
 import dev.memdi.admin.EdgeFindings;
+import dev.memdi.admin.NodeStatistics;
 import dev.memdi.api.Clock;
 import dev.memdi.api.NodeId;
 import dev.memdi.config.LiveSettings;
@@ -13,9 +14,12 @@ import dev.memdi.edge.resp.client.SessionNumbers;
 import dev.memdi.edge.resp.client.UnguardedNode;
 import dev.memdi.edge.resp.cluster.Redirection;
 import dev.memdi.edge.resp.cluster.Topology;
+import dev.memdi.edge.resp.dispatch.CommandStatistics;
 import dev.memdi.edge.resp.dispatch.Cursors;
 import dev.memdi.edge.resp.dispatch.DenialLog;
+import dev.memdi.edge.resp.dispatch.Monitors;
 import dev.memdi.edge.resp.dispatch.RespBackend;
+import dev.memdi.edge.resp.dispatch.SlowCommands;
 import dev.memdi.edge.resp.dispatch.TuningParameters;
 import dev.memdi.edge.resp.protocol.ReplyWriter;
 import dev.memdi.edge.resp.pubsub.EventClasses;
@@ -133,6 +137,9 @@ public final class RespEdge {
             clock,
             StandardCommands.table(),
             new Clients(resp.maxClients()),
+            new CommandStatistics(NodeStatistics.of(system)),
+            new SlowCommands(),
+            new Monitors(),
             subscriptions,
             new KeyspaceEvents(routers.home(resp.keyspace()), subscriptions),
             new TuningParameters(),

@@ -13,6 +13,7 @@ import dev.memdi.edge.resp.command.server.ClusterCommands;
 import dev.memdi.edge.resp.command.server.CommandCommands;
 import dev.memdi.edge.resp.command.server.ConfigCommands;
 import dev.memdi.edge.resp.command.server.ConnectionCommands;
+import dev.memdi.edge.resp.command.server.LatencyCommands;
 import dev.memdi.edge.resp.command.server.PubSubCommands;
 import dev.memdi.edge.resp.command.server.ServerCommands;
 import dev.memdi.edge.resp.command.server.SignInCommands;
@@ -40,6 +41,7 @@ public final class StandardCommands {
     add(ClientCommands.rows(), "connection", Category.CONNECTION);
     add(ServerCommands.rows(), "server");
     add(ConfigCommands.rows(), "server");
+    add(LatencyCommands.rows(), "server");
     add(WaitCommands.rows(), "generic", Category.CONNECTION);
     add(CommandCommands.rows(), "server", Category.CONNECTION);
     add(AclCommands.rows(), "server");

@@ -66,9 +66,10 @@ public final class EngineRows implements TableRows {
     store.flushed(delta);
   }
 
-  /** The first counters of the delta are the two of the table. */
-  Delta capture(long index, long tableKeys, long tableBytes) {
-    return store.capture(index, List.of(tableKeys, tableBytes, rows, shownKeys, lastNumber));
+  /** The first two counters of the delta, and the last one, are those of the table. */
+  Delta capture(long index, long tableKeys, long tableBytes, long withTtl) {
+    return store.capture(
+        index, List.of(tableKeys, tableBytes, rows, shownKeys, lastNumber, withTtl));
   }
 
   void restore(Delta delta) {

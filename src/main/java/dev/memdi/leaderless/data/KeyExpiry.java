@@ -10,6 +10,7 @@ import dev.memdi.leaderless.core.version.TableKeys;
 import dev.memdi.leaderless.core.version.Version;
 import dev.memdi.leaderless.core.version.VisibleCollection;
 import dev.memdi.leaderless.core.version.VisibleVersions;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -30,6 +31,7 @@ public final class KeyExpiry {
   private final CollectionOperations collections;
   private final boolean showsSiblings;
   private final Supplier<DotSet> stable;
+  private final PartitionListener listener;
 
   /**
    * @param stable the writes after which no older value can arrive
@@ -40,7 +42,9 @@ public final class KeyExpiry {
       Clock clock,
       CollectionOperations collections,
       boolean showsSiblings,
-      Supplier<DotSet> stable) {
+      Supplier<DotSet> stable,
+      PartitionListener listener) {
+    this.listener = listener;
     this.stable = stable;
     this.state = state;
     this.table = state.table();
@@ -101,6 +105,10 @@ public final class KeyExpiry {
     List<Version> before = table.get(key);
     if (VisibleVersions.deadline(before) > now && !hasTombstone(before)) {
       return;
+    }
+    if (VisibleVersions.deadline(before) <= now
+        && Collections.max(before, Version.BY_STAMP).dot().writer() == state.writer()) {
+      listener.expired();
     }
     state.expire(key, now, dot -> !showsSiblings && !stableNow.get().contains(dot));
     DotSet hidden = hidden(before, table.get(key), now);

@@ -72,7 +72,8 @@ public final class KeyOperations {
         new KeyReader(table, clock, pageBytes, answerBytes, siblings.shown(), contexts::of);
     this.writes = new LocalWrites(state, clock, listener);
     this.collections = new CollectionOperations(state, reader, writes);
-    this.expiry = new KeyExpiry(state, writes, clock, collections, siblings.shown(), stable);
+    this.expiry =
+        new KeyExpiry(state, writes, clock, collections, siblings.shown(), stable, listener);
   }
 
   /** Whether the replicas have heap and disk for more data. */

@@ -34,6 +34,9 @@ public interface PartitionListener {
     });
   }
 
+  /** A key has expired that this replica had written last, so only one replica reports it. */
+  default void expired() {}
+
   /** A node without data watches the partition. {@code question} is answered on any thread. */
   default void watched(PartitionHistory.Question question) {}
 

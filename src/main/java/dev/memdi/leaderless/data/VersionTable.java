@@ -38,6 +38,8 @@ public sealed class VersionTable implements KeyTable permits WatchedTable {
      * @param heap what they take in memory
      */
     void changed(long keys, long bytes, long heap);
+
+    default void ttlsChanged(long keys) {}
   }
 
   /** The usual upper bound for the size of a version, without its value. */
@@ -50,6 +52,7 @@ public sealed class VersionTable implements KeyTable permits WatchedTable {
   private TableRows rows;
   private View contents;
   private long keys;
+  private long withTtl;
   private long bytes;
   private long heap;
   private int cancelledElements;
@@ -91,13 +94,14 @@ public sealed class VersionTable implements KeyTable permits WatchedTable {
 
   /** The present delta of a table in an engine. */
   public Delta capture(long index) {
-    return engineRows().capture(index, keys, bytes);
+    return engineRows().capture(index, keys, bytes, withTtl);
   }
 
   /** Gives an empty table the contents of a store, overlaid with its delta. */
   public void restore(Delta delta) {
     engineRows().restore(delta);
     cache.clear();
+    changeTtls(delta.counters().size() > 5 ? delta.counters().get(5) : 0);
     change(delta.counters().get(0), delta.counters().get(1), 0);
   }
 
@@ -142,9 +146,11 @@ public sealed class VersionTable implements KeyTable permits WatchedTable {
     cache.put(key, versions);
     if (before != null && before.hasDeadline()) {
       rows.deadlines().remove(raw, before.deadline());
+      changeTtls(TableKeys.isElement(key) ? 0 : -1);
     }
     if (after != null && after.hasDeadline()) {
       rows.deadlines().add(raw, after.deadline());
+      changeTtls(TableKeys.isElement(key) ? 0 : 1);
     }
     if (!isInEngine() && TableKeys.isElement(key)) {
       cancelledElements += isCancelled(versions) ? 1 : 0;
@@ -207,6 +213,11 @@ public sealed class VersionTable implements KeyTable permits WatchedTable {
     return stored == null ? 0 : HeapUse.of(stored);
   }
 
+  private void changeTtls(long more) {
+    withTtl += more;
+    listener.ttlsChanged(more);
+  }
+
   private void change(long moreKeys, long moreBytes, long moreInRows) {
     long moreHeap = isInEngine() ? 0 : moreInRows;
     keys += moreKeys;
@@ -248,6 +259,7 @@ public sealed class VersionTable implements KeyTable permits WatchedTable {
     cache.clear();
     cancelledElements = 0;
     setHeap(0);
+    changeTtls(-withTtl);
     change(-keys, -bytes, 0);
   }
 

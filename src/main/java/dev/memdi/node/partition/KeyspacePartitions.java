@@ -58,7 +58,6 @@ public final class KeyspacePartitions {
   private final List<ActorRef<ShardSession.Command>> sessions = new ArrayList<>();
   private final List<LocalReads> reads = new ArrayList<>();
   private final List<Key> decisions = new ArrayList<>();
-  private final PartitionSizes sizes = new PartitionSizes();
   private final PartitionsReport report;
   private volatile Keyspace shown; // it may get another name
   private final NodeParts parts;
@@ -118,19 +117,13 @@ public final class KeyspacePartitions {
     PublishedKeys published = new PublishedKeys();
     reads.add(new LocalReads(published, parts.clock(), keyspace.siblings().shown()));
     PartitionsReport.Part part = report.part(plan.partition());
-    VersionTable.Listener sizeListener =
-        (keys, bytes, heap) -> {
-          sizes.changed(keys, bytes);
-          part.heapChanged(heap);
-        };
     boolean holdsData = parts.settings().node().holdsData();
     Optional<ReplicaStores> stores =
         holdsData && keyspace.isOnDisk()
             ? parts.engines().storesOf(keyspace.id(), keyspace.view().first() + plan.partition())
             : Optional.empty();
     VersionTable table =
-        new WatchedTable(
-            sizeListener, published, stores, history, parts.clock(), plan.siblings().shown());
+        new WatchedTable(part, published, stores, history, parts.clock(), plan.siblings().shown());
     PartitionParts of =
         new PartitionParts(
             parts.self().id(),
@@ -198,7 +191,7 @@ public final class KeyspacePartitions {
   public Router router(LeaderlessKeyspace now) {
     shown = now.view();
     return new LeaderlessRouter(
-        now, router(now.view(), sessions, parts), sizes::sum, reads, digestReads);
+        now, router(now.view(), sessions, parts), report.sizes::sum, reads, digestReads);
   }
 
   private void move(int partition, PartitionAssignment now, PartitionAssignment next) {
@@ -289,7 +282,7 @@ public final class KeyspacePartitions {
         boolean here = nodes.contains(parts.self().id().name());
         part.assigned(nodes);
         history.isElsewhere(!here);
-        sizes.isElsewhere(plan.partition(), !here);
+        report.sizes.isElsewhere(plan.partition(), !here);
       }
 
       @Override
@@ -297,6 +290,11 @@ public final class KeyspacePartitions {
         sessions
             .get(plan.partition())
             .tell(new ShardSession.Poll(question.prefix(), question.from(), question.whenDone()));
+      }
+
+      @Override
+      public void expired() {
+        parts.board().keyExpired();
       }
 
       @Override

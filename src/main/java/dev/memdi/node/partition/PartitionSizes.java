@@ -9,12 +9,21 @@ import java.util.concurrent.atomic.LongAdder;
 /** Adds up what this node's partitions of a leaderless keyspace hold. Thread-safe. */
 final class PartitionSizes {
   private final LongAdder keys = new LongAdder();
+  private final LongAdder withTtl = new LongAdder();
   private final LongAdder bytes = new LongAdder();
   private final Set<Integer> elsewhere = ConcurrentHashMap.newKeySet();
 
   void changed(long moreKeys, long moreBytes) {
     keys.add(moreKeys);
     bytes.add(moreBytes);
+  }
+
+  void ttlsChanged(long more) {
+    withTtl.add(more);
+  }
+
+  long withTtl() {
+    return inAll(withTtl);
   }
 
   /** Whether this node has no replica of a partition. */
@@ -26,15 +35,17 @@ final class PartitionSizes {
     }
   }
 
+  KeyspaceSize sum() {
+    return new KeyspaceSize(inAll(keys), inAll(bytes));
+  }
+
   /**
    * All partitions. Those that are elsewhere are taken to be like the others. If all are, what the
    * node has is not multiplied: it may not know yet what belongs here, or still gives it away.
    */
-  KeyspaceSize sum() {
+  private long inAll(LongAdder figure) {
     int assigned = LeaderlessKeyspace.PARTITIONS - elsewhere.size();
     int here = assigned == 0 ? LeaderlessKeyspace.PARTITIONS : assigned;
-    return new KeyspaceSize(
-        keys.sum() * LeaderlessKeyspace.PARTITIONS / here,
-        bytes.sum() * LeaderlessKeyspace.PARTITIONS / here);
+    return figure.sum() * LeaderlessKeyspace.PARTITIONS / here;
   }
 }

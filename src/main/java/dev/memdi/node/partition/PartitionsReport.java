@@ -11,6 +11,7 @@ import dev.memdi.api.LeaderlessKeyspace;
 import dev.memdi.api.WriteBounds.Room;
 import dev.memdi.durable.LogHealth;
 import dev.memdi.leaderless.core.replication.ReadQuorum;
+import dev.memdi.leaderless.data.VersionTable;
 import dev.memdi.store.capacity.DataMemory;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +23,7 @@ import java.util.stream.IntStream;
 /** Collects what this node's partitions of one leaderless keyspace report. Thread-safe. */
 final class PartitionsReport implements LeaderlessReport {
   /** One partition. Its actor writes it. */
-  final class Part {
+  final class Part implements VersionTable.Listener {
     private final int number;
     private final LogHealth log;
     private final DataMemory.Share share;
@@ -40,8 +41,15 @@ final class PartitionsReport implements LeaderlessReport {
       return log;
     }
 
-    void heapChanged(long byBytes) {
-      share.changed(byBytes);
+    @Override
+    public void changed(long keys, long bytes, long heap) {
+      sizes.changed(keys, bytes);
+      share.changed(heap);
+    }
+
+    @Override
+    public void ttlsChanged(long keys) {
+      sizes.ttlsChanged(keys);
     }
 
     Room room() {
@@ -88,6 +96,7 @@ final class PartitionsReport implements LeaderlessReport {
     }
   }
 
+  final PartitionSizes sizes = new PartitionSizes();
   private final String self;
   private final DataMemory memory;
   private final List<Part> parts;
@@ -128,6 +137,11 @@ final class PartitionsReport implements LeaderlessReport {
   @Override
   public List<Integer> partitions() {
     return parts.stream().map(part -> part.number).toList();
+  }
+
+  @Override
+  public long withTtl() {
+    return sizes.withTtl();
   }
 
   @Override

@@ -114,7 +114,7 @@ class PartitionsReportTest {
 
   @Test
   void fullUnassignedNodeRefusesOnlyWritesThatItWouldKeep() {
-    report.part(0).heapChanged(100);
+    report.part(0).changed(0, 0, 100);
     PartitionsReport.Part elsewhere = report.part(1);
     elsewhere.assigned(List.of("b"));
     elsewhere.quorumChanged(new ReadQuorum(false, 1, 1, List.of("b")));

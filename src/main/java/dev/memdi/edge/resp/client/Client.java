@@ -80,6 +80,7 @@ public final class Client {
     node = anonymous;
     selectKeyspace(node.router(home).orElseThrow());
     readAtLeaders();
+    stats.set(ClientFlag.MONITOR, false);
     stats.set(ClientFlag.NO_EVICT, false);
     stats.set(ClientFlag.NO_TOUCH, false);
     silent = false;
@@ -263,6 +264,11 @@ public final class Client {
         message.write(out);
       }
     });
+  }
+
+  /** Sends a message, which is written on the connection's thread. Thread-safe. */
+  public void push(Reply message) {
+    pushes.accept(message);
   }
 
   public PushedAnswers answers() {

@@ -15,6 +15,7 @@ public final class ClientStats {
 
   /** The flags of a client, in the order of {@code CLIENT LIST}. */
   public enum ClientFlag {
+    MONITOR("O"),
     /** The client waits, as in {@code WAIT} or {@code BLPOP}. */
     WAITS("b"),
     /** The connection closes after the pending replies. */

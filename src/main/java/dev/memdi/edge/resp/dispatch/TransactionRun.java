@@ -20,6 +20,7 @@ import dev.memdi.edge.resp.plan.Errors;
 import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Reply;
 import dev.memdi.edge.resp.protocol.ReplyWriter;
+import dev.memdi.edge.resp.protocol.WireRequest;
 import dev.memdi.routing.ExecRouting;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,6 +42,7 @@ public final class TransactionRun {
   private final Client client;
   private final RespBackend backend;
   private final List<Plan> plans = new ArrayList<>(); // by command; each becomes its reply
+  private final BatchRecord record;
   private long listed; // bytes in the replies to reads of all keys
 
   private TransactionRun(List<Call> calls, Client client, RespBackend backend) {
@@ -48,6 +50,7 @@ public final class TransactionRun {
     this.watched = client.watched();
     this.client = client;
     this.backend = backend;
+    this.record = new BatchRecord(backend, client, calls.size());
     calls.forEach(call -> plans.add(plan(call)));
   }
 
@@ -190,7 +193,8 @@ public final class TransactionRun {
         boolean missedMove =
             BLOCKING_MOVES.contains(calls.get(i).command().name())
                 && outcomes[next] instanceof Outcome.Done(Result.Replied(ReplyValue.Blocked _), _);
-        Reply reply = missedMove ? Reply.NULL : keyed.replyTo(new StepAnswers(outcomes, next, end));
+        Reply reply =
+            missedMove ? Reply.NULL : record.replyTo(keyed, new StepAnswers(outcomes, next, end));
         plans.set(i, Plan.now(reply));
         next = end;
       }
@@ -209,6 +213,12 @@ public final class TransactionRun {
             replies.add(Reply.error("ERR Command not allowed inside a transaction"));
       }
     }
+    for (int i = 0; i < calls.size(); i++) {
+      record.add(calls.get(i).command(), new WireRequest(calls.get(i).words()));
+      record.replied(replies.get(i), 0);
+    }
+    record.monitor(at -> calls.get(at).database());
+    record.finish(false);
     return Plan.now(Reply.array(replies));
   }
 }

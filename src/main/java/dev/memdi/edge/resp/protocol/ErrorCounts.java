@@ -29,6 +29,10 @@ public final class ErrorCounts {
     return lines;
   }
 
+  public long total() {
+    return counts.values().stream().mapToLong(LongAdder::sum).sum();
+  }
+
   public void reset() {
     counts.clear();
   }

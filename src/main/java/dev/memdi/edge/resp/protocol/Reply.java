@@ -22,8 +22,16 @@ public interface Reply {
     }
   }
 
+  /** An error as the whole reply to a command. */
+  record Failure(String line) implements Reply {
+    @Override
+    public void write(ReplyWriter out) {
+      out.error(line);
+    }
+  }
+
   static Reply of(ReplyValue value) {
-    return out -> out.value(value);
+    return value instanceof ReplyValue.Failure(String line) ? error(line) : out -> out.value(value);
   }
 
   static Reply simple(String line) {
@@ -31,7 +39,7 @@ public interface Reply {
   }
 
   static Reply error(String line) {
-    return out -> out.error(line);
+    return new Failure(line);
   }
 
   static Reply integer(long number) {

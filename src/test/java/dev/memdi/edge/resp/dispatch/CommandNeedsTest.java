@@ -112,9 +112,16 @@ class CommandNeedsTest {
       HSCAN h 0
       INFO
       KEYS *
+      LATENCY DOCTOR
+      LATENCY GRAPH command
+      LATENCY HISTOGRAM
+      LATENCY HISTORY command
+      LATENCY LATEST
+      LATENCY RESET
       MEMDI DO x
       MEMDI HELLO 1
       MEMDI HELP
+      MONITOR
       MULTI
       PING
       PSUBSCRIBE n*
@@ -133,6 +140,9 @@ class CommandNeedsTest {
       RESET
       SCAN 0
       SELECT 0
+      SLOWLOG GET
+      SLOWLOG LEN
+      SLOWLOG RESET
       SPUBLISH news x
       SSCAN s 0
       SSUBSCRIBE news

@@ -4,6 +4,8 @@ import static dev.memdi.edge.resp.command.CommandRow.help;
 import static dev.memdi.edge.resp.command.CommandRow.parent;
 import static dev.memdi.edge.resp.command.CommandRow.server;
 
+import dev.memdi.admin.NodeStatistics.Protocol;
+import dev.memdi.admin.RequestTally;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Refusal;
@@ -105,7 +107,10 @@ public final class MemdiCommands {
     Runnable work =
         () -> {
           call.backend().clients().countExtraRequests(Math.max(0, requests.size() - 1));
-          requests.forEach(new MessageExecutor(call.client(), call.backend(), each)::execute);
+          var tally = new RequestTally(call.backend().statistics().node(), Protocol.JAVA);
+          requests.forEach(
+              new MessageExecutor(call.client(), call.backend(), each, tally)::execute);
+          tally.close();
         };
     if (paced.isPausing()) { // then the client has to wait with what it sends next
       return new Plan.Later(whenDone ->

@@ -1,5 +1,6 @@
 package dev.memdi.edge.resp.command.memdi;
 
+import dev.memdi.admin.RequestTally;
 import dev.memdi.api.Changes;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Operation;
@@ -32,7 +33,7 @@ import java.util.Optional;
  *
  * @param messageBytes the average size of these messages
  */
-record MessageExecutor(Client client, RespBackend backend, long messageBytes) {
+record MessageExecutor(Client client, RespBackend backend, long messageBytes, RequestTally tally) {
   /** The memory of a started request, besides its own bytes. */
   private static final int OVERHEAD = 64;
 
@@ -94,6 +95,7 @@ record MessageExecutor(Client client, RespBackend backend, long messageBytes) {
           router.submit(
               request,
               outcome -> {
+                tally.answered(operation, outcome);
                 NodeAnswer answer =
                     new ClientAnswer(message.sequence(), isMoved(message, router), outcome);
                 answers().end(reserved, reads, answer);

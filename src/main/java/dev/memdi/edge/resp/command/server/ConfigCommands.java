@@ -12,6 +12,7 @@ import dev.memdi.command.scan.Glob;
 import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.dispatch.Call;
 import dev.memdi.edge.resp.dispatch.RespBackend;
+import dev.memdi.edge.resp.dispatch.SlowCommands;
 import dev.memdi.edge.resp.dispatch.TuningParameters;
 import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Reply;
@@ -54,7 +55,7 @@ public final class ConfigCommands {
         parent("config"),
         server("config|get", -3, ConfigCommands::get).admin(Need.USER),
         server("config|set", -4, ConfigCommands::set).admin(Need.OPERATE).alone(),
-        server("config|resetstat", 2, ConfigCommands::resetStat).admin(Need.OPERATE),
+        server("config|resetstat", 2, ConfigCommands::resetStat).admin(Need.OPERATE).alone(),
         help("config"));
   }
 
@@ -74,6 +75,7 @@ public final class ConfigCommands {
     all.put("proto-max-bulk-len", Integer.toString(backend.settings().limits().value()));
     all.put("save", "");
     all.put("timeout", "0");
+    backend.slow().limits().forEach(limit -> all.put(limit.name(), limit.value().toString()));
     backend.tuning().addTo(all);
     return all;
   }
@@ -140,6 +142,12 @@ public final class ConfigCommands {
         long limit = Long.parseLong(TuningParameters.integer(text, 1, MOST));
         return () -> backend.clients().setLimit(limit);
       }
+      for (SlowCommands.Limit limit : backend.slow().limits()) {
+        if (limit.name().equals(name)) {
+          long value = Long.parseLong(TuningParameters.integer(text, limit.least(), limit.most()));
+          return () -> limit.value().set(value);
+        }
+      }
       if (backend.tuning().has(current)) {
         return backend.tuning().change(current, text);
       }
@@ -160,6 +168,9 @@ public final class ConfigCommands {
   }
 
   private static Plan resetStat(Call call) {
-    return Plan.ok(() -> call.backend().clients().resetStats());
+    return Plan.ok(() -> {
+      call.backend().clients().resetStats();
+      call.backend().statistics().reset();
+    });
   }
 }

@@ -3,6 +3,7 @@ package dev.memdi.edge.resp.command.server;
 import static dev.memdi.edge.resp.command.CommandRow.server;
 
 import dev.memdi.access.Need;
+import dev.memdi.admin.NodeStatistics.Snapshot;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.KeyspaceSize;
 import dev.memdi.api.Status;
@@ -12,20 +13,28 @@ import dev.memdi.edge.resp.client.Clients;
 import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.dispatch.Call;
 import dev.memdi.edge.resp.dispatch.Category;
+import dev.memdi.edge.resp.dispatch.CommandStatistics;
 import dev.memdi.edge.resp.dispatch.RespBackend;
 import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Reply;
 import dev.memdi.routing.BlockingCall;
+import dev.memdi.routing.Latencies;
 import dev.memdi.routing.Router;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** {@code INFO} and {@code TIME}. */
@@ -34,7 +43,8 @@ public final class ServerCommands {
   private static final String MEMORY = "Memory";
   private static final String POLICY = "maxmemory_policy";
   private static final String NO_EVICTION = "noeviction";
-  private static final Set<String> EVERYTHING = Set.of("all", "default", "everything");
+  private static final Set<String> EVERYTHING = Set.of("all", "everything");
+  private static final Set<String> NOT_BY_DEFAULT = Set.of("Commandstats", "Latencystats");
 
   private ServerCommands() {}
 
@@ -59,13 +69,18 @@ public final class ServerCommands {
     for (int at = 1; at < call.size(); at++) {
       wanted.add(call.option(at).toLowerCase(Locale.ROOT));
     }
-    boolean all = wanted.isEmpty() || wanted.stream().anyMatch(EVERYTHING::contains);
-    Predicate<String> wants = name -> all || wanted.contains(name.toLowerCase(Locale.ROOT));
+    boolean all = wanted.stream().anyMatch(EVERYTHING::contains);
+    boolean usual = wanted.isEmpty() || wanted.contains("default");
+    Predicate<String> wants =
+        name ->
+            all
+                || (usual && !NOT_BY_DEFAULT.contains(name))
+                || wanted.contains(name.toLowerCase(Locale.ROOT));
     if (!call.client().node().meets(Need.STATUS)) {
       return new Plan.Now(() -> text(ofAnyUser(call), wants));
     }
     if (!wants.test(KEYSPACE) && !wants.test(MEMORY)) {
-      return new Plan.Now(() -> text(sections(call), wants));
+      return new Plan.Now(() -> text(sections(call, wants), wants));
     }
     return new Plan.Later(whenDone ->
         call.client()
@@ -79,7 +94,7 @@ public final class ServerCommands {
 
   private static CompletionStage<Map<String, Map<String, Object>>> everything(
       Call call, Status.Node node, Predicate<String> wants) {
-    Map<String, Map<String, Object>> sections = sections(call);
+    Map<String, Map<String, Object>> sections = sections(call, wants);
     CompletionStage<Map<String, Map<String, Object>>> withMemory =
         call.client()
             .node()
@@ -108,7 +123,7 @@ public final class ServerCommands {
    * status}.
    */
   private static Map<String, Map<String, Object>> ofAnyUser(Call call) {
-    Map<String, Map<String, Object>> sections = sections(call);
+    Map<String, Map<String, Object>> sections = sections(call, _ -> false);
     sections.keySet().removeAll(Set.of("Clients", "Stats", "Errorstats"));
     sections.put(MEMORY, Map.of(POLICY, NO_EVICTION));
     return sections;
@@ -125,7 +140,7 @@ public final class ServerCommands {
     return Reply.verbatim(text.toString());
   }
 
-  /** The number of keys in this node's replicas; keys with a TTL are not counted separately. */
+  /** The number of keys in this node's replicas, and of those with a TTL. */
   private static CompletionStage<Map<String, Object>> keyspace(Call call, Status.Node node) {
     Router router = call.client().router();
     Keyspace keyspace = router.keyspace();
@@ -133,7 +148,7 @@ public final class ServerCommands {
       return call.client()
           .node()
           .databaseSizes(keyspace, node.replicas(), call.client().options().timeout())
-          .thenApply(ServerCommands::databases);
+          .thenApply(sizes -> databases(call, sizes));
     }
     long keys =
         router
@@ -144,14 +159,17 @@ public final class ServerCommands {
                     .filter(replica -> keyspace.holds(replica.shard()))
                     .mapToLong(Status.Replica::keys)
                     .sum());
-    return CompletableFuture.completedFuture(databases(keys));
+    return CompletableFuture.completedFuture(databases(call, keys));
   }
 
-  private static Map<String, Object> databases(long... sizes) {
+  private static Map<String, Object> databases(Call call, long... sizes) {
     Map<String, Object> lines = new LinkedHashMap<>();
     for (int n = 0; n < sizes.length; n++) {
       if (sizes[n] > 0) {
-        lines.put("db" + n, "keys=" + sizes[n] + ",expires=0,avg_ttl=0");
+        long withTtl =
+            call.backend().statistics().node().keys().withTtl(call.client().router().keyspace(), n);
+        long expires = Math.clamp(withTtl, 0, sizes[n]); // also has keys that are about to go
+        lines.put("db" + n, "keys=" + sizes[n] + ",expires=" + expires + ",avg_ttl=0");
       }
     }
     return lines;
@@ -167,7 +185,7 @@ public final class ServerCommands {
     return lines;
   }
 
-  private static Map<String, Map<String, Object>> sections(Call call) {
+  private static Map<String, Map<String, Object>> sections(Call call, Predicate<String> wants) {
     RespBackend backend = call.backend();
     Clients clients = backend.clients();
     Map<String, Map<String, Object>> sections = new LinkedHashMap<>();
@@ -179,6 +197,9 @@ public final class ServerCommands {
     server.put("memdi_incarnation", Long.toHexString(backend.self().incarnation()));
     server.put("tcp_port", backend.settings().node().resp().port());
     server.put("server_time_usec", backend.clock().epochMillis() * 1000);
+    Duration uptime = backend.statistics().node().uptime();
+    server.put("uptime_in_seconds", uptime.toSeconds());
+    server.put("uptime_in_days", uptime.toDays());
     sections.put("Server", server);
     Map<String, Object> connected = new LinkedHashMap<>();
     connected.put("connected_clients", clients.open().size());
@@ -193,15 +214,84 @@ public final class ServerCommands {
     Map<String, Object> stats = new LinkedHashMap<>();
     stats.put("total_connections_received", clients.received());
     stats.put("total_commands_processed", clients.commands());
+    stats.put("expired_keys", backend.statistics().sinceReset(Snapshot::expired));
+    stats.put("evicted_keys", backend.statistics().sinceReset(Snapshot::evicted));
+    stats.put("keyspace_hits", backend.statistics().sinceReset(Snapshot::hits));
+    stats.put("keyspace_misses", backend.statistics().sinceReset(Snapshot::misses));
+    stats.put("total_error_replies", clients.errors().total());
     stats.put("memdi_clients_cut_off", clients.cutOff());
     sections.put("Stats", stats);
     sections.put("Replication", Map.of("role", "master"));
+    if (wants.test("CPU")) {
+      sections.put("CPU", cpu());
+    }
+    if (NOT_BY_DEFAULT.stream().anyMatch(wants)) {
+      addCommands(backend.statistics(), sections);
+    }
     sections.put("Errorstats", clients.errors().lines());
     Map<String, Object> cluster = new LinkedHashMap<>();
     cluster.put("cluster_enabled", backend.redirection().isOn() ? 1 : 0);
     cluster.put("memdi_shards", call.client().node().shards());
     sections.put("Cluster", cluster);
     return sections;
+  }
+
+  /**
+   * Only Linux tells the two times apart, in hundredths of a second. Elsewhere all is user time.
+   */
+  private static Map<String, Object> cpu() {
+    double system = 0;
+    double user;
+    try {
+      String stat = Files.readString(Path.of("/proc/self/stat"));
+      String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
+      user = Long.parseLong(fields[11]) / 100.0;
+      system = Long.parseLong(fields[12]) / 100.0;
+    } catch (IOException notLinux) {
+      user =
+          ProcessHandle.current().info().totalCpuDuration().orElse(Duration.ZERO).toMillis() / 1e3;
+    }
+    return new TreeMap<>(
+        Map.of("used_cpu_sys", format("%.6f", system), "used_cpu_user", format("%.6f", user)));
+  }
+
+  private static void addCommands(
+      CommandStatistics statistics, Map<String, Map<String, Object>> sections) {
+    Map<String, Object> counts = new LinkedHashMap<>();
+    Map<String, Object> percentiles = new LinkedHashMap<>();
+    statistics
+        .calls()
+        .forEach((name, calls) -> {
+          Latencies.Counts times = calls.times().counts();
+          long total = times.total();
+          String usec =
+              "usec="
+                  + times.nanos() / 1000
+                  + ",usec_per_call="
+                  + format("%.2f", times.nanos() / 1e3 / Math.max(1, total));
+          counts.put(
+              "cmdstat_" + name,
+              "calls=%s,%s,rejected_calls=%s,failed_calls=%s"
+                  .formatted(total, usec, calls.rejected(), calls.failed()));
+          if (total > 0) {
+            percentiles.put(
+                "latency_percentiles_usec_" + name,
+                Stream.of("50", "99", "99.9")
+                    .map(p ->
+                        "p"
+                            + p
+                            + "="
+                            + times.within(Double.parseDouble(p) / 100).toNanos() / 1000
+                            + ".000")
+                    .collect(Collectors.joining(",")));
+          }
+        });
+    sections.put("Commandstats", counts);
+    sections.put("Latencystats", percentiles);
+  }
+
+  private static String format(String pattern, double number) {
+    return String.format(Locale.ROOT, pattern, number);
   }
 
   private static long countKeys(Stream<BlockingCall> calls) {

@@ -1,0 +1,78 @@
+package dev.memdi.edge.resp.dispatch;
+
+import dev.memdi.access.Need;
+import dev.memdi.api.Bytes;
+import dev.memdi.edge.resp.client.Client;
+import dev.memdi.edge.resp.client.ClientStats;
+import dev.memdi.edge.resp.protocol.Reply;
+import dev.memdi.edge.resp.protocol.WireRequest;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** The clients that have sent {@code MONITOR}. Thread-safe. */
+public final class Monitors {
+  /** The bytes of commands that each client's thread has not written yet. */
+  private final Map<Client, AtomicLong> waiting = new ConcurrentHashMap<>();
+
+  public void add(Client client) {
+    client.stats().set(ClientStats.ClientFlag.MONITOR, true);
+    waiting.putIfAbsent(client, new AtomicLong());
+  }
+
+  boolean isEmpty() {
+    return waiting.isEmpty();
+  }
+
+  /** Sends commands to all monitors. Each is formatted on the thread of its monitor. */
+  void feed(List<ShownCommand> commands, int database, RespBackend backend) {
+    long bytes = commands.stream().mapToLong(each -> new WireRequest(each.words()).weight()).sum();
+    long now = backend.clock().epochMillis();
+    String start = String.format(Locale.ROOT, "%d.%03d000 [%d ", now / 1000, now % 1000, database);
+    waiting.forEach((client, unwritten) -> {
+      if (!isOn(client) || !backend.clients().isOpen(client)) {
+        waiting.computeIfPresent(
+            client, (_, same) -> isOn(client) && backend.clients().isOpen(client) ? same : null);
+      } else if (!client.node().meets(Need.STATUS)) {
+        client.close();
+      } else if (unwritten.getAndAdd(bytes) > backend.settings().limits().sessionPendingBytes()) {
+        backend.clients().countCutOff();
+        waiting.remove(client);
+        client.close();
+      } else {
+        client.push(out -> {
+          unwritten.addAndGet(-bytes);
+          if (isOn(client)) {
+            commands.forEach(each -> Reply.simple(line(start, each, client)).write(out));
+          }
+        });
+      }
+    });
+  }
+
+  private static boolean isOn(Client client) {
+    return client.stats().is(ClientStats.ClientFlag.MONITOR);
+  }
+
+  private static String line(String start, ShownCommand command, Client viewer) {
+    StringBuilder line = new StringBuilder(start).append(command.address()).append(']');
+    for (Bytes word : command.wordsFor(viewer.node().user())) {
+      line.append(" \"");
+      for (byte next : word.array()) {
+        int special = "\"\\\n\r\t\7\b".indexOf(next);
+        if (special >= 0) {
+          line.append('\\').append("\"\\nrtab".charAt(special));
+        } else if (next < ' ' || next > '~') {
+          line.append("\\x").append(HexFormat.of().toHexDigits(next));
+        } else {
+          line.append((char) next);
+        }
+      }
+      line.append('"');
+    }
+    return line.toString();
+  }
+}

@@ -1,0 +1,87 @@
+package dev.memdi.edge.resp.dispatch;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
+
+/** The slow commands of this node, for {@code SLOWLOG} and {@code LATENCY}. Thread-safe. */
+public final class SlowCommands {
+  private static final int SPIKES_OF_EVENT = 160;
+
+  /** A parameter of {@code CONFIG SET}. */
+  public record Limit(String name, long least, long most, AtomicLong value) {}
+
+  public record Entry(long id, long second, long micros, ShownCommand command) {}
+
+  /** The slowest command of one second, and the slowest since the event's reset. */
+  public record Spike(long second, long millis, long highest) {}
+
+  private final AtomicLong slowMicros = new AtomicLong(10_000);
+  private final AtomicLong length = new AtomicLong(128);
+  private final AtomicLong spikeMillis = new AtomicLong();
+  private final Deque<Entry> entries = new ArrayDeque<>();
+  private final Map<String, List<Spike>> spikes = new TreeMap<>();
+  private long nextId;
+
+  public List<Limit> limits() {
+    return List.of(
+        new Limit("slowlog-log-slower-than", -1, Long.MAX_VALUE, slowMicros),
+        new Limit("slowlog-max-len", 0, 10_000, length),
+        new Limit("latency-monitor-threshold", 0, Long.MAX_VALUE, spikeMillis));
+  }
+
+  boolean isSlow(long nanos) {
+    return slowMicros.get() >= 0 && nanos / 1000 >= slowMicros.get();
+  }
+
+  boolean isSpike(long nanos) {
+    return spikeMillis.get() > 0 && nanos / 1_000_000 >= spikeMillis.get();
+  }
+
+  synchronized void log(long second, long nanos, ShownCommand command) {
+    entries.addFirst(new Entry(nextId++, second, nanos / 1000, command));
+    while (entries.size() > length.get()) {
+      entries.removeLast();
+    }
+  }
+
+  /** The newest first. */
+  public synchronized List<Entry> entries() {
+    return List.copyOf(entries);
+  }
+
+  public synchronized void resetEntries() {
+    entries.clear();
+  }
+
+  synchronized void spike(String event, long second, long nanos) {
+    List<Spike> all = spikes.computeIfAbsent(event, _ -> new ArrayList<>());
+    long millis = nanos / 1_000_000;
+    long highest = all.isEmpty() ? millis : Math.max(millis, all.getLast().highest);
+    if (!all.isEmpty() && all.getLast().second == second) {
+      millis = Math.max(millis, all.removeLast().millis);
+    } else if (all.size() == SPIKES_OF_EVENT) {
+      all.removeFirst();
+    }
+    all.add(new Spike(second, millis, highest));
+  }
+
+  /** The spikes of each event, the oldest first. */
+  public synchronized Map<String, List<Spike>> spikes() {
+    Map<String, List<Spike>> copy = new TreeMap<>();
+    spikes.forEach((event, all) -> copy.put(event, List.copyOf(all)));
+    return copy;
+  }
+
+  /** Forgets the events that match, and returns their number. */
+  public synchronized int resetSpikes(Predicate<String> events) {
+    int before = spikes.size();
+    spikes.keySet().removeIf(events);
+    return before - spikes.size();
+  }
+}
