@@ -21,7 +21,9 @@ import org.jspecify.annotations.Nullable;
  * each whether its keys have changed since. If none has, all had these values between the two
  * rounds. The second round waits for locked keys, so it misses no transaction that had committed.
  *
- * <p>A shard that is read after all others needs no second round: its read is that moment.
+ * <p>A shard that is read after all others needs no second round: its read is that moment. No shard
+ * needs one if this node's replicas had applied all the values before the first round began. Its
+ * start is then that moment.
  */
 final class DoubleRead {
   private static final int MOST_FAILURES = 2;
@@ -31,6 +33,7 @@ final class DoubleRead {
     final int shard;
     final List<Operation.Read> reads = new ArrayList<>();
     final List<Key> keys = new ArrayList<>();
+    long appliedBefore; // by this node's replica, before any shard was read
     @Nullable Outcome first;
     @Nullable Outcome second;
 
@@ -49,9 +52,25 @@ final class DoubleRead {
       return first instanceof Outcome.Done(Result.Many(var all), _) ? all : List.of();
     }
 
+    long revision() {
+      return ((Result.Counted) results().getLast()).keys();
+    }
+
+    /** A result without a revision, such as an absent key, is only as old as the whole shard. */
+    boolean isOlderThanRead() {
+      if (appliedBefore >= revision()) {
+        return appliedBefore == revision(); // a replica is ahead only after an accepted loss
+      }
+      for (Result result : results().subList(0, reads.size())) {
+        if (!(result instanceof Result.Found found) || found.revision().index() > appliedBefore) {
+          return false;
+        }
+      }
+      return true;
+    }
+
     Operation.Read secondRead() {
-      long revision = ((Result.Counted) results().getLast()).keys();
-      return new Operation.UnchangedSince(keys, new Revision(revision));
+      return new Operation.UnchangedSince(keys, new Revision(revision()));
     }
   }
 
@@ -98,6 +117,9 @@ final class DoubleRead {
   }
 
   void start() {
+    for (ShardPart part : parts) {
+      part.appliedBefore = direct.get(part.shard).appliedIndex();
+    }
     List<ShardPart> elsewhere = new ArrayList<>();
     for (ShardPart part : parts) {
       part.first = direct.get(part.shard).read(part.firstRead(), request.consistency());
@@ -149,7 +171,8 @@ final class DoubleRead {
         return;
       }
     }
-    round(earlier, false, this::end);
+    boolean needless = parts.stream().allMatch(ShardPart::isOlderThanRead);
+    round(needless ? List.of() : earlier, false, this::end);
   }
 
   private void end() {

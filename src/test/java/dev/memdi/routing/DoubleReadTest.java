@@ -13,6 +13,7 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
+import dev.memdi.raft.AppliedReplicas;
 import dev.memdi.raft.DirectReads;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -23,6 +24,8 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class DoubleReadTest {
   private static final Key OF_FIRST = Key.utf8("b");
@@ -38,6 +41,8 @@ class DoubleReadTest {
 
   private final Queue<Sent> sent = new ArrayDeque<>();
   private final List<Outcome> outcomes = new ArrayList<>();
+  private final List<DirectReads> replicas =
+      List.of(new DirectReads(new Stopped(0, 0)), new DirectReads(new Stopped(0, 0)));
 
   private void start(Consistency consistency) {
     var read =
@@ -45,7 +50,7 @@ class DoubleReadTest {
     new DoubleRead(
             new ExecRouting(
                 2, (shard, request, then) -> sent.add(new Sent(shard, request.operation(), then))),
-            Collections.nCopies(2, new DirectReads(new Stopped(0, 0))),
+            replicas,
             new Request(read, Ack.QUORUM, consistency, Duration.ofSeconds(1)),
             outcomes::add)
         .start();
@@ -117,6 +122,39 @@ class DoubleReadTest {
     answerFirstRound(10);
     answerSecondRound(10, silent);
     assertThat(outcomes).containsExactly(silent);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"10, 10, 0", "10, 11, 0", "9, 11, 2", "10, 9, 2", "10, 12, 2"})
+  void valuesThatThisNodeHadAppliedNeedNoSecondRound(long first, long second, int asked) {
+    AppliedReplicas.apply(replicas.get(0), first);
+    AppliedReplicas.apply(replicas.get(1), second);
+    start(Consistency.LINEARIZABLE);
+    answerFirstRound(10);
+    assertThat(sent).hasSize(asked);
+    assertThat(outcomes).isEqualTo(asked == 0 ? List.of(allAt(10)) : List.of());
+  }
+
+  @Test
+  void valuesThatAreAppliedDuringTheReadNeedASecondRound() {
+    start(Consistency.LINEARIZABLE);
+    replicas.forEach(replica -> AppliedReplicas.apply(replica, 10));
+    answerFirstRound(10);
+    assertThat(sent).hasSize(2);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"11, 0", "10, 2"})
+  void anAbsentKeyMayHaveBeenRemovedByAnyLaterEntry(long applied, int asked) {
+    replicas.forEach(replica -> AppliedReplicas.apply(replica, applied));
+    start(Consistency.LINEARIZABLE);
+    for (Sent one : List.of(sent.remove(), sent.remove())) {
+      int keys = ((Operation.ReadEach) one.operation).reads().size() - 1;
+      List<Result> results = new ArrayList<>(Collections.nCopies(keys, new Result.Missing()));
+      results.add(new Result.Counted(11));
+      one.whenDone.accept(done(new Result.Many(results)));
+    }
+    assertThat(sent).hasSize(asked);
   }
 
   @Test

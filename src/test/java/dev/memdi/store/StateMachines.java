@@ -51,6 +51,12 @@ public final class StateMachines {
     return state.isLocked(operation);
   }
 
+  public static StateMachine emptyAt(long appliedIndex) {
+    StateMachine state = new StateMachine(1, 0, StoreRules.SOUND);
+    state.skipTo(appliedIndex);
+    return state;
+  }
+
   /** A table with a view of the present state. */
   public static PublishedTable published(StateMachine state) {
     PublishedTable table = new PublishedTable();
