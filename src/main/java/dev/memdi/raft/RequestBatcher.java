@@ -218,8 +218,8 @@ final class RequestBatcher {
 
   /** Lets writes that were held back go on, if there is room or no leadership any more. */
   void resume() {
-    if (writes.takeRelease(core().commit()) && core().isLeader()) {
-      driver.step(new Input.Heartbeat()); // the coordinator reads the replica on its own node
+    if (writes.takeRelease(core().commit())) {
+      driver.step(new Input.AnnounceCommit()); // the coordinator reads the replica on its node
     }
     if (!flushing && !writes.isEmpty() && (!takesWrites() || room() > 0)) {
       flushLater();

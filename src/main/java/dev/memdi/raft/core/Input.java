@@ -36,6 +36,9 @@ public sealed interface Input {
   /** A timer: a leader sends heartbeats, and every replica checks its timeouts. */
   record Heartbeat() implements Input {}
 
+  /** Sends the commit index to all followers, also to those whose acknowledgement is under way. */
+  record AnnounceCommit() implements Input {}
+
   /**
    * The log is durable up to {@code index}, an entry of {@code entryTerm}, as it was in {@code
    * term}.

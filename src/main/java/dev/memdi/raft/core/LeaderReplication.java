@@ -81,6 +81,12 @@ final class LeaderReplication {
     sendToAll(s, true);
   }
 
+  static void announceCommit(StepBuilder s) {
+    if (s.leads()) {
+      List.copyOf(s.leader().peers().keySet()).forEach(peer -> askAfterAll(s, peer));
+    }
+  }
+
   static void sendToAll(StepBuilder s, boolean evenIfEmpty) {
     for (NodeId peer : List.copyOf(s.leader().peers().keySet())) {
       send(s, peer, evenIfEmpty);

@@ -65,6 +65,22 @@ class LeaderReplicationTest {
   }
 
   @Test
+  void announcesACommitToAFollowerThatHasNotAcknowledgedItYet() {
+    Subject leader = Subject.leader("b", "c");
+    leader.propose("x");
+    leader.tell(new Input.Persisted(2, 1, 1));
+    leader.acknowledged("b", 2);
+
+    leader.tell(new Input.AnnounceCommit());
+
+    assertThat(leader.appends("c"))
+        .singleElement()
+        .satisfies(append -> assertThat(append.previousIndex()).isEqualTo(2))
+        .satisfies(append -> assertThat(append.commit()).isEqualTo(2))
+        .satisfies(append -> assertThat(append.entries()).isEmpty());
+  }
+
+  @Test
   void sendsNoMoreThanTheWindowUntilItIsAnswered() {
     Subject leader = Subject.leader("b", "c");
     for (int i = 0; i < 3; i++) {

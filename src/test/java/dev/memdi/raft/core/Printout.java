@@ -76,6 +76,7 @@ final class Printout {
       case Input.SkipTo skip -> "is asked to skip to " + skip.index();
       case Input.Read read -> "is asked to read, token " + read.token();
       case Input.Heartbeat _ -> "sends heartbeats";
+      case Input.AnnounceCommit _ -> "sends its commit index";
       case Input.Persisted persisted ->
           "has kept %d/%d".formatted(persisted.index(), persisted.entryTerm());
       case Input.ConsiderVote consider ->
