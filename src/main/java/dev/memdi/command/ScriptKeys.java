@@ -7,6 +7,7 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Step;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * The keys of all shards, for one run of a script. A method may throw an exception that ends the
@@ -30,6 +31,14 @@ public interface ScriptKeys {
   /** Notes the steps of Lua that a run has used. The scripts of one request share a limit. */
   void countSteps(long steps);
 
-  /** Has an action run on the coordinator's thread if this run is committed. */
+  /**
+   * On an event loop, the steps that the script may use. It must then be refused rather than do any
+   * long work, and runs again on another thread. Empty on that thread.
+   */
+  default OptionalLong stepsOnLoop() {
+    return OptionalLong.empty();
+  }
+
+  /** Has an action run off the event loops if this run is committed. */
   void afterCommit(Runnable action);
 }

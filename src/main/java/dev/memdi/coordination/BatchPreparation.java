@@ -1,6 +1,7 @@
 package dev.memdi.coordination;
 
 import dev.memdi.api.Key;
+import dev.memdi.api.Step;
 import dev.memdi.api.WriteBounds;
 import dev.memdi.raft.environment.CoordinatorEvent;
 import dev.memdi.store.transaction.BatchId;
@@ -45,6 +46,7 @@ final class BatchPreparation {
   private int unanswered;
   private Optional<End> failure = Optional.empty();
   private boolean metChanges;
+  private boolean leftLoop;
 
   /**
    * @param locksHome whether even a batch that touches only its home takes a lock
@@ -81,7 +83,39 @@ final class BatchPreparation {
     return metChanges;
   }
 
-  void run() {
+  /** Whether a run was begun on an event loop in vain. */
+  boolean leftLoop() {
+    return leftLoop;
+  }
+
+  /** A short run stays on the event loop, since two context switches would cost more. */
+  void start(boolean triesLoop) {
+    if (triesLoop && areShortScripts()) {
+      BatchRun run = new BatchRun(context, this::shard, room());
+      run.limitToLoop();
+      List<WaitingExec> staying = run.execute(requests, true);
+      leftLoop = run.isSpoiled() || run.lacksData();
+      if (!leftLoop) {
+        requests = staying;
+        afterRun(run);
+        return;
+      }
+    }
+    run();
+  }
+
+  private boolean areShortScripts() {
+    return requests.stream().mapToLong(one -> one.bytes).sum() <= CoordinatorLimits.LOOP_BYTES
+        && requests.stream()
+            .allMatch(
+                one -> one.exec.steps().steps().stream().allMatch(Step.Script.class::isInstance));
+  }
+
+  private void run() {
+    context.host().offLoop(this::runOffLoop);
+  }
+
+  private void runOffLoop() {
     BatchRun run;
     do {
       run = new BatchRun(context, this::shard, room());
@@ -93,6 +127,10 @@ final class BatchPreparation {
         return;
       }
     } while (run.isSpoiled());
+    afterRun(run);
+  }
+
+  private void afterRun(BatchRun run) {
     Map<Integer, Map<Key, Long>> read = run.table().revisions();
     if (requests.isEmpty()) {
       whenDone.accept(new Aborted());

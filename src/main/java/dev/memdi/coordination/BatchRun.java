@@ -46,6 +46,7 @@ final class BatchRun implements MergedTable.Shards {
   private long bytesAtStart; // of the current request
   private long answerBytes;
   private boolean spoiled;
+  private boolean onLoop;
 
   BatchRun(CoordinatorContext context, IntFunction<BatchShard> shards, WriteBounds.Room room) {
     this.context = context;
@@ -66,7 +67,8 @@ final class BatchRun implements MergedTable.Shards {
       return requests;
     }
     for (WaitingExec request : requests) {
-      if (!answered.isEmpty() && isFull(startMillis - requests.getFirst().arrivedMillis)) {
+      if ((onLoop && spoiled)
+          || (!answered.isEmpty() && isFull(startMillis - requests.getFirst().arrivedMillis))) {
         break;
       }
       if (request.refusal.isPresent()) {
@@ -76,6 +78,12 @@ final class BatchRun implements MergedTable.Shards {
       }
     }
     return answered;
+  }
+
+  /** Makes it a run for an event loop. It is spoiled if it needs many steps or other shards. */
+  void limitToLoop() {
+    onLoop = true;
+    executor.limitToLoop(CoordinatorLimits.LOOP_STEPS);
   }
 
   /** Saves a run, since these keys would be missed anyway. */
@@ -92,7 +100,7 @@ final class BatchRun implements MergedTable.Shards {
   }
 
   private boolean isFull(long waitedMillis) {
-    return table.bytes() + answerBytes > context.limits().batchBytes()
+    return bytes() > context.limits().batchBytes()
         || context.host().millis() - startMillis > CoordinatorLimits.runMillis(waitedMillis);
   }
 
@@ -108,6 +116,10 @@ final class BatchRun implements MergedTable.Shards {
                 : new WriteBounds(bounds.value(), bounds.operation(), room));
     long bytes = table.bytes() - bytesAtStart + SizeEstimate.of(outcome);
     long limit = context.limits().requestBytes();
+    if (onLoop && (unusable.isPresent() || outcome instanceof Outcome.Refused)) {
+      spoiled = true;
+      return;
+    }
     if (unusable.isPresent() && context.mayUse(unusable.get())) {
       request.awaited = unusable;
       spoiled = true;
@@ -152,7 +164,9 @@ final class BatchRun implements MergedTable.Shards {
 
   @Override
   public @Nullable Table copy(int shard) {
-    if (!context.mayUse(shard) || context.messenger().silent().contains(shard)) {
+    if (!context.mayUse(shard)
+        || (onLoop && shard != context.home())
+        || context.messenger().silent().contains(shard)) {
       unusable = Optional.of(shard);
       return null;
     }
@@ -172,6 +186,11 @@ final class BatchRun implements MergedTable.Shards {
     return times.computeIfAbsent(
         shard,
         _ -> shards.apply(shard).shardTime().orElse(context.clocks().timeOf(shard, startMillis)));
+  }
+
+  /** An upper bound for the size of its commit. */
+  long bytes() {
+    return table.bytes() + answerBytes;
   }
 
   long startMillis() {

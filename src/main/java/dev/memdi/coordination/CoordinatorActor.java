@@ -22,9 +22,13 @@ import dev.memdi.store.StoreBounds;
 import dev.memdi.store.StoreListener;
 import dev.memdi.store.transaction.CommitRules;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -37,7 +41,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs a shard's {@link TransactionCoordinator} while this node leads the shard. Scripts may take
- * long, so it is off the event loops.
+ * long, so the actor lends the coordinator to another thread for such work. Its messages wait until
+ * that is done.
  */
 public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Command> {
   /** How long the replica on this node may take to publish its table. */
@@ -60,6 +65,8 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
 
   private record Task(Runnable task) implements Command {}
 
+  private record Returned(@Nullable Throwable failure) implements Command {}
+
   private record Proceed() implements Command {}
 
   private record CheckLock() implements Command {}
@@ -71,6 +78,7 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
    * The surroundings of all coordinators of a keyspace on this node.
    *
    * @param firstShard the number of the keyspace's first shard in the cluster
+   * @param threads for work that is too long for an event loop
    */
   public record Setup(
       int firstShard,
@@ -80,13 +88,17 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
       Scripts scripts,
       CommitRules rules,
       Clock clock,
-      AnswerDelivery delivery) {}
+      AnswerDelivery delivery,
+      Executor threads) {}
 
   private final int home;
   private final Setup setup;
   private final TimerScheduler<Command> timers;
   private final Host host = new Host();
   private @Nullable TransactionCoordinator coordinator;
+  private final Queue<Command> postponed = new ArrayDeque<>();
+  private @Nullable Runnable longWork; // that the present message has asked for
+  private boolean lent; // only the other thread may use the coordinator
   private boolean used;
   private boolean proceeding;
 
@@ -150,15 +162,41 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
         .build();
   }
 
-  /** A new coordinator is like a new leader's, so it can follow any fault. */
   private Behavior<Command> receive(Command command) {
-    try {
-      on(command);
-    } catch (RuntimeException e) {
-      getContext().getLog().error("shard {}: the coordinator failed", setup.firstShard + home, e);
-      lead(coordinator != null);
+    if (command instanceof Returned returned) {
+      lent = false;
+      Optional.ofNullable(returned.failure).ifPresent(this::failed);
+    } else {
+      postponed.add(command);
+    }
+    while (!lent && !postponed.isEmpty()) {
+      try {
+        on(postponed.remove());
+      } catch (RuntimeException e) {
+        failed(e);
+      }
+      lendIfAsked();
     }
     return this;
+  }
+
+  private void lendIfAsked() {
+    Runnable work = longWork;
+    if (work != null) {
+      longWork = null;
+      lent = true;
+      getContext()
+          .pipeToSelf(
+              CompletableFuture.runAsync(work, setup.threads),
+              (_, failure) -> new Returned(failure));
+    }
+  }
+
+  /** A new coordinator is like a new leader's, so it can follow any fault. */
+  private void failed(Throwable cause) {
+    getContext().getLog().error("shard {}: the coordinator failed", setup.firstShard + home, cause);
+    longWork = null;
+    lead(coordinator != null);
   }
 
   private void on(Command command) {
@@ -179,7 +217,8 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
       }
       case Task(Runnable task) -> task.run();
       case CheckLock _ -> Optional.ofNullable(present).ifPresent(TransactionCoordinator::checkLock);
-      case Arrived _, Stop _ -> {} // the edge repeats its requests at the next leader
+      case Arrived _ -> {} // the edge repeats its requests at the next leader
+      case Returned _, Stop _ -> {} // never postponed
     }
   }
 
@@ -253,7 +292,8 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
 
     @Override
     public void schedule(Duration delay, Runnable task) {
-      timers.startSingleTimer(new Task(task), delay);
+      // Only the actor's own thread may use its timers.
+      getContext().getSelf().tell(new Task(() -> timers.startSingleTimer(new Task(task), delay)));
     }
 
     @Override
@@ -270,6 +310,15 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
     @Override
     public long millis() {
       return setup.clock.nanos() / 1_000_000;
+    }
+
+    @Override
+    public void offLoop(Runnable task) {
+      if (lent) {
+        task.run();
+      } else {
+        longWork = task;
+      }
     }
   }
 }

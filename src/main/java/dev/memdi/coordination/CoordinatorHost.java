@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 
 /**
  * What a {@link TransactionCoordinator} needs of its node. Shards are counted within the keyspace.
- * Each callback runs later, on the coordinator's thread.
+ * Each callback runs later, and never at the same time as other work of the coordinator.
  */
 interface CoordinatorHost {
   /** Sends an operation to a shard's leader, and repeats it until the timeout. */
@@ -36,4 +36,9 @@ interface CoordinatorHost {
   void answer(Map<WaitingExec, Outcome> outcomes);
 
   long millis();
+
+  /** Runs a task that may take long, before any other callback. The caller does nothing more. */
+  default void offLoop(Runnable task) {
+    task.run();
+  }
 }

@@ -25,6 +25,15 @@ public record CoordinatorLimits(long operationBytes, Duration patience) {
 
   static final int MOST_FETCH_ROUNDS = 200;
 
+  /** The most bytes of requests or of effects that are handled on an event loop. */
+  static final int LOOP_BYTES = 32 << 10;
+
+  /** The steps of Lua for one run on an event loop. They take about a millisecond at most. */
+  static final long LOOP_STEPS = 100_000;
+
+  /** After a run had to leave the event loop, this many batches do not try it. */
+  static final int BATCHES_OFF_LOOP = 16;
+
   /**
    * A run takes no further request after this time. It grows with the wait of its first request. On
    * a slow node, each request would otherwise pay for the rounds of a batch alone.

@@ -61,6 +61,7 @@ final class TransactionCoordinator {
   private boolean pausing;
   private boolean suspectsLock; // a shard may have a lock of an earlier batch
   private boolean contended; // the last batch has met other writes
+  private int batchesOffLoop; // that are still to come
   private List<BatchAnswer> amended = List.of();
   private Optional<BatchId> lockedBy = Optional.empty(); // at the last check
 
@@ -109,7 +110,8 @@ final class TransactionCoordinator {
       new Backup(new BatchId(context.home(), epoch, ++count), requests.getFirst()).run();
     } else if (!requests.isEmpty()) {
       busy = true;
-      new Attempt(new BatchId(context.home(), epoch, ++count), others).preparation.run();
+      new Attempt(new BatchId(context.home(), epoch, ++count), others)
+          .preparation.start(batchesOffLoop == 0);
     } else if (!queue.isEmpty() && !pausing) { // they need a shard that does not answer
       pausing = true;
       messenger.later(
@@ -203,6 +205,14 @@ final class TransactionCoordinator {
     context.host().answer(queue.remove(answers));
   }
 
+  private void offLoopIf(boolean mayTakeLong, Runnable task) {
+    if (mayTakeLong) {
+      context.host().offLoop(task);
+    } else {
+      task.run();
+    }
+  }
+
   private void next() {
     busy = false;
     proceed();
@@ -275,8 +285,13 @@ final class TransactionCoordinator {
 
     private void prepared(BatchPreparation.End end) {
       contended = preparation.metChanges();
+      batchesOffLoop =
+          preparation.leftLoop()
+              ? CoordinatorLimits.BATCHES_OFF_LOOP
+              : Math.max(0, batchesOffLoop - 1);
       switch (end) {
-        case BatchPreparation.Prepared(BatchRun run, Map<Key, Long> checks) -> commit(run, checks);
+        case BatchPreparation.Prepared(BatchRun run, Map<Key, Long> checks) ->
+            offLoopIf(run.bytes() > CoordinatorLimits.LOOP_BYTES, () -> commit(run, checks));
         case BatchPreparation.Aborted _ -> abort();
         case BatchPreparation.Deposed(long byEpoch) -> begin(byEpoch);
       }
@@ -303,10 +318,13 @@ final class TransactionCoordinator {
           encoded,
           reply -> {
             switch (reply) {
-              case CommitReply.Applied(long index) -> {
-                afterCommit.forEach(Runnable::run);
-                committed(commit, index);
-              }
+              case CommitReply.Applied(long index) ->
+                  offLoopIf(
+                      !afterCommit.isEmpty(),
+                      () -> {
+                        afterCommit.forEach(Runnable::run);
+                        committed(commit, index);
+                      });
               case CommitReply.Rejected(List<BatchAnswer> settled) -> {
                 contended |= settled.isEmpty();
                 answer(settled);

@@ -43,10 +43,22 @@ public final class KeyspaceScripts implements Scripts {
     try {
       ScriptCommand command = ScriptCommand.of(step.words()).orElseThrow(CommandException::syntax);
       command.checkArity(step.words());
+      if (keys.stepsOnLoop().isPresent() && !isBoundedBySteps(command, step)) {
+        throw new CommandException("ERR this command must not run on an event loop");
+      }
       return execute(command, step, keys);
     } catch (CommandException e) {
       return new Outcome.Refused(e.refusal());
     }
+  }
+
+  /** Whether a command compiles no text but its own, and does little besides its Lua steps. */
+  private boolean isBoundedBySteps(ScriptCommand command, Step.Script step) {
+    return switch (command) {
+      case EVAL, EVAL_RO -> true;
+      case EVALSHA, EVALSHA_RO -> sha(step.words().get(1)).flatMap(lua::cached).isPresent();
+      default -> false;
+    };
   }
 
   private Outcome execute(ScriptCommand command, Step.Script step, ScriptKeys keys) {

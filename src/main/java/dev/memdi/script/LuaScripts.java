@@ -20,6 +20,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -136,7 +137,13 @@ public final class LuaScripts {
 
   private Outcome execute(
       LuaTable globals, String name, ScriptRequest request, ScriptKeys keys, Body body) {
-    LuaState lua = StandardLibrary.newState(globals, limits);
+    OptionalLong onLoop = keys.stepsOnLoop();
+    LuaState lua =
+        StandardLibrary.newState(
+            globals,
+            onLoop.isEmpty()
+                ? limits
+                : limits.withAtMostSteps(onLoop.getAsLong()).withStackBytes(STACK_OF_ANY_THREAD));
     ScriptRun run = new ScriptRun(lua, request, keys, this);
     try {
       ReplyValue reply;

@@ -18,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
@@ -38,6 +39,7 @@ public final class BatchExecutor {
   private final List<Runnable> afterCommit = new ArrayList<>();
   private long requests;
   private long luaSteps; // of the current request
+  private OptionalLong stepsOnLoop = OptionalLong.empty(); // that are left
 
   /** Ends a request whose result is of no use. */
   private static final class Stopped extends RuntimeException {
@@ -56,6 +58,11 @@ public final class BatchExecutor {
     this.scripts = scripts;
     this.mustStop = mustStop;
     this.executor = new WriteExecutor(StoreRules.SOUND, table, history, this::script);
+  }
+
+  /** Lets all scripts together use only these steps: see {@link ScriptKeys#stepsOnLoop}. */
+  public void limitToLoop(long steps) {
+    stepsOnLoop = OptionalLong.of(steps);
   }
 
   /** Changed keys get {@link PendingRevisions}. A request that throws has changed nothing. */
@@ -109,6 +116,9 @@ public final class BatchExecutor {
     int actions = afterCommit.size();
     Outcome outcome = scripts.run(script, new KeysOfScript(executor.transaction().size()));
     if (outcome instanceof Outcome.Refused) {
+      if (stepsOnLoop.isPresent()) {
+        throw new Stopped(); // refuses the whole request
+      }
       afterCommit.subList(actions, afterCommit.size()).clear();
     }
     return outcome;
@@ -146,6 +156,12 @@ public final class BatchExecutor {
     @Override
     public void countSteps(long steps) {
       luaSteps += steps;
+      stepsOnLoop.ifPresent(left -> limitToLoop(Math.max(1, left - steps)));
+    }
+
+    @Override
+    public OptionalLong stepsOnLoop() {
+      return stepsOnLoop;
     }
 
     @Override

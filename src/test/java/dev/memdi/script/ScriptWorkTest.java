@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 /** The work of scripts is counted where a coordinator runs them. */
 class ScriptWorkTest implements MergedTable.Shards {
   private final Table shard = new MemoryTable();
+  private final MergedTable table = new MergedTable(this);
 
   @Test
   void workOfCommandsCountsAsSteps() {
@@ -49,20 +50,46 @@ class ScriptWorkTest implements MergedTable.Shards {
     assertThat(run(executor, "return 1", 1)).singleElement().isInstanceOf(Result.Replied.class);
   }
 
+  @Test
+  void scriptsOnAnEventLoopShareFewSteps() {
+    BatchExecutor executor = executor(LuaLimits.DEFAULT.steps());
+    String script = "redis.call('incr', 'n') local s = ('x'):rep(2e6)";
+    executor.limitToLoop(100_000);
+    assertThat(outcome(executor, 1, "eval", script, "0")).isInstanceOf(Outcome.Done.class);
+    assertThat(outcome(executor, 1, "eval", script, "0")).isInstanceOf(Outcome.Refused.class);
+  }
+
+  @Test
+  void anEventLoopCompilesNoStoredTextAndManagesNone() {
+    BatchExecutor loader = executor(LuaLimits.DEFAULT.steps());
+    String sha = LuaScripts.sha(Bytes.utf8("return 1"));
+    assertThat(run(loader, "return 1", 1)).singleElement().isInstanceOf(Result.Replied.class);
+    loader.limitToLoop(100_000);
+    assertThat(outcome(loader, 1, "evalsha", sha, "0")).isInstanceOf(Outcome.Done.class);
+    assertThat(outcome(loader, 1, "script", "flush")).isInstanceOf(Outcome.Refused.class);
+
+    BatchExecutor withoutCache = executor(LuaLimits.DEFAULT.steps());
+    withoutCache.limitToLoop(100_000);
+    assertThat(outcome(withoutCache, 1, "evalsha", sha, "0")).isInstanceOf(Outcome.Refused.class);
+  }
+
   private BatchExecutor executor(long steps) {
     LuaLimits limits = new LuaLimits(steps, 16 << 20, 1 << 20);
     Scripts scripts = new KeyspaceScripts(new LuaScripts(limits, 1 << 20, new ScriptedShard()), 1);
-    return new BatchExecutor(new MergedTable(this), scripts, () -> false);
+    return new BatchExecutor(table, scripts, () -> false);
   }
 
   private static List<Result> run(BatchExecutor executor, String text, int times) {
-    List<Bytes> words = Stream.of("eval", text, "0").map(Bytes::utf8).toList();
-    Step script = new Step.Script(words, List.of(), 0, 1, 1, Step.Script.Allowed.ALL);
-    Outcome outcome =
-        executor.execute(
-            new Operation.Steps(List.of(), Collections.nCopies(times, script)),
-            new WriteBounds(1 << 20, 32 << 20));
+    Outcome outcome = outcome(executor, times, "eval", text, "0");
     return ((Result.Many) ((Outcome.Done) outcome).result()).results();
+  }
+
+  private static Outcome outcome(BatchExecutor executor, int times, String... command) {
+    List<Bytes> words = Stream.of(command).map(Bytes::utf8).toList();
+    Step script = new Step.Script(words, List.of(), 0, 1, 1, Step.Script.Allowed.ALL);
+    return executor.execute(
+        new Operation.Steps(List.of(), Collections.nCopies(times, script)),
+        new WriteBounds(1 << 20, 32 << 20));
   }
 
   @Override

@@ -110,7 +110,7 @@ public final class ShardSpawner {
           context.spawn(
               CoordinatorActor.create(spawned.size(), setup),
               "coordinator-" + shard,
-              DispatcherSelector.fromConfig(Settings.COORDINATORS));
+              DispatcherSelector.sameAsParent());
       ActorRef<ShardReplica.Command> replica =
           replica(
               keyspace,
@@ -143,7 +143,11 @@ public final class ShardSpawner {
         new KeyspaceScripts(lua, keyspace.shards()),
         parts.storeRules(),
         parts.clock(),
-        sender::send);
+        sender::send,
+        context
+            .getSystem()
+            .dispatchers()
+            .lookup(DispatcherSelector.fromConfig(Settings.COORDINATORS)));
   }
 
   public static ShardBootstrap.InitialVoters initialVoters(

@@ -135,6 +135,15 @@ class RespScriptsTest {
   }
 
   @Test
+  void scriptThatIsTooLongForAnEventLoopRunsOnce() {
+    String script = "local n = redis.call('incr', KEYS[1]) for i = 1, ARGV[1] do end return n";
+    for (int count = 1; count <= 60; count++) { // the loop is avoided for a while after a long one
+      String rounds = count % 20 == 0 ? "1000000" : "1";
+      assertThat(client.call("EVAL", script, "1", "runs", rounds)).isEqualTo(":" + count);
+    }
+  }
+
+  @Test
   void rightsHoldForEachCallOfAScript() {
     GuardedRespNode node = new GuardedRespNode(nodes.cluster().node(0));
     try (RawRespClient shop = node.user("shop", "read,write default/a", "read default/b");
