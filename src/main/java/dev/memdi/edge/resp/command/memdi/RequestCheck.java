@@ -66,9 +66,9 @@ record RequestCheck(Limits limits) {
     return DataCommands.step(call.words(), call.database(), epochMillis, seed);
   }
 
+  /** Checks a {@link #rebuilt} operation, in which an {@code Exec} is this node's own. */
   Optional<Refusal> refuse(Operation operation) {
-    if (operation instanceof Operation.Exec
-        || (operation instanceof Operation.Steps steps && !isEdit(steps))) {
+    if (operation instanceof Operation.Steps steps && !isEdit(steps)) {
       return Optional.of(new Refusal.Invalid("steps are not served over the network: use a batch"));
     }
     int parts =
