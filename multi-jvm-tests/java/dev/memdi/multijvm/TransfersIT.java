@@ -233,7 +233,7 @@ class TransfersIT {
   private List<String> backup(Node node) throws IOException {
     Path file = directory.resolve("transfers.backup");
     Commands.Said said = Commands.memdi(node, "backup", "--overwrite", file.toString());
-    if (said.exitCode() != 0) {
+    if (said.exitCode() != 0 || said.text().contains("not from one point in time")) {
       throw new IOException(said.text());
     }
     Map<Key, String> values = new HashMap<>();

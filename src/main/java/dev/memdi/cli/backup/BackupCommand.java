@@ -15,7 +15,9 @@ import java.io.InputStream;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,7 +39,8 @@ import picocli.CommandLine.Spec;
           + " keeps serving.",
       "",
       "The file holds each keyspace with leaders at one point in time. Its requests pause for a"
-          + " moment when its copy begins.",
+          + " moment when its copy begins. If its shards can't pause together, they are copied in"
+          + " turn, and the command warns.",
       "",
       NodeSignIn.HELP + " A backup takes the role operator.",
       "",
@@ -55,7 +58,7 @@ public final class BackupCommand implements Callable<Integer> {
   /** The number of attempts to download the snapshots of a keyspace, or of one shard. */
   private static final int ATTEMPTS = 5;
 
-  private static final long PAUSE_MILLIS = 1_000;
+  private final Duration pause;
 
   @Spec private CommandSpec spec;
 
@@ -71,6 +74,17 @@ public final class BackupCommand implements Callable<Integer> {
 
   @Parameters(paramLabel = "FILE", description = "The backup. It appears when it is complete.")
   private Path file = Path.of("");
+
+  public BackupCommand() {
+    this(Duration.ofSeconds(1));
+  }
+
+  /**
+   * @param pause between two attempts
+   */
+  BackupCommand(Duration pause) {
+    this.pause = pause;
+  }
 
   @Override
   public Integer call() throws InterruptedException {
@@ -96,6 +110,7 @@ public final class BackupCommand implements Callable<Integer> {
     private final ProgressPrinter progress;
     private Optional<BackupWriter> written = Optional.empty(); // created when a node has answered
     private List<Part.Keyspace> keyspaces = List.of();
+    private final List<String> copiedInTurn = new ArrayList<>(); // names of keyspaces
     private int copied;
     private Instant begun = Instant.EPOCH;
     private long keysOfShard;
@@ -123,6 +138,13 @@ public final class BackupCommand implements Callable<Integer> {
           ProgressPrinter.bytes(bytes),
           begun);
       out.flush();
+      for (String name : copiedInTurn) {
+        progress.print(
+            "memdi: warning: keyspace "
+                + name
+                + " is not from one point in time. Its shards are from different moments, so the"
+                + " backup may have a part of a transaction");
+      }
     }
 
     /** The shard count in each snapshot's header. Another count means that keyspaces changed. */
@@ -159,18 +181,24 @@ public final class BackupCommand implements Callable<Integer> {
         throws IOException, InterruptedException {
       if (first < Keyspaces.FIRST_LEADERLESS && keyspace.shards() > 1) {
         String route =
-            "/cluster/copy?timeout=15s&keyspace=" + ClusterCommand.escape(keyspace.name());
+            "/cluster/copy?timeout=5s&keyspace=" + ClusterCommand.escape(keyspace.name());
         try {
           copy("keyspace " + keyspace.name(), route, first, keyspace.shards(), expected);
           return;
-        } catch (NodeClient.RefusedException e) {
-          if (!e.is("no-such-route") && !e.is("impossible")) {
-            throw e;
+        } catch (IOException | MalformedBytesException e) {
+          String why = NodeUrl.reason(e);
+          if (e instanceof NodeClient.RefusedException refused) {
+            if (refused.is("denied")) {
+              throw e;
+            } else if (refused.is("no-such-route") || refused.is("impossible")) {
+              why = "the cluster has a node of an earlier version";
+            }
           }
+          // A single shard can be read without a commit, and so with a full disk.
           progress.print(
-              "memdi: the cluster has a node of an earlier version, so the shards of keyspace %s are"
-                      .formatted(keyspace.name())
-                  + " from different moments");
+              "memdi: copying the shards of keyspace %s in turn: %s"
+                  .formatted(keyspace.name(), why));
+          copiedInTurn.add(keyspace.name());
         }
       }
       for (int shard = first; shard < first + keyspace.shards(); shard++) {
@@ -196,7 +224,7 @@ public final class BackupCommand implements Callable<Integer> {
           }
           progress.print("memdi: copying %s again: %s".formatted(what, NodeUrl.reason(e)));
         }
-        Thread.sleep(PAUSE_MILLIS);
+        Thread.sleep(pause);
       }
     }
 

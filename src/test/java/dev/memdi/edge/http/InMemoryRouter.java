@@ -50,6 +50,7 @@ public final class InMemoryRouter implements Router {
   private final InMemoryShard[] shards = new InMemoryShard[SHARDS];
   private final AtomicInteger openCopies = new AtomicInteger();
   private Optional<Refusal> noCopies = Optional.empty();
+  private Optional<Refusal> noPause = Optional.empty();
   private int pagesOfCopies = Integer.MAX_VALUE;
   private int asked;
 
@@ -80,6 +81,7 @@ public final class InMemoryRouter implements Router {
     requests.clear();
     scripted.clear();
     noCopies = Optional.empty();
+    noPause = Optional.empty();
     pagesOfCopies = Integer.MAX_VALUE;
     collections = new InMemoryCollections();
     for (int i = 0; i < SHARDS; i++) {
@@ -169,13 +171,20 @@ public final class InMemoryRouter implements Router {
   @Override
   public synchronized void copyAll(
       Duration timeout, Consumer<List<ShardCopy>> whenOpen, Consumer<Refusal> whenRefused) {
-    noCopies.ifPresentOrElse(
-        whenRefused,
-        () ->
-            whenOpen.accept(
-                Stream.of(shards)
-                    .<ShardCopy>map(one -> new Copy(one.revision(), one.entries(Bytes.EMPTY)))
-                    .toList()));
+    noCopies
+        .or(() -> noPause)
+        .ifPresentOrElse(
+            whenRefused,
+            () ->
+                whenOpen.accept(
+                    Stream.of(shards)
+                        .<ShardCopy>map(one -> new Copy(one.revision(), one.entries(Bytes.EMPTY)))
+                        .toList()));
+  }
+
+  /** Refuses only to open the snapshots of all shards at once. */
+  public synchronized void refusePause(Refusal refusal) {
+    noPause = Optional.of(refusal);
   }
 
   /** Refuses all snapshots for this reason. */
