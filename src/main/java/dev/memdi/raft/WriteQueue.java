@@ -55,11 +55,14 @@ final class WriteQueue {
 
   /**
    * Adds a write. Returns false, and adds nothing, if it would exceed the limit together with
-   * {@code pending} bytes in the log.
+   * {@code pending} bytes in the log. One message of a coordinator may exceed it, since keys stay
+   * locked until that is applied.
    */
   boolean add(Replicator.Write write, long pending, long now) {
     int bytes = write.burst().bytes().length();
-    if (pending + waitingBytes + bytes > limit) {
+    if (pending + waitingBytes + bytes > limit
+        && (pending + waitingBytes > limit
+            || BurstContent.of(write.burst()) != BurstContent.COORDINATION)) {
       return false;
     }
     waiting.add(new Waiting(write.burst(), Optional.of(write), now));

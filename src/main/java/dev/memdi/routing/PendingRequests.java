@@ -48,6 +48,7 @@ final class PendingRequests {
   private long lastSequence;
   private long lastBurst;
   private long bytes;
+  private long coordinatorBytes; // a part of these
   private long answeredBurst; // of the write that was answered last
   private long answeredAt;
 
@@ -70,10 +71,11 @@ final class PendingRequests {
   /** Adds an operation, or returns the reason why it is refused. */
   Optional<Refusal> add(Request request, long now, Consumer<Outcome> whenDone) {
     int size = OperationSize.of(request.operation());
-    if (size > limit) {
+    if (isOfCoordinator(request)) {
+      coordinatorBytes += size;
+    } else if (size > limit) {
       return Optional.of(new Refusal.TooLarge("the operation", size, limit));
-    }
-    if (bytes + size > limit) {
+    } else if (bytes - coordinatorBytes + size > limit) {
       return Optional.of(new Refusal.Busy("this node's queue for shard " + shard));
     }
     PendingOperation pending =
@@ -91,6 +93,15 @@ final class PendingRequests {
     }
     bytes += size;
     return Optional.empty();
+  }
+
+  /**
+   * The limit is not for these, since the requests that fill it may be waiting for them. A
+   * coordinator has only one batch under way.
+   */
+  private static boolean isOfCoordinator(Request request) {
+    return request.operation() instanceof Operation.Coordination
+        || request.operation() instanceof Operation.Fetch;
   }
 
   /** The number of the operation that was added last, unless its client has numbered it. */
@@ -170,6 +181,7 @@ final class PendingRequests {
 
   private void conclude(PendingOperation pending, Outcome outcome) {
     bytes -= pending.bytes;
+    coordinatorBytes -= isOfCoordinator(pending.request) ? pending.bytes : 0;
     pending.end(outcome);
   }
 

@@ -29,6 +29,9 @@ import dev.memdi.raft.environment.ReplicaEnvironment;
 import dev.memdi.raft.environment.ReplicaListener;
 import dev.memdi.store.CommittedEntry;
 import dev.memdi.store.Store;
+import dev.memdi.store.transaction.BatchId;
+import dev.memdi.store.transaction.CommitMessage;
+import dev.memdi.store.transaction.TransactionCodec;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -329,6 +332,25 @@ class ReplicatorTest {
 
     replicator.tell(replicator.from(Stage.OTHER, new Message.Appended(1, 2, 0)));
     assertThat(only(RejectedBurst.class, replicator.tell(replicator.write(3, 600)))).isEmpty();
+  }
+
+  /** Otherwise its batch would keep its locks for ever. */
+  @Test
+  void oneMessageOfACoordinatorMayExceedTheLimit() {
+    LoneReplicator replicator = replicator(BOTH, Stage.NOBODY_LISTENS, 1000);
+    replicator.lead();
+    replicator.tell(new Replicator.BecomeLeader(1, List.of(Stage.OTHER.id()), List.of()));
+    var release =
+        new CommitMessage.Release(new BatchId(0, 1, 1), Optional.of(Bytes.wrap(new byte[2000])));
+    BurstEncoder encoder = new BurstEncoder(1, WriteBounds.WIDEST);
+    encoder.add(1, TransactionCodec.operation(release));
+    Replicator.Write plain = replicator.write(1, 600);
+    var large =
+        new Replicator.Write(2, encoder.build(1), List.of(), plain.replyTo(), plain.rejectTo());
+
+    assertThat(only(RejectedBurst.class, replicator.tell(plain, large))).isEmpty();
+    assertThat(only(RejectedBurst.class, replicator.tell(large)))
+        .containsExactly(new RejectedBurst(0, 2, new RejectedBurst.Reason.Busy()));
   }
 
   /** The store has got five such entries and applied none, so it is more than 16 MiB behind. */

@@ -11,6 +11,7 @@ import dev.memdi.api.Consistency;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
+import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.WriteNumber;
 import dev.memdi.api.codec.BurstDecoder;
@@ -20,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -43,6 +45,27 @@ class PendingRequestsTest {
 
   private long sent(long millis) {
     return pending.writeBursts(millis * MILLI).getFirst().number();
+  }
+
+  private Optional<Refusal> add(Operation operation) {
+    var request =
+        new Request(operation, Ack.QUORUM, Consistency.LINEARIZABLE, Duration.ofMinutes(1));
+    return pending.add(request, 0, _ -> {});
+  }
+
+  @Test
+  void aCoordinatorAndTheClientsThatWaitForItDoNotShareTheirRoom() {
+    Bytes overHalf = Bytes.wrap(new byte[17 << 20]);
+    Operation set = Operation.Set.of(Key.utf8("k"), overHalf);
+
+    assertThat(add(new Operation.Coordination(overHalf))).isEmpty();
+    assertThat(add(set)).isEmpty();
+    assertThat(add(new Operation.Coordination(overHalf))).isEmpty();
+    assertThat(add(new Operation.Fetch(overHalf))).isEmpty();
+    assertThat(add(set)).containsInstanceOf(Refusal.Busy.class);
+
+    pending.answered(new Answers(0, List.of(new Answers.Answer(1, new Outcome.Unknown("")))), 0);
+    assertThat(add(set)).containsInstanceOf(Refusal.Busy.class);
   }
 
   @Test
