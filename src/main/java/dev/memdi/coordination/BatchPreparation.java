@@ -1,6 +1,7 @@
 package dev.memdi.coordination;
 
 import dev.memdi.api.Key;
+import dev.memdi.api.Refusal;
 import dev.memdi.api.Step;
 import dev.memdi.api.WriteBounds;
 import dev.memdi.raft.environment.CoordinatorEvent;
@@ -34,6 +35,11 @@ final class BatchPreparation {
 
   record Deposed(long byEpoch) implements End {}
 
+  private static final Refusal READS_TOO_MUCH =
+      new Refusal.Invalid(
+          "the request reads too much from other nodes or from disk, or too often one key after"
+              + " the other: split it");
+
   private final CoordinatorContext context;
   private final BatchId id;
   private final boolean locksHome;
@@ -43,6 +49,7 @@ final class BatchPreparation {
   private List<WaitingExec> requests;
   private int lockRounds;
   private int fetchRounds;
+  private int fetchingFor; // the number of requests in the first of these rounds
   private int unanswered;
   private Optional<End> failure = Optional.empty();
   private boolean metChanges;
@@ -93,7 +100,7 @@ final class BatchPreparation {
     if (triesLoop && areShortScripts()) {
       BatchRun run = new BatchRun(context, this::shard, room());
       run.limitToLoop();
-      List<WaitingExec> staying = run.execute(requests, true);
+      List<WaitingExec> staying = run.execute(requests);
       leftLoop = run.isSpoiled() || run.lacksData();
       if (!leftLoop) {
         requests = staying;
@@ -117,16 +124,18 @@ final class BatchPreparation {
 
   private void runOffLoop() {
     BatchRun run;
+    boolean givesUp;
     do {
       run = new BatchRun(context, this::shard, room());
-      requests = run.execute(requests, fetchRounds < CoordinatorLimits.MOST_FETCH_ROUNDS);
-      if (run.lacksData() && fetchRounds >= CoordinatorLimits.MOST_FETCH_ROUNDS) {
-        shards.values().forEach(BatchShard::forgetRows); // their requests are refused
+      requests = run.execute(requests);
+      givesUp = run.lacksData() && !mayFetch();
+      if (givesUp) {
+        shrink();
       } else if (run.lacksData()) {
         load();
         return;
       }
-    } while (run.isSpoiled());
+    } while (givesUp || run.isSpoiled());
     afterRun(run);
   }
 
@@ -157,8 +166,26 @@ final class BatchPreparation {
         .orElse(WriteBounds.Room.FREE);
   }
 
+  private boolean mayFetch() {
+    return fetchRounds < CoordinatorLimits.MOST_FETCH_ROUNDS
+        && shards.values().stream().mapToLong(BatchShard::fetchedBytes).sum()
+            < context.limits().fetchedBytes();
+  }
+
+  /** Starts again with fewer requests. Only one that was alone is known to need too much. */
+  private void shrink() {
+    if (fetchingFor == 1) {
+      requests.forEach(request -> request.refusal = Optional.of(READS_TOO_MUCH));
+    }
+    requests = requests.subList(0, Math.ceilDiv(requests.size(), 8));
+    shards.values().forEach(BatchShard::forgetRows);
+    fetchRounds = 0;
+  }
+
   private void load() {
-    fetchRounds++;
+    if (fetchRounds++ == 0) {
+      fetchingFor = requests.size();
+    }
     List<BatchShard> lacking = shards.values().stream().filter(BatchShard::lacksData).toList();
     unanswered = lacking.size();
     for (BatchShard shard : lacking) {

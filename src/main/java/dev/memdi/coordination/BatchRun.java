@@ -59,11 +59,10 @@ final class BatchRun implements MergedTable.Shards {
   /**
    * Runs requests in order until the batch is large or has taken long.
    *
-   * @param mayFetch whether there is time to get data that turn out to be missing
    * @return the requests that stay in the batch
    */
-  List<WaitingExec> execute(List<WaitingExec> requests, boolean mayFetch) {
-    if (mayFetch && lacksDeclaredKeys(requests)) {
+  List<WaitingExec> execute(List<WaitingExec> requests) {
+    if (lacksDeclaredKeys(requests)) {
       return requests;
     }
     for (WaitingExec request : requests) {
@@ -74,7 +73,7 @@ final class BatchRun implements MergedTable.Shards {
       if (request.refusal.isPresent()) {
         add(request, new Outcome.Refused(request.refusal.get()));
       } else {
-        execute(request, mayFetch);
+        execute(request);
       }
     }
     return answered;
@@ -104,7 +103,7 @@ final class BatchRun implements MergedTable.Shards {
         || context.host().millis() - startMillis > CoordinatorLimits.runMillis(waitedMillis);
   }
 
-  private void execute(WaitingExec request, boolean mayFetch) {
+  private void execute(WaitingExec request) {
     unusable = Optional.empty();
     bytesAtStart = table.bytes();
     WriteBounds bounds = request.bounds;
@@ -125,17 +124,11 @@ final class BatchRun implements MergedTable.Shards {
       spoiled = true;
       return;
     }
-    if (unusable.isPresent() && !(mayFetch && lacksData())) { // with its data, it may stay at home
+    if (unusable.isPresent() && !lacksData()) { // with its data, it may stay at home
       request.refusal = Optional.of(new Refusal.CrossShard());
     } else if (bytes > limit && !lacksData()) {
       request.refusal =
           Optional.of(new Refusal.TooLarge("what the transaction reads and writes", bytes, limit));
-    } else if (!mayFetch && lacksData()) {
-      request.refusal =
-          Optional.of(
-              new Refusal.Invalid(
-                  "the request needs too many reads, one after the other, from other nodes or from"
-                      + " disk: split it"));
     }
     spoiled |= request.refusal.isPresent();
     add(request, outcome);

@@ -115,6 +115,10 @@ final class BatchShard {
     return true;
   }
 
+  long fetchedBytes() {
+    return fetched == null ? 0 : fetched.bytes();
+  }
+
   boolean lacksData() {
     return lacksView || (fetched != null && fetched.hasMisses());
   }

@@ -52,6 +52,11 @@ public record CoordinatorLimits(long operationBytes, Duration patience) {
     return operationBytes - 3 * batchBytes();
   }
 
+  /** A batch fetches no further rows once it holds this many bytes of them. */
+  long fetchedBytes() {
+    return 4 * operationBytes;
+  }
+
   /** The size of the requests that may wait. */
   long queueBytes() {
     return 2 * operationBytes;

@@ -10,7 +10,7 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
-import dev.memdi.command.Scripts;
+import dev.memdi.command.ScriptKeys;
 import dev.memdi.raft.environment.CoordinatorEvent;
 import dev.memdi.routing.ShardCopy;
 import dev.memdi.sim.CommitBugs;
@@ -36,6 +36,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Schedules of coordinators that the random ones of the {@link CommitModel} seldom have. */
@@ -152,6 +153,41 @@ class ArrangedCommitsTest {
     assertThat(isLocked(1)).isFalse();
   }
 
+  @ParameterizedTest(name = "{0} keys of {1} bytes")
+  @CsvSource({"250, 1", "50, 100000"})
+  void aRequestThatFetchesTooMuchIsTheOnlyOneToBeRefused(int keys, int bytes) {
+    Bytes value = Bytes.wrap(new byte[bytes]);
+    IntStream.range(0, keys).forEach(n -> write(1, Operation.Set.of(link(n), value)));
+    Stepped home = new Stepped(0);
+    home.hasReplicas = false;
+    Step script = new Step.Script(List.of(Bytes.utf8("eval")), List.of(), 0, 0, 0);
+    home.add(1, sets(A, B));
+    home.add(2, new Operation.Exec(new Operation.Steps(List.of(), List.of(script)), false));
+    home.add(3, sets(keyIn("c", 0), keyIn("d", 1)));
+    home.run();
+
+    assertThat(home.answers).filteredOn(Outcome.Done.class::isInstance).hasSize(2);
+    assertThat(home.answers)
+        .filteredOn(Outcome.Refused.class::isInstance)
+        .singleElement()
+        .asString()
+        .contains("reads too much");
+  }
+
+  private static Key link(int number) {
+    return keyIn("link" + number + ":", 1);
+  }
+
+  /** Each of its reads depends on the one before. */
+  private static Outcome followLinks(Step.Script script, ScriptKeys keys) {
+    for (int n = 0; ; n++) {
+      Outcome read = keys.run(new Step.Peek(link(n)));
+      if (!(read instanceof Outcome.Done(Result.Found _, _))) {
+        return read;
+      }
+    }
+  }
+
   private static List<PerfectShard> shards(StoreRules rules) {
     Invariant invariant = new LockedKeysStay();
     return IntStream.range(0, CommitModel.SHARDS)
@@ -190,12 +226,18 @@ class ArrangedCommitsTest {
     final List<Outcome> answers = new ArrayList<>();
     private final int home;
     final List<Sent> underWay = new ArrayList<>();
+    boolean hasReplicas = true;
 
     Stepped(int home) {
       this.home = home;
       this.coordinator =
           new TransactionCoordinator(
-              home, shards.size(), LIMITS, Scripts.NONE, StoreRules.SOUND, this);
+              home,
+              shards.size(),
+              LIMITS,
+              ArrangedCommitsTest::followLinks,
+              StoreRules.SOUND,
+              this);
       leaders.put(home, this);
     }
 
@@ -237,7 +279,7 @@ class ArrangedCommitsTest {
 
     @Override
     public Optional<PublishedTable> replica(int shard) {
-      return Optional.of(shards.get(shard).atLeader());
+      return hasReplicas ? Optional.of(shards.get(shard).atLeader()) : Optional.empty();
     }
 
     @Override

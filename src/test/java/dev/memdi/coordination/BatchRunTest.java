@@ -39,7 +39,7 @@ class BatchRunTest {
             new ShardClocks(0));
     var shard = new BatchShard(0, host, StoreRules.SOUND);
 
-    assertThat(new BatchRun(context, _ -> shard, WriteBounds.Room.FREE).execute(requests, true))
+    assertThat(new BatchRun(context, _ -> shard, WriteBounds.Room.FREE).execute(requests))
         .isEqualTo(requests.subList(0, together));
   }
 

@@ -35,6 +35,7 @@ public final class FetchedRows implements EngineReader {
   private final NavigableMap<Bytes, Bytes> rows = new TreeMap<>();
   private final NavigableMap<Bytes, Bytes> known = new TreeMap<>(); // ranges that do not touch
   private final Set<Miss> misses = new LinkedHashSet<>();
+  private long bytes;
 
   /** A new table on these rows. Its changes stay in it. */
   public Table table() {
@@ -60,7 +61,13 @@ public final class FetchedRows implements EngineReader {
     return out.toBytes();
   }
 
+  /** The size of all answers so far. */
+  public long bytes() {
+    return bytes;
+  }
+
   public void add(Bytes answer) {
+    bytes += answer.length();
     ByteReader in = new ByteReader(answer);
     while (in.remaining() > 0) {
       Bytes from = in.takeBytes();
