@@ -12,6 +12,23 @@
     </encoder>
   </appender>
 
+  <!-- With the environment variable MEMDI_LOG_FORMAT=json, each line is a JSON object. -->
+  <property name="appender.json" value="json"/>
+  <property name="appender.JSON" value="json"/>
+  <appender name="json" class="ch.qos.logback.core.ConsoleAppender">
+    <target>System.err</target>
+    <filter class="dev.memdi.node.PekkoAdviceFilter"/>
+    <encoder class="ch.qos.logback.classic.encoder.JsonEncoder">
+      <withFormattedMessage>true</withFormattedMessage>
+      <withMessage>false</withMessage>
+      <withArguments>false</withArguments>
+      <withContext>false</withContext>
+      <withMDC>false</withMDC>
+      <withNanoseconds>false</withNanoseconds>
+      <withSequenceNumber>false</withSequenceNumber>
+    </encoder>
+  </appender>
+
   <logger name="dev.memdi" level="${memdi.log.level:-INFO}"/>
 
   <!-- At INFO, Pekko logs gossip, associations and heartbeats. memdi logs their consequences. -->
@@ -46,6 +63,6 @@
   </logger>
 
   <root level="WARN">
-    <appender-ref ref="console"/>
+    <appender-ref ref="${appender.${MEMDI_LOG_FORMAT:-text}:-console}"/>
   </root>
 </configuration>
