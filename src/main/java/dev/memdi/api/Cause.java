@@ -71,7 +71,7 @@ public enum Cause {
   XGROUP_DELCONSUMER(61, "xgroup-delconsumer", 't'),
   /** A consumer group has read, claimed or acknowledged entries. Redis has no event for that. */
   XGROUP_PROGRESS(62, "", 't'),
-  /** Elements of a backup were written. */
+  /** {@code RESTORE} has set the key, or elements of a backup were written. */
   RESTORE(63, "restore", 'g');
 
   private static final Cause[] ALL = values();
@@ -98,7 +98,10 @@ public enum Cause {
 
   /** Whether a collection may have taken the place of a value. */
   boolean replaces() {
-    return this == RENAME_TO || this == COPY_TO || (isOfCollection() && event.endsWith("store"));
+    return this == RENAME_TO
+        || this == COPY_TO
+        || this == RESTORE
+        || (isOfCollection() && event.endsWith("store"));
   }
 
   public int code() {

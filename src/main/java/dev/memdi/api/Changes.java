@@ -79,6 +79,7 @@ public record Changes(int shard, long from, long next, boolean gap, List<Event> 
     private static Stream<Cause> ofValue(Cause cause) {
       return switch (cause) {
         case SETBIT, PFADD -> Stream.of(Cause.OVERWRITE);
+        case RESTORE -> Stream.of(Cause.SET);
         case MOVE_FROM -> Stream.of(Cause.RENAME_FROM);
         case MOVE_TO -> Stream.of(Cause.RENAME_TO);
         default -> cause.code() > Cause.COPY_TO.code() ? Stream.empty() : Stream.of(cause);

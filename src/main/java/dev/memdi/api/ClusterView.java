@@ -82,6 +82,9 @@ public record ClusterView(List<Node> nodes) {
     /** The lowest level of a node that runs scripts, and transactions over several shards. */
     public static final int TRANSACTIONS = 6;
 
+    /** The lowest level of a node that runs {@code DUMP} and {@code RESTORE}. */
+    public static final int DUMPS = 6;
+
     /** The level of this version. */
     public static final int LATEST = TRANSACTIONS;
 

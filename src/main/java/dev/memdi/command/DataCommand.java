@@ -18,6 +18,7 @@ import java.util.Set;
  * @param arity the number of words including the name; if negative, the minimum
  * @param summary a sentence for {@code COMMAND DOCS} and the manual, without a full stop
  * @param waits counts only with {@link Trait#BLOCKING}
+ * @param level the feature level that all nodes need
  */
 public record DataCommand(
     String name,
@@ -26,7 +27,8 @@ public record DataCommand(
     String summary,
     KeySpec keys,
     Set<Trait> traits,
-    WaitRule waits) {
+    WaitRule waits,
+    int level) {
   /** What a command does. */
   public interface Action {
     /** Throws {@link CommandException}. */
@@ -59,7 +61,8 @@ public record DataCommand(
         summary,
         KeySpec.at(1, KeySpec.Access.READ),
         EnumSet.noneOf(Trait.class),
-        WaitRule.ALONE);
+        WaitRule.ALONE,
+        ClusterView.Node.COMMANDS);
   }
 
   /** A command that changes the key in its first argument, and returns none of its data. */
@@ -71,7 +74,8 @@ public record DataCommand(
         summary,
         KeySpec.at(1, KeySpec.Access.WRITE),
         EnumSet.of(Trait.WRITE),
-        WaitRule.ALONE);
+        WaitRule.ALONE,
+        ClusterView.Node.COMMANDS);
   }
 
   /** A command that changes the key in its first argument, and returns data of it. */
@@ -80,13 +84,13 @@ public record DataCommand(
   }
 
   public DataCommand keys(KeySpec other) {
-    return new DataCommand(name, arity, action, summary, other, traits, waits);
+    return new DataCommand(name, arity, action, summary, other, traits, waits, level);
   }
 
   public DataCommand with(Trait trait) {
     Set<Trait> more = EnumSet.of(trait);
     more.addAll(traits);
-    return new DataCommand(name, arity, action, summary, keys, more, waits);
+    return new DataCommand(name, arity, action, summary, keys, more, waits, level);
   }
 
   public DataCommand fast() {
@@ -98,7 +102,12 @@ public record DataCommand(
   }
 
   public DataCommand blocking(WaitRule rule) {
-    return new DataCommand(name, arity, action, summary, keys, traits, rule).with(Trait.BLOCKING);
+    return new DataCommand(name, arity, action, summary, keys, traits, rule, level)
+        .with(Trait.BLOCKING);
+  }
+
+  public DataCommand since(int other) {
+    return new DataCommand(name, arity, action, summary, keys, traits, waits, other);
   }
 
   public boolean has(Trait trait) {
@@ -119,8 +128,7 @@ public record DataCommand(
             ? List.of(uses.getFirst().position())
             : uses.stream().map(KeySpec.Use::position).toList();
     return new Step.Call(
-        new CommandCall(words, positions, database, epochMillis, seed, ClusterView.Node.COMMANDS),
-        has(Trait.WRITE));
+        new CommandCall(words, positions, database, epochMillis, seed, level), has(Trait.WRITE));
   }
 
   public ReplyValue run(CommandCall call, Keys data) {

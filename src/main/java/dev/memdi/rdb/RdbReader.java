@@ -7,6 +7,8 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.regex.Pattern;
 import java.util.zip.CheckedInputStream;
 import org.jspecify.annotations.Nullable;
@@ -92,8 +94,7 @@ public final class RdbReader {
   /** Reads a payload that {@link #isIntact}, if its compressed strings expand to so many bytes. */
   public static void readIntactDump(Bytes payload, Bytes key, long mostBytes, RdbListener listener)
       throws IOException {
-    var body = new ByteArrayInputStream(payload.array(), 0, payload.length() - FOOTER_BYTES);
-    RdbReader reader = new RdbReader(body, listener);
+    RdbReader reader = new RdbReader(body(payload), listener);
     reader.version = footer(payload).getChar();
     reader.in.limitDecompression(mostBytes);
     try {
@@ -106,6 +107,24 @@ public final class RdbReader {
     } catch (BadData bad) {
       throw reader.located(String.valueOf(bad.getMessage()));
     }
+  }
+
+  /** The code of each library in a payload of {@code FUNCTION DUMP} that {@link #isIntact}. */
+  public static List<Bytes> libraries(Bytes payload, int most) throws IOException {
+    RdbInput in = new RdbInput(body(payload), payload.length() - FOOTER_BYTES);
+    in.limitDecompression(RdbInput.MOST_ELEMENT_BYTES);
+    List<Bytes> libraries = new ArrayList<>();
+    while (in.left() > 0) {
+      if (in.next() != Codes.LIBRARY || libraries.size() == most) {
+        throw new BadData("the payload must have only libraries, and at most " + most);
+      }
+      libraries.add(in.string());
+    }
+    return libraries;
+  }
+
+  private static InputStream body(Bytes payload) {
+    return new ByteArrayInputStream(payload.array(), 0, payload.length() - FOOTER_BYTES);
   }
 
   private static ByteBuffer footer(Bytes payload) {

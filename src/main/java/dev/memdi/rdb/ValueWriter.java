@@ -2,6 +2,8 @@ package dev.memdi.rdb;
 
 import dev.memdi.api.Bytes;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,11 +21,6 @@ public final class ValueWriter {
   private long earliestExpiry = Long.MAX_VALUE;
   private @Nullable StreamWriter stream;
 
-  /** A writer in memory, for a {@link #payload}. */
-  public ValueWriter() {
-    this(new RdbOutput(null), new RdbOutput(null), false);
-  }
-
   ValueWriter(RdbOutput body, RdbOutput groups, boolean forValkey) {
     this.body = body;
     this.groups = groups;
@@ -33,7 +30,7 @@ public final class ValueWriter {
   }
 
   /** Redis refuses a value that has a member or a field twice. */
-  public void add(Piece piece) throws IOException {
+  void add(Piece piece) throws IOException {
     switch (piece) {
       case Piece.Text text -> {
         count(Codes.STRING, text.bytes().length());
@@ -66,14 +63,42 @@ public final class ValueWriter {
     }
   }
 
-  /** What {@code DUMP} returns. There must have been a piece. */
-  public Bytes payload() throws IOException {
-    RdbOutput out = new RdbOutput(null);
-    out.put(code());
-    writeTo(out);
-    out.littleEndian(version(), 2);
-    out.putChecksum();
-    return Bytes.wrap(out.contents().readAllBytes());
+  /** What {@code DUMP} returns for the pieces of a key. */
+  public static Bytes payload(List<Piece> pieces) {
+    return inMemory(out -> {
+      ValueWriter value = new ValueWriter(new RdbOutput(null), new RdbOutput(null), false);
+      for (Piece piece : pieces) {
+        value.add(piece);
+      }
+      out.put(value.code());
+      value.writeTo(out);
+      out.littleEndian(value.version(), 2);
+    });
+  }
+
+  /** What {@code FUNCTION DUMP} returns for the code of libraries. */
+  public static Bytes payloadOfLibraries(List<Bytes> libraries) {
+    return inMemory(out -> {
+      for (Bytes library : libraries) {
+        out.put(Codes.LIBRARY);
+        out.string(library);
+      }
+      out.littleEndian(Codes.REDIS_7_0, 2);
+    });
+  }
+
+  private interface Contents {
+    void writeTo(RdbOutput out) throws IOException;
+  }
+
+  private static Bytes inMemory(Contents contents) {
+    try (RdbOutput out = new RdbOutput(null)) {
+      contents.writeTo(out);
+      out.putChecksum();
+      return Bytes.wrap(out.contents().readAllBytes());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   boolean isEmpty() {

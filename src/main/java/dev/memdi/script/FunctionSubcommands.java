@@ -9,17 +9,15 @@ import dev.memdi.command.ScriptKeys;
 import dev.memdi.command.Words;
 import dev.memdi.command.registry.ScriptCommand;
 import dev.memdi.command.scan.Glob;
-import java.nio.ByteBuffer;
+import dev.memdi.rdb.RdbReader;
+import dev.memdi.rdb.ValueWriter;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.zip.CRC32C;
 
 /** The subcommands of {@code FUNCTION}, during one run. Each throws {@link CommandException}. */
 record FunctionSubcommands(LuaScripts lua, FunctionTexts texts, ScriptKeys keys) {
-  /** A dump has this number, each text after its length, and a checksum. */
-  private static final int DUMP_FORMAT = 0x6D666E31;
-
   ReplyValue load(Words in) {
     for (int at = 2; at < in.size() - 1; at++) {
       if (!in.option(at).equals("REPLACE")) {
@@ -109,10 +107,7 @@ record FunctionSubcommands(LuaScripts lua, FunctionTexts texts, ScriptKeys keys)
 
   ReplyValue dump() {
     List<Bytes> all = texts.all(keys).stream().map(FunctionLibrary::text).toList();
-    int length = Integer.BYTES * (2 + all.size()) + all.stream().mapToInt(Bytes::length).sum();
-    ByteBuffer out = ByteBuffer.allocate(length).putInt(DUMP_FORMAT);
-    all.forEach(text -> out.putInt(text.length()).put(text.array()));
-    return ReplyValue.bulk(Bytes.wrap(out.putInt(checksum(out.array())).array()));
+    return ReplyValue.bulk(ValueWriter.payloadOfLibraries(all));
   }
 
   ReplyValue restore(Words in) {
@@ -122,7 +117,7 @@ record FunctionSubcommands(LuaScripts lua, FunctionTexts texts, ScriptKeys keys)
       throw new CommandException(
           "ERR Wrong restore policy given, value should be either FLUSH, APPEND or REPLACE.");
     }
-    List<Bytes> dumped = textsOf(in.word(2).array());
+    List<Bytes> dumped = textsOf(in.word(2));
     if (policy.equals("FLUSH")) {
       texts.flush(keys);
     }
@@ -136,31 +131,14 @@ record FunctionSubcommands(LuaScripts lua, FunctionTexts texts, ScriptKeys keys)
     return ReplyValue.OK;
   }
 
-  private static List<Bytes> textsOf(byte[] dump) {
-    ByteBuffer in = ByteBuffer.wrap(dump);
-    int end = dump.length - Integer.BYTES;
-    checkDump(
-        end >= Integer.BYTES && in.getInt() == DUMP_FORMAT && in.getInt(end) == checksum(dump));
-    List<Bytes> texts = new ArrayList<>();
-    while (in.position() < end) {
-      int length = in.getInt();
-      checkDump(length >= 0 && length <= end - in.position());
-      checkDump(texts.size() < FunctionTexts.MOST_LIBRARIES);
-      texts.add(Bytes.wrap(new byte[length]));
-      in.get(texts.getLast().array());
-    }
-    return texts;
-  }
-
-  private static void checkDump(boolean isValid) {
-    if (!isValid) {
+  private static List<Bytes> textsOf(Bytes dump) {
+    if (!RdbReader.isIntact(dump)) {
       throw new CommandException("ERR DUMP payload version or checksum are wrong");
     }
-  }
-
-  private static int checksum(byte[] dump) {
-    CRC32C crc = new CRC32C();
-    crc.update(dump, 0, dump.length - Integer.BYTES);
-    return (int) crc.getValue();
+    try {
+      return RdbReader.libraries(dump, FunctionTexts.MOST_LIBRARIES);
+    } catch (IOException bad) {
+      throw new CommandException("ERR Bad data format: " + bad.getMessage());
+    }
   }
 }

@@ -21,7 +21,7 @@ record PackageImports(String name, List<String> mayImport) {
           row("api"),
           row("compression"),
           row("lua"),
-          row("script", "api", "access", "command", "lua"),
+          row("script", "api", "access", "command", "lua", "rdb"),
           row("engine"),
           row("rdb", "api"),
           row("command", "api", "rdb"),

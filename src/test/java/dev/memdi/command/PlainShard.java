@@ -52,8 +52,12 @@ public final class PlainShard {
   }
 
   public String run(Operation operation) {
+    return text(result(operation));
+  }
+
+  public Result result(Operation operation) {
     if (operation instanceof Operation.Read read) {
-      return text(state.read(read, time));
+      return state.read(read, time);
     }
     long index = state.appliedIndex() + 1;
     BurstEncoder encoder = new BurstEncoder(1, BOUNDS);
@@ -72,7 +76,7 @@ public final class PlainShard {
           @Override
           public void expired(long untilMillis) {}
         });
-    return text(((Outcome.Done) outcomes.getFirst()).result());
+    return ((Outcome.Done) outcomes.getFirst()).result();
   }
 
   public static Operation operation(String line) {

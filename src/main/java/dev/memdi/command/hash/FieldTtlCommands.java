@@ -132,7 +132,7 @@ public final class FieldTtlCommands {
   }
 
   /** The shard time at which the command arrived, by the rule of {@link Step.AsOf}. */
-  private static long arrival(Words in, Keys keys) {
+  public static long arrival(Words in, Keys keys) {
     long apart = Math.abs(in.epochMillis() - keys.shardTime());
     return apart <= Step.AsOf.TOLERANCE.toMillis() ? in.epochMillis() : keys.shardTime();
   }

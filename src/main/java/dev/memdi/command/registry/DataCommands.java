@@ -15,6 +15,7 @@ import dev.memdi.command.DataCommand;
 import dev.memdi.command.KeySpec;
 import dev.memdi.command.Words;
 import dev.memdi.command.bitmap.BitmapCommands;
+import dev.memdi.command.dump.DumpCommands;
 import dev.memdi.command.geo.GeoCommands;
 import dev.memdi.command.hash.FieldTtlCommands;
 import dev.memdi.command.hash.HashCommands;
@@ -30,6 +31,7 @@ import dev.memdi.command.set.SetTypeCommands;
 import dev.memdi.command.sort.SortCommand;
 import dev.memdi.command.sortedset.SortedSetCommands;
 import dev.memdi.command.stream.StreamCommands;
+import dev.memdi.command.stream.StreamPieces;
 import dev.memdi.command.string.NumberCommands;
 import dev.memdi.command.string.StringCommands;
 import dev.memdi.command.string.SubsequenceCommand;
@@ -63,6 +65,7 @@ public final class DataCommands {
     add("generic", "keyspace", KeyCommands.rows());
     add("generic", "keyspace", ExpiryCommands.rows());
     add("generic", "keyspace", ObjectCommands.rows());
+    add("generic", "keyspace", DumpCommands.rows());
     add("server", "", MemoryCommands.rows());
     add("hash", "hash", HashCommands.rows());
     add("hash", "hash", FieldTtlCommands.rows());
@@ -76,6 +79,7 @@ public final class DataCommands {
     add("hyperloglog", "hyperloglog", HyperLogLogCommands.rows());
     add("generic", "set sortedset list", SortCommand.rows());
     add("stream", "stream", StreamCommands.rows());
+    add("memdi", "stream", List.of(StreamPieces.row()));
     add("sorted-set", "sortedset", SortedSetCommands.rows());
     add("geo", "geo", GeoCommands.rows());
   }

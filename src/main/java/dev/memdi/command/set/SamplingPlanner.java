@@ -27,7 +27,8 @@ record SamplingPlanner(DataCommand usual) implements Planner {
         row.summary(),
         row.keys(),
         row.traits(),
-        row.waits());
+        row.waits(),
+        row.level());
   }
 
   @Override

@@ -49,7 +49,7 @@ public final class Scores {
   }
 
   /** The score at the start of these bytes. */
-  static double decode(Bytes form) {
+  public static double decode(Bytes form) {
     int header = header(form);
     long code = code(form, header);
     long whole = code / 2;

@@ -42,7 +42,7 @@ public final class SortedSetView {
     this(keys.collection(key, CollectionType.SORTED_SET));
   }
 
-  private SortedSetView(CollectionView collection) {
+  public SortedSetView(CollectionView collection) {
     this.collection = collection;
     this.byName = collection.part(0);
     this.byScore = collection.part(1);

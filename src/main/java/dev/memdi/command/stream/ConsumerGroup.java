@@ -132,8 +132,13 @@ final class ConsumerGroup {
     return group;
   }
 
-  /** Stores the group and the consumers that this command has used. */
   void changed(Cause cause) {
+    store();
+    stream.changed(cause);
+  }
+
+  /** Stores the group and the consumers that this command has used. */
+  void store() {
     if (isDirty) {
       StreamEncoder out = prefix().id(lastDelivered).number(read + 1).number(pending);
       stream.part(GROUPS).put(name, out.number(consumers).number(consumersCreated).done());
@@ -144,7 +149,6 @@ final class ConsumerGroup {
           new StreamEncoder().number(each.pending).number(each.seenAt).number(each.activeAt + 1);
       stream.part(CONSUMERS).put(prefix(each.number).done(), out.rest(each.name).done());
     }
-    stream.changed(cause);
   }
 
   /** Removes a group of any size. */
@@ -249,20 +253,28 @@ final class ConsumerGroup {
 
   /** Notes that a consumer was seen. A new one is created, with its event. */
   Consumer seen(Bytes consumerName, long now) {
+    long before = consumers;
+    Consumer consumer = obtain(consumerName);
+    consumer.seenAt = now;
+    if (consumers > before) {
+      changed(Cause.XGROUP_CREATECONSUMER);
+    }
+    return consumer;
+  }
+
+  /** Finds or creates a consumer. */
+  Consumer obtain(Bytes consumerName) {
     Consumer known = consumer(consumerName);
     if (known != null) {
-      known.seenAt = now;
       return known;
     }
     Consumer created = new Consumer(consumersCreated++, consumerName);
-    created.seenAt = now;
     loaded.put(created.number, created);
     stream
         .part(CONSUMER_NAMES)
         .put(prefix().rest(consumerName).done(), new StreamEncoder().number(created.number).done());
     consumers++;
     isDirty = true;
-    changed(Cause.XGROUP_CREATECONSUMER);
     return created;
   }
 

@@ -57,9 +57,13 @@ final class StreamView {
   private List<ReplyValue> decodedNames = List.of();
 
   StreamView(Keys keys, Key key) {
+    this(keys, key, keys.collection(key, CollectionType.STREAM));
+  }
+
+  StreamView(Keys keys, Key key, CollectionView collection) {
     this.keys = keys;
     this.key = key;
-    this.collection = keys.collection(key, CollectionType.STREAM);
+    this.collection = collection;
     this.entries = collection.part(1);
     Bytes header = collection.part(0).get(Bytes.EMPTY);
     if (header != null) {
@@ -266,6 +270,11 @@ final class StreamView {
 
   /** The ID and the fields of an entry. */
   ReplyValue reply(Element entry) {
+    return ReplyValue.array(idOf(entry).reply(), ReplyValue.array(fields(entry)));
+  }
+
+  /** The names and values of an entry, in turn. */
+  List<ReplyValue> fields(Element entry) {
     StreamDecoder in = new StreamDecoder(entry.value());
     int number = (int) in.number();
     List<ReplyValue> names = names(number == 0 ? in.string() : schemas.get(number - 1));
@@ -275,7 +284,7 @@ final class StreamView {
       fields[2 * i] = names.get(i);
       fields[2 * i + 1] = ReplyValue.bulk(i == names.size() - 1 ? in.rest() : in.string());
     }
-    return ReplyValue.array(idOf(entry).reply(), ReplyValue.array(fields));
+    return List.of(fields);
   }
 
   private List<ReplyValue> names(Bytes schema) {

@@ -1,6 +1,5 @@
 package dev.memdi.edge.resp.command.data;
 
-import dev.memdi.api.ClusterView;
 import dev.memdi.api.Step;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
@@ -75,7 +74,7 @@ public final class DataCommandRows {
 
   private static Plan plan(DataCommand command, Call call) {
     Step.Call step = command.step(call.words(), call.database(), call.epochMillis(), call.seed());
-    if (!call.client().leadersHave(ClusterView.Node.COMMANDS)) {
+    if (!call.client().leadersHave(command.level())) {
       throw call.client().router().keyspace().isLeaderless()
           ? new CommandException(FeatureCheck.CANNOT_MERGE)
           : call.unsupported();

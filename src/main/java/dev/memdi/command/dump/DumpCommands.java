@@ -1,0 +1,131 @@
+package dev.memdi.command.dump;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.ClusterView;
+import dev.memdi.api.CollectionType;
+import dev.memdi.api.Element;
+import dev.memdi.api.Key;
+import dev.memdi.api.ReplyValue;
+import dev.memdi.api.Step;
+import dev.memdi.command.CollectionView;
+import dev.memdi.command.CommandException;
+import dev.memdi.command.DataCommand;
+import dev.memdi.command.Keys;
+import dev.memdi.command.Words;
+import dev.memdi.command.hash.FieldTtlCommands;
+import dev.memdi.command.key.Ttl;
+import dev.memdi.command.key.TtlUnit;
+import dev.memdi.command.sortedset.Scores;
+import dev.memdi.command.stream.StreamPieces;
+import dev.memdi.rdb.Piece;
+import dev.memdi.rdb.RdbKey;
+import dev.memdi.rdb.RdbReader;
+import dev.memdi.rdb.ValueWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/** The commands that exchange values with Redis. */
+public final class DumpCommands {
+  private DumpCommands() {}
+
+  public static List<DataCommand> rows() {
+    return List.of(
+        DataCommand.read("dump", 2, DumpCommands::dump, "Returns a value in Redis' RDB format")
+            .since(ClusterView.Node.DUMPS),
+        DataCommand.write(
+                "restore",
+                -4,
+                DumpCommands::restore,
+                "Creates a key from a DUMP; REPLACE, ABSTTL, IDLETIME, FREQ")
+            .denyOom()
+            .with(DataCommand.Trait.DANGEROUS)
+            .since(ClusterView.Node.DUMPS));
+  }
+
+  private static ReplyValue dump(Words in, Keys keys) {
+    Key key = in.key(1);
+    return keys.exists(key)
+        ? ReplyValue.bulk(ValueWriter.payload(pieces(in, keys, key)))
+        : ReplyValue.NULL;
+  }
+
+  private static List<Piece> pieces(Words in, Keys keys, Key key) {
+    CollectionType type = keys.collectionType(key);
+    if (type == null) {
+      return List.of(new Piece.Text(Objects.requireNonNull(keys.string(key)), true, true));
+    }
+    CollectionView view = keys.collection(key, type);
+    List<Element> all = new ArrayList<>();
+    view.part(0).scan(null, null, false, all::add);
+    long toUnix = in.epochMillis() - FieldTtlCommands.arrival(in, keys);
+    return switch (type) {
+      case LIST -> List.of(new Piece.Items(all.stream().map(Element::value).toList()));
+      case SET -> List.of(new Piece.Members(all.stream().map(Element::name).toList()));
+      case SORTED_SET -> List.of(new Piece.Scores(all.stream().map(DumpCommands::score).toList()));
+      case HASH ->
+          List.of(new Piece.Fields(all.stream().map(at -> field(view, at, toUnix)).toList()));
+      case STREAM -> new StreamPieces(keys, key).all();
+    };
+  }
+
+  private static Piece.Score score(Element member) {
+    return new Piece.Score(member.name(), Scores.decode(member.value()));
+  }
+
+  private static Piece.Field field(CollectionView hash, Element field, long toUnix) {
+    long deadline = hash.deadline(field.name());
+    long expiresAt = deadline == CollectionView.NO_DEADLINE ? RdbKey.NEVER : deadline + toUnix;
+    return new Piece.Field(field.name(), field.value(), expiresAt);
+  }
+
+  private static ReplyValue restore(Words in, Keys keys) {
+    boolean replaces = false;
+    boolean isAbsolute = false;
+    String usage = ""; // IDLETIME and FREQ exclude each other
+    for (int at = 4; at < in.size(); at++) {
+      String option = in.option(at);
+      switch (option) {
+        case "REPLACE" -> replaces = true;
+        case "ABSTTL" -> isAbsolute = true;
+        case "IDLETIME", "FREQ" -> {
+          if (!usage.isEmpty() && !usage.equals(option)) {
+            throw CommandException.syntax();
+          }
+          usage = option;
+          checkUsage(option, in.integer(++at));
+        }
+        default -> throw CommandException.syntax();
+      }
+    }
+    Key key = in.key(1);
+    if (!replaces && keys.exists(key)) {
+      throw new CommandException("BUSYKEY Target key name already exists.");
+    }
+    if (in.integer(2) < 0) {
+      throw new CommandException("ERR Invalid TTL value, must be >= 0");
+    }
+    Bytes payload = in.word(3);
+    if (!RdbReader.isIntact(payload)) {
+      throw new CommandException("ERR DUMP payload version or checksum are wrong");
+    }
+    Ttl ttl = isAbsolute ? TtlUnit.MILLIS.until(in, 2) : TtlUnit.MILLIS.anyFromNow(in, 2);
+    boolean expires = in.integer(2) != 0;
+    RestoredValue.restore(in, keys, payload, expires && !ttl.left().isPositive());
+    if (expires) {
+      Step retime = new Step.Retime(key, Optional.of(ttl.left()), Step.When.ALWAYS);
+      var _ = keys.run(ttl.exactly(retime, in));
+    }
+    return ReplyValue.OK;
+  }
+
+  private static void checkUsage(String option, long number) {
+    if (option.equals("IDLETIME") && number < 0) {
+      throw new CommandException("ERR Invalid IDLETIME value, must be >= 0");
+    }
+    if (option.equals("FREQ") && (number < 0 || number > 255)) {
+      throw new CommandException("ERR Invalid FREQ value, must be >= 0 and <= 255");
+    }
+  }
+}

@@ -1,0 +1,141 @@
+package dev.memdi.command.dump;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Cause;
+import dev.memdi.api.CollectionType;
+import dev.memdi.api.Key;
+import dev.memdi.command.CollectionView;
+import dev.memdi.command.CommandException;
+import dev.memdi.command.Keys;
+import dev.memdi.command.Words;
+import dev.memdi.command.hash.FieldTtlCommands;
+import dev.memdi.command.list.ListView;
+import dev.memdi.command.sortedset.SortedSetView;
+import dev.memdi.command.stream.StreamPieces;
+import dev.memdi.rdb.Piece;
+import dev.memdi.rdb.RdbException;
+import dev.memdi.rdb.RdbKey;
+import dev.memdi.rdb.RdbListener;
+import dev.memdi.rdb.RdbReader;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Builds the value of a payload, which then replaces the key with one event. */
+final class RestoredValue implements RdbListener {
+  /** Deleted entries of a stream and the like cost no units of work, so this bounds them. */
+  private static final long MOST_DECOMPRESSED = 64 << 20;
+
+  private final Words in;
+  private final Keys keys;
+  private final Key key;
+  private final boolean hasExpired;
+  private final ByteArrayOutputStream text = new ByteArrayOutputStream();
+  private @Nullable CollectionView collection;
+  private @Nullable StreamPieces stream;
+  private boolean isEmpty = true;
+
+  private RestoredValue(Words in, Keys keys, boolean hasExpired) {
+    this.in = in;
+    this.keys = keys;
+    this.key = in.key(1);
+    this.hasExpired = hasExpired;
+  }
+
+  /** If the key has expired, it only checks the payload and deletes the old value. */
+  static void restore(Words in, Keys keys, Bytes payload, boolean hasExpired) {
+    try {
+      RestoredValue value = new RestoredValue(in, keys, hasExpired);
+      RdbReader.readIntactDump(payload, in.word(1), MOST_DECOMPRESSED, value);
+    } catch (IOException bad) {
+      throw badData(bad instanceof RdbException located ? located.reason() : bad.toString());
+    }
+  }
+
+  @Override
+  public void key(RdbKey ignored) {}
+
+  @Override
+  public void piece(Piece piece) {
+    isEmpty = false;
+    if (hasExpired) {
+      return;
+    }
+    switch (piece) {
+      case Piece.Text part -> {
+        keys.checkLength(key, (long) text.size() + part.bytes().length());
+        text.writeBytes(part.bytes().array());
+      }
+      case Piece.Items(var values) -> {
+        values.forEach(value -> keys.checkLength(key, value.length()));
+        new ListView(as(CollectionType.LIST)).push(false, values);
+      }
+      case Piece.Members(var members) ->
+          members.forEach(member -> put(as(CollectionType.SET), member, Bytes.EMPTY));
+      case Piece.Scores(var scores) -> {
+        SortedSetView set = new SortedSetView(as(CollectionType.SORTED_SET));
+        for (Piece.Score each : scores) {
+          keys.checkLength(key, each.member().length());
+          checkNew(Double.isNaN(set.put(each.member(), each.score())));
+        }
+      }
+      case Piece.Fields(var fields) -> add(fields);
+      default -> {
+        stream = stream == null ? new StreamPieces(keys, key, as(CollectionType.STREAM)) : stream;
+        stream.add(piece);
+      }
+    }
+  }
+
+  @Override
+  public void endOfKey() {
+    if (isEmpty) {
+      throw badData("the value has no elements");
+    } else if (hasExpired) {
+      keys.delete(key);
+    } else if (stream != null) {
+      stream.changed();
+    } else if (collection != null) {
+      collection.changed(Cause.RESTORE);
+    } else {
+      keys.setString(key, Bytes.wrap(text.toByteArray()), false, Cause.RESTORE);
+    }
+  }
+
+  private void add(List<Piece.Field> fields) {
+    CollectionView hash = as(CollectionType.HASH);
+    long fromUnix = FieldTtlCommands.arrival(in, keys) - in.epochMillis();
+    for (Piece.Field field : fields) {
+      if (field.expiresAt() == RdbKey.NEVER) {
+        put(hash, field.name(), field.value());
+      } else if (field.expiresAt() > in.epochMillis()) {
+        put(hash, field.name(), field.value());
+        hash.setDeadline(
+            field.name(), Math.max(field.expiresAt() + fromUnix, keys.shardTime() + 1));
+      } else {
+        keys.spend(1);
+      }
+    }
+  }
+
+  private CollectionView as(CollectionType type) {
+    collection = collection == null ? keys.replacement(key, type) : collection;
+    return collection;
+  }
+
+  private void put(CollectionView into, Bytes name, Bytes value) {
+    keys.checkLength(key, Math.max(name.length(), value.length()));
+    checkNew(into.part(0).put(name, value) == null);
+  }
+
+  private static void checkNew(boolean isNew) {
+    if (!isNew) {
+      throw badData("the value has an element twice");
+    }
+  }
+
+  private static CommandException badData(String reason) {
+    return new CommandException("ERR Bad data format: " + reason);
+  }
+}

@@ -1,0 +1,199 @@
+package dev.memdi.command.stream;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Cause;
+import dev.memdi.api.ClusterView;
+import dev.memdi.api.CollectionType;
+import dev.memdi.api.Key;
+import dev.memdi.api.ReplyValue;
+import dev.memdi.command.CollectionView;
+import dev.memdi.command.CommandException;
+import dev.memdi.command.DataCommand;
+import dev.memdi.command.Keys;
+import dev.memdi.command.Words;
+import dev.memdi.command.stream.ConsumerGroup.Consumer;
+import dev.memdi.command.stream.ConsumerGroup.Pending;
+import dev.memdi.rdb.Piece;
+import dev.memdi.rdb.StreamId;
+import java.util.ArrayList;
+import java.util.List;
+
+/** A stream as the pieces of the RDB format, for {@code DUMP}, {@code RESTORE} and imports. */
+public final class StreamPieces {
+  /**
+   * The format names the consumers after the pending entries, so this one has them until then. It
+   * keeps those that Redis' {@code XNACK} has taken from their consumer.
+   */
+  private static final Bytes UNOWNED = Bytes.utf8("memdi:unowned");
+
+  private final Keys keys;
+  private final StreamView stream;
+
+  public StreamPieces(Keys keys, Key key) {
+    this(keys, key, keys.collection(key, CollectionType.STREAM));
+  }
+
+  public StreamPieces(Keys keys, Key key, CollectionView collection) {
+    this.keys = keys;
+    this.stream = new StreamView(keys, key, collection);
+  }
+
+  /** The command for the pieces that Redis has no command for. */
+  public static DataCommand row() {
+    return DataCommand.write(
+            "xrestore",
+            -5,
+            StreamPieces::restore,
+            "Restores the COUNTERS, PENDING entries or a CONSUMER of a stream, for memdi import")
+        .denyOom()
+        .since(ClusterView.Node.DUMPS);
+  }
+
+  public List<Piece> all() {
+    List<Piece> all = new ArrayList<>();
+    stream.scan(
+        EntryId.MIN,
+        EntryId.MAX,
+        false,
+        entry -> {
+          List<Bytes> fields = stream.fields(entry).stream().map(StreamPieces::bytes).toList();
+          return all.add(new Piece.Entry(outer(StreamView.idOf(entry)), fields));
+        });
+    all.add(
+        new Piece.Counters(outer(stream.last()), stream.added(), outer(stream.highestDeleted())));
+    for (ConsumerGroup group : ConsumerGroup.all(stream)) {
+      all.add(new Piece.Group(group.name(), outer(group.lastDelivered()), group.read()));
+      List<Piece.Delivery> pending = new ArrayList<>();
+      group.scanPending(
+          null,
+          EntryId.MIN,
+          EntryId.MAX,
+          at -> pending.add(new Piece.Delivery(outer(at.id()), at.deliveredAt(), at.deliveries())));
+      all.add(new Piece.Pending(group.name(), pending));
+      for (Consumer each : group.consumers()) {
+        List<StreamId> ids =
+            group.owned(each, EntryId.MIN, Long.MAX_VALUE).stream()
+                .map(StreamPieces::outer)
+                .toList();
+        all.add(new Piece.Consumer(group.name(), each.name, each.seenAt, each.activeAt, ids));
+      }
+    }
+    return all;
+  }
+
+  /** Entries must come in the order of their IDs. {@link #changed} must follow the last piece. */
+  public void add(Piece piece) {
+    switch (piece) {
+      case Piece.Entry(var id, var fields) -> {
+        // Entries share their names, so the bytes that are stored do not bound this work.
+        keys.spend(fields.stream().mapToLong(field -> 32L + field.length()).sum() / 256);
+        stream.add(inner(id), fields);
+      }
+      case Piece.Counters(var last, long added, var highestDeleted) -> {
+        boolean isBehind =
+            stream.length() > 0 && StreamView.idOf(stream.top()).isAfter(inner(last));
+        check(!isBehind && added >= stream.length(), "the counters do not fit the entries");
+        stream.setCounters(inner(last), added, inner(highestDeleted));
+      }
+      case Piece.Group(var name, var lastDelivered, long read) -> {
+        check(ConsumerGroup.find(stream, name) == null, "a stream has a group twice");
+        ConsumerGroup group = ConsumerGroup.create(stream, name);
+        group.moveTo(inner(lastDelivered), read);
+        group.store();
+      }
+      case Piece.Pending(var name, var deliveries) -> {
+        ConsumerGroup group = group(name);
+        for (Piece.Delivery each : deliveries) {
+          check(group.pending(inner(each.id())) == null, "an entry is pending twice");
+          group.assign(inner(each.id()), group.obtain(UNOWNED), each.time(), each.count());
+        }
+        group.store();
+      }
+      case Piece.Consumer consumer -> addConsumer(consumer);
+      default -> throw new IllegalArgumentException("not a piece of a stream");
+    }
+  }
+
+  public void changed() {
+    stream.changed(Cause.RESTORE);
+  }
+
+  private void addConsumer(Piece.Consumer piece) {
+    ConsumerGroup group = group(piece.group());
+    Consumer unowned = group.consumer(UNOWNED);
+    Consumer consumer = group.obtain(piece.name());
+    consumer.seenAt = piece.seenAt();
+    consumer.activeAt = piece.activeAt();
+    for (StreamId id : piece.owned()) {
+      Pending pending = group.pending(inner(id));
+      if (pending == null || unowned == null || pending.owner() != unowned.number) {
+        throw badData("a consumer has an entry that is not pending, or that another one has");
+      }
+      group.assign(pending.id(), consumer, pending.deliveredAt(), pending.deliveries());
+    }
+    if (unowned != null && unowned.pending == 0) {
+      var _ = group.remove(unowned, 1);
+    }
+    group.store();
+  }
+
+  private ConsumerGroup group(Bytes name) {
+    ConsumerGroup group = ConsumerGroup.find(stream, name);
+    if (group == null) {
+      throw new CommandException("NOGROUP No such consumer group '%s'".formatted(name));
+    }
+    return group;
+  }
+
+  private static ReplyValue restore(Words in, Keys keys) {
+    Piece piece =
+        switch (in.option(2)) {
+          case "COUNTERS" -> new Piece.Counters(id(in, 3), in.count(4), id(in, 5));
+          case "PENDING" -> {
+            List<Piece.Delivery> all = new ArrayList<>();
+            for (int at = 4; at < in.size(); at += 3) {
+              all.add(new Piece.Delivery(id(in, at), in.count(at + 1), in.count(at + 2)));
+            }
+            yield new Piece.Pending(in.word(3), all);
+          }
+          case "CONSUMER" ->
+              new Piece.Consumer(
+                  in.word(3),
+                  in.word(4),
+                  in.count(5),
+                  Math.max(ConsumerGroup.NEVER, in.integer(6)),
+                  EntryId.allOf(in, 7).stream().map(StreamPieces::outer).toList());
+          default -> throw CommandException.syntax();
+        };
+    StreamPieces pieces = new StreamPieces(keys, in.key(1));
+    pieces.add(piece);
+    pieces.stream.changed(piece instanceof Piece.Counters ? Cause.XSETID : Cause.XGROUP_PROGRESS);
+    return ReplyValue.OK;
+  }
+
+  private static void check(boolean holds, String otherwise) {
+    if (!holds) {
+      throw badData(otherwise);
+    }
+  }
+
+  private static CommandException badData(String reason) {
+    return new CommandException("ERR Bad data format: " + reason);
+  }
+
+  private static Bytes bytes(ReplyValue bulk) {
+    return ((ReplyValue.Bulk) bulk).bytes();
+  }
+
+  private static StreamId id(Words in, int at) {
+    return outer(EntryId.of(in.word(at)));
+  }
+
+  private static StreamId outer(EntryId id) {
+    return new StreamId(id.millis(), id.sequence());
+  }
+
+  private static EntryId inner(StreamId id) {
+    return new EntryId(id.millis(), id.sequence());
+  }
+}
