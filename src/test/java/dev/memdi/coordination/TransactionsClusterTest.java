@@ -21,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -42,6 +43,24 @@ class TransactionsClusterTest {
       readsSeeWholeTransfers(kit);
       transfersBesidePlainWritesLoseNothing(kit);
       collectionsMoveBetweenShards(kit.keyValues(2));
+    }
+  }
+
+  /** The request alone takes over half of its session's queue, and more than the leader's. */
+  @Test
+  void aLargeBatchLeavesRoomForItsCommit() {
+    var settings =
+        ConfigFactory.parseString(
+            """
+            memdi.limits { key = 1KiB, value = 64KiB, session-pending-bytes = 1MiB }
+            memdi.raft.pending-bytes = 128KiB
+            """);
+    try (MemdiTestKit kit = MemdiTestKit.start(1, settings)) {
+      Bytes value = Bytes.wrap(new byte[55_000]);
+      List<Operation.Change> sets =
+          ACCOUNTS.stream().<Operation.Change>map(key -> Operation.Set.of(key, value)).toList();
+      assertThat(many(execute(kit.keyValues(0), new Operation.Batch(List.of(), sets)).join()))
+          .hasSameSizeAs(sets);
     }
   }
 
