@@ -1258,6 +1258,10 @@ paths:
           in: query
           description: Its storage engine; memory, rocksdb or the name of a class. With an engine, the default durability is sync
           schema: {type: string, default: memory}
+        - name: eviction
+          in: query
+          description: Which keys it deletes when it is nearly full. A leaderless keyspace takes only noeviction
+          schema: {type: string, enum: [noeviction, allkeys-lru, allkeys-lfu, allkeys-random, volatile-lru, volatile-lfu, volatile-random, volatile-ttl]}
         - name: on-majority-loss
           in: query
           description: What a shard does if a majority of its voters may have lost writes
@@ -2514,6 +2518,7 @@ components:
               bytes: {type: integer, format: int64, description: The size of these keys and their values}
               durability: {type: string, enum: [memory, async, sync]}
               engine: {type: string, description: The storage engine on this node; missing for memory}
+              eviction: {type: string, description: "The eviction policy, such as allkeys-lru; missing for noeviction"}
               onMajorityLoss: {type: string, enum: [wait, continue]}
               ack: {type: string, enum: [one, leader, quorum, disk, all], description: The default for requests}
               read: {type: string, enum: [linearizable, local, one, quorum, all], description: The default for requests}

@@ -72,7 +72,9 @@ public enum Cause {
   /** A consumer group has read, claimed or acknowledged entries. Redis has no event for that. */
   XGROUP_PROGRESS(62, "", 't'),
   /** {@code RESTORE} has set the key, or elements of a backup were written. */
-  RESTORE(63, "restore", 'g');
+  RESTORE(63, "restore", 'g'),
+  /** The keyspace's {@link EvictionPolicy} removed the key. */
+  EVICTED(64, "evicted", 'e');
 
   private static final Cause[] ALL = values();
 
@@ -93,7 +95,11 @@ public enum Cause {
 
   /** Whether the key does not exist afterwards. */
   public boolean removes() {
-    return this == DELETE || this == EXPIRED || this == RENAME_FROM || this == MOVE_FROM;
+    return this == DELETE
+        || this == EXPIRED
+        || this == EVICTED
+        || this == RENAME_FROM
+        || this == MOVE_FROM;
   }
 
   /** Whether a collection may have taken the place of a value. */

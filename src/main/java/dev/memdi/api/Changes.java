@@ -33,10 +33,19 @@ public record Changes(int shard, long from, long next, boolean gap, List<Event> 
    * of other databases than 0.
    */
   public Changes ofValues() {
+    return ofValues(false);
+  }
+
+  /** Like {@link #ofValues()}. Only with {@code evictions} is an eviction more than a deletion. */
+  public Changes ofValues(boolean evictions) {
     return events.stream().noneMatch(Event::isUnknownToValues)
         ? this
         : new Changes(
-            shard, from, next, gap, events.stream().flatMap(event -> event.ofValue()).toList());
+            shard,
+            from,
+            next,
+            gap,
+            events.stream().flatMap(event -> event.ofValue(evictions)).toList());
   }
 
   /**
@@ -61,12 +70,12 @@ public record Changes(int shard, long from, long next, boolean gap, List<Event> 
       return value.isEmpty() && !causes.isEmpty() && !causes.get(causes.size() - 1).removes();
     }
 
-    private Stream<Event> ofValue() {
+    private Stream<Event> ofValue(boolean evictions) {
       if (Database.of(key) != 0) {
         return Stream.empty();
       }
       if (!holdsCollection()) {
-        List<Cause> known = causes.stream().flatMap(Event::ofValue).toList();
+        List<Cause> known = causes.stream().flatMap(cause -> ofValue(cause, evictions)).toList();
         return Stream.of(new Event(key, revision, value, known));
       }
       boolean replaces = causes.stream().anyMatch(cause -> cause.removes() || cause.replaces());
@@ -76,12 +85,13 @@ public record Changes(int shard, long from, long next, boolean gap, List<Event> 
     }
 
     /** The nearest cause that clients of all releases can decode. */
-    private static Stream<Cause> ofValue(Cause cause) {
+    private static Stream<Cause> ofValue(Cause cause, boolean evictions) {
       return switch (cause) {
         case SETBIT, PFADD -> Stream.of(Cause.OVERWRITE);
         case RESTORE -> Stream.of(Cause.SET);
         case MOVE_FROM -> Stream.of(Cause.RENAME_FROM);
         case MOVE_TO -> Stream.of(Cause.RENAME_TO);
+        case EVICTED -> Stream.of(evictions ? cause : Cause.DELETE);
         default -> cause.code() > Cause.COPY_TO.code() ? Stream.empty() : Stream.of(cause);
       };
     }

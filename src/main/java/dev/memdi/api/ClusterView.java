@@ -85,6 +85,9 @@ public record ClusterView(List<Node> nodes) {
     /** The lowest level of a node that runs {@code DUMP} and {@code RESTORE}. */
     public static final int DUMPS = 6;
 
+    /** The lowest level of a node that can read a log which evicts keys. */
+    public static final int EVICTION = 6;
+
     /** The level of this version. */
     public static final int LATEST = TRANSACTIONS;
 

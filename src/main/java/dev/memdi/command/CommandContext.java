@@ -47,6 +47,11 @@ public interface CommandContext {
     return true;
   }
 
+  /** Whether the keyspace records the use of keys. A shard can't tell: its replicas must agree. */
+  default boolean recordsAccesses() {
+    return false;
+  }
+
   /** Whether the client wants linearizable reads. */
   default boolean readsAtLeaders() {
     return true;

@@ -41,6 +41,9 @@ public record DataCommand(
     List<Bytes> prefixes(List<Bytes> words);
   }
 
+  /** An action that reads what only the leader knows. It does not count as an access of its key. */
+  public interface AsksLeader extends Action {}
+
   /** The flags of Redis' command table that a command on keys may have. */
   public enum Trait {
     WRITE,

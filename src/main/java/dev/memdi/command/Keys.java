@@ -8,6 +8,7 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Step;
 import java.util.List;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +23,14 @@ public interface Keys {
 
   /** The time by which the fields of hashes expire, in milliseconds. */
   long shardTime();
+
+  /**
+   * Redis' logarithmic count of a key's accesses, or the seconds since the last one. Empty if this
+   * replica does not record that.
+   */
+  default OptionalLong use(Key key, boolean frequency) {
+    return OptionalLong.empty();
+  }
 
   /** A copy of the value; null if the key does not exist. */
   @Nullable Bytes string(Key key);

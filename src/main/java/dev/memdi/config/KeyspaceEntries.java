@@ -8,6 +8,7 @@ import dev.memdi.api.Ack;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Durability;
 import dev.memdi.api.EngineNames;
+import dev.memdi.api.EvictionPolicy;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.LeaderlessKeyspace;
@@ -33,12 +34,14 @@ final class KeyspaceEntries {
   private static final String SHARDS = "memdi.cluster.shards";
   private static final String DURABILITY = "memdi.cluster.durability";
   private static final String ENGINE = "memdi.cluster.engine";
+  static final String EVICTION = "memdi.cluster.eviction";
   private static final String ACK = "memdi.requests.ack";
   private static final String READ = "memdi.requests.read";
 
   private final List<LeaderlessKeyspace> leaderless = new ArrayList<>();
   private final List<String> copiedOnDisk = new ArrayList<>(); // where they are in the list
   private final SortedMap<String, String> engines = new TreeMap<>();
+  private final SortedMap<String, EvictionPolicy> evictions = new TreeMap<>();
   private final ConfigReader reader;
   private final Problems problems;
   private final RequestDefaults requests;
@@ -46,6 +49,7 @@ final class KeyspaceEntries {
   private final Durability durability;
   private final String engine;
   private final OnMajorityLoss onMajorityLoss;
+  private final EvictionPolicy eviction;
 
   private KeyspaceEntries(ConfigReader reader, Problems problems, RequestDefaults requests) {
     this.reader = reader;
@@ -55,6 +59,7 @@ final class KeyspaceEntries {
     this.durability = reader.choice(DURABILITY, Durability.class);
     this.engine = engineName(ENGINE);
     this.onMajorityLoss = reader.choice("memdi.cluster.on-majority-loss", OnMajorityLoss.class);
+    this.eviction = reader.choice(EVICTION, EvictionPolicy.class);
     expectShards(shards, SHARDS);
     if (!isNumberOfShards(shards)) {
       problems.skipChecks(SHARDS); // reported once, not for each keyspace with this default
@@ -87,14 +92,19 @@ final class KeyspaceEntries {
    *
    * @param inOrder those with shards
    * @param engines by the names of their keyspaces, without memory
+   * @param evictions likewise, without those that evict nothing
    */
   record All(
-      Keyspaces inOrder, List<LeaderlessKeyspace> leaderless, SortedMap<String, String> engines) {}
+      Keyspaces inOrder,
+      List<LeaderlessKeyspace> leaderless,
+      SortedMap<String, String> engines,
+      SortedMap<String, EvictionPolicy> evictions) {}
 
   /** Reads the keyspaces from a configuration that is {@link #numbered}. */
   static All read(ConfigReader reader, Problems problems, RequestDefaults requests) {
     KeyspaceEntries entries = new KeyspaceEntries(reader, problems, requests);
-    return new All(entries.read(), List.copyOf(entries.leaderless), entries.engines);
+    return new All(
+        entries.read(), List.copyOf(entries.leaderless), entries.engines, entries.evictions);
   }
 
   private Keyspaces read() {
@@ -162,6 +172,12 @@ final class KeyspaceEntries {
         problems.unknown(at + setting, "a leaderless keyspace does not have this setting");
       }
     }
+    EvictionPolicy evicting = reader.choiceOr(at + "eviction", EvictionPolicy.NOEVICTION);
+    problems.expect(
+        !evicting.evicts(),
+        at + "eviction",
+        evicting.text(),
+        "needs a keyspace with leaders: a leaderless one can't evict, so give its keys a TTL");
     Durability kept = reader.choiceOr(at + "durability", Durability.MEMORY);
     readEngine(at, name, kept);
     Ack ack = reader.choiceOr(at + "ack", Ack.QUORUM);
@@ -237,6 +253,10 @@ final class KeyspaceEntries {
         SHARDS);
     Durability kept = reader.choiceOr(at + "durability", durability);
     readEngine(at, name, kept);
+    EvictionPolicy evicting = reader.choiceOr(at + "eviction", eviction);
+    if (evicting.evicts()) {
+      evictions.put(name, evicting);
+    }
     OnMajorityLoss policy = reader.choiceOr(at + "on-majority-loss", onMajorityLoss);
     return new Keyspace(name, first, own, kept, policy, ack(at, name, kept), consistency(at));
   }

@@ -36,17 +36,20 @@ final class LiveKeys {
           "memdi.limits.scan",
           "memdi.engine.disk-reserve",
           "memdi.cluster.rebalance-after",
+          KeyspaceEntries.EVICTION,
           "memdi.cluster.on-majority-loss");
 
   private static final Pattern OF_KEYSPACE =
       Pattern.compile(
-          Pattern.quote(KeyspaceEntries.KEY) + "\\.([A-Za-z0-9_-]+)\\.(ack|read|on-majority-loss)");
+          Pattern.quote(KeyspaceEntries.KEY)
+              + "\\.([A-Za-z0-9_-]+)\\.(ack|read|eviction|on-majority-loss)");
 
   /** The policy of a keyspace, and where its defaults are. */
   private static final Map<String, String> DEFAULTS =
       Map.of(
           "ack", "memdi.requests.ack",
           "read", "memdi.requests.read",
+          "eviction", KeyspaceEntries.EVICTION,
           "on-majority-loss", "memdi.cluster.on-majority-loss");
 
   private static final Pattern NAME = Pattern.compile("memdi(\\.[A-Za-z0-9_-]+)*");
@@ -215,7 +218,7 @@ final class LiveKeys {
     return number == null ? problem : problem.replace(path(number, ofKeyspace.group(2)), key);
   }
 
-  private static String path(String keyspace, String policy) {
+  static String path(String keyspace, String policy) {
     return KeyspaceEntries.KEY + "." + keyspace + "." + policy;
   }
 
@@ -233,7 +236,8 @@ final class LiveKeys {
       return "'%s' is not the name of a setting, such as memdi.requests.timeout".formatted(key);
     }
     if (key.startsWith(KeyspaceEntries.KEY + ".")) {
-      return "%s: of a keyspace, only ack, read and on-majority-loss can change".formatted(key);
+      return "%s: of a keyspace, only ack, read, eviction and on-majority-loss can change"
+          .formatted(key);
     }
     if (!config.hasPath(key)) {
       return unknown(config, key);

@@ -2,6 +2,7 @@ package dev.memdi.config;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import dev.memdi.api.EvictionPolicy;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.LeaderlessKeyspace;
 import dev.memdi.api.Quota;
@@ -52,14 +53,16 @@ public final class LiveSettings implements Supplier<Settings> {
       Settings settings,
       Map<String, Keyspace> keyspaces,
       Map<String, RequestDefaults> requests,
+      Map<String, EvictionPolicy> evictions,
       Agreed agreed,
       SortedMap<String, String> differing) {
     static InForce of(
         Config config,
         Settings settings,
-        ClusterSettings all,
+        Settings whole,
         Agreed agreed,
         SortedMap<String, String> differing) {
+      ClusterSettings all = whole.cluster();
       Map<String, Keyspace> keyspaces = new HashMap<>();
       Map<String, RequestDefaults> requests = new HashMap<>();
       Stream<Keyspace> leaderless = all.leaderless().stream().map(LeaderlessKeyspace::view);
@@ -73,6 +76,7 @@ public final class LiveSettings implements Supplier<Settings> {
           settings,
           keyspaces,
           requests,
+          whole.store().evictions(),
           agreed,
           Collections.unmodifiableSortedMap(new TreeMap<>(differing)));
     }
@@ -84,7 +88,7 @@ public final class LiveSettings implements Supplier<Settings> {
         InForce.of(
             own.orElseGet(ConfigFactory::empty),
             settings,
-            settings.cluster(),
+            settings,
             Agreed.NOTHING,
             own.map(LiveKeys::onCommandLine).orElseGet(Collections::emptySortedMap));
   }
@@ -142,6 +146,16 @@ public final class LiveSettings implements Supplier<Settings> {
     Keyspace current = known == null ? keyspace : withPolicy(keyspace, known);
     Quota quota = present.agreed.quotas.get(keyspace.name());
     return quota == null || keyspace.isCreated() ? current : current.with(quota);
+  }
+
+  /** The eviction policy of that keyspace. Internal and leaderless ones evict nothing. */
+  public EvictionPolicy eviction(Keyspace keyspace) {
+    return inForce.evictions.getOrDefault(keyspace.name(), EvictionPolicy.NOEVICTION);
+  }
+
+  /** The name of the setting that has a keyspace's eviction policy. */
+  public static String evictionKey(String keyspace) {
+    return LiveKeys.path(keyspace, "eviction");
   }
 
   private static Keyspace withPolicy(Keyspace keyspace, Keyspace other) {
@@ -207,7 +221,7 @@ public final class LiveSettings implements Supplier<Settings> {
         }
       }
     }
-    ClusterSettings all = Settings.from(config).cluster();
+    Settings all = Settings.from(config);
     Settings configured = Settings.from(LiveKeys.withKeyspacesOf(own.get(), config));
     inForce = InForce.of(config, configured, all, agreed, differing);
     return problems;

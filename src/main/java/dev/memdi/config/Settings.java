@@ -91,7 +91,7 @@ public record Settings(
     ClusterSettings cluster = ClusterSettings.read(reader, keyspaces);
     NodeSettings node = NodeSettings.read(reader, cluster);
     RaftSettings raft = RaftSettings.read(reader);
-    StoreSettings store = StoreSettings.read(reader);
+    StoreSettings store = StoreSettings.read(reader, keyspaces);
     EngineSettings engines = EngineSettings.read(reader, keyspaces);
     Limits limits = Limits.read(reader);
     AccessSettings access = AccessSettings.read(reader);

@@ -1,13 +1,16 @@
 package dev.memdi.config;
 
+import dev.memdi.api.EvictionPolicy;
+import java.util.Map;
+
 /**
  * The settings in {@code memdi.store}. {@code historyBytes} limits the changes that each shard
- * keeps for watches.
+ * keeps for watches. {@code evictions} has the policies of the keyspaces that evict, by name.
  */
-public record StoreSettings(long historyBytes) {
+public record StoreSettings(long historyBytes, Map<String, EvictionPolicy> evictions) {
 
-  static StoreSettings read(ConfigReader reader) {
-    return new StoreSettings(reader.bytes("memdi.store.history-bytes"));
+  static StoreSettings read(ConfigReader reader, KeyspaceEntries.All keyspaces) {
+    return new StoreSettings(reader.bytes("memdi.store.history-bytes"), keyspaces.evictions());
   }
 
   void check(Problems problems) {

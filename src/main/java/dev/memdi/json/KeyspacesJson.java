@@ -1,6 +1,7 @@
 package dev.memdi.json;
 
 import dev.memdi.api.EngineNames;
+import dev.memdi.api.EvictionPolicy;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.KeyspaceSize;
 import dev.memdi.api.LeaderlessKeyspace;
@@ -38,12 +39,14 @@ public record KeyspacesJson(List<Entry> keyspaces, @OmitIfEmpty List<Unused> unu
       @OmitIfEmpty Optional<Long> keys,
       @OmitIfEmpty Optional<Long> bytes,
       @OmitIfEmpty Optional<Limits> quota,
-      @OmitIfEmpty String engine) {
+      @OmitIfEmpty String engine,
+      @OmitIfEmpty String eviction) {
     public static Entry of(
         Keyspace keyspace,
         Optional<LeaderlessKeyspace> leaderless,
         Optional<KeyspaceSize> size,
-        String engine) {
+        String engine,
+        EvictionPolicy eviction) {
       var siblings = leaderless.map(LeaderlessKeyspace::siblings);
       return new Entry(
           keyspace.name(),
@@ -63,7 +66,8 @@ public record KeyspacesJson(List<Entry> keyspaces, @OmitIfEmpty List<Unused> unu
           size.map(KeyspaceSize::keys),
           size.map(KeyspaceSize::bytes),
           Optional.of(keyspace.quota()).filter(quota -> !quota.equals(Quota.NONE)).map(Limits::of),
-          engine.equals(EngineNames.MEMORY) ? "" : engine);
+          engine.equals(EngineNames.MEMORY) ? "" : engine,
+          eviction.evicts() ? eviction.text() : "");
     }
 
     public boolean isLeaderless() {

@@ -151,11 +151,12 @@ final class ReplicaBoard implements StoreListener {
 
   void limitedBy(KeyspaceUse keyspace) {
     use = keyspace;
+    memory.relievedBy(keyspace::canEvict);
   }
 
   boolean isOverQuota() {
     KeyspaceUse keyspace = use;
-    return keyspace != null && keyspace.isFull();
+    return keyspace != null && keyspace.isFull() && !keyspace.canEvict();
   }
 
   /** The writes that were removed from its log, also by earlier actors of this replica. */

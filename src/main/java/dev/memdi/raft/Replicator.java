@@ -96,6 +96,9 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
   /** A command of the store itself, such as an expiry. Dropped if this replica does not lead. */
   record Propose(Burst burst) implements Command {}
 
+  /** Has the writes looked at that wait for an eviction. */
+  record Readmit() implements Command {}
+
   record Heartbeat() implements Command {}
 
   record DescribeCandidate() implements Command {}
@@ -274,7 +277,11 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
       case Propose m when plan.isUnderstood(m.burst()) -> batcher.propose(m.burst());
       case Propose m -> {} // the store proposes it again
       case Flush m -> batcher.flush();
-      case Heartbeat m -> maintenance.heartbeat();
+      case Readmit m -> batcher.readmit();
+      case Heartbeat m -> {
+        maintenance.heartbeat();
+        batcher.reviewEviction();
+      }
       case ShardReplica.ViewChanged m -> maintenance.viewChanged(m);
       case TransferLeadership m -> maintenance.transferLeadership(m.target());
       case ShardReplica.StepAside m -> maintenance.stepAside();

@@ -19,6 +19,11 @@ import dev.memdi.raft.environment.RequestCounter;
 import dev.memdi.raft.maintenance.MaintenancePlan;
 import dev.memdi.raft.storage.LogWriter;
 import dev.memdi.store.Store;
+import dev.memdi.store.capacity.ShardPressure;
+import dev.memdi.store.capacity.ShardPressure.Admission;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongFunction;
@@ -29,11 +34,16 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
 /**
  * Collects the requests of edges while the replica is busy, and passes them to its core as one
- * step. Writes that have no room yet wait in their order: see {@link BackPressure}.
+ * step. Writes that have no room yet wait in their order: see {@link BackPressure} and {@link
+ * ShardPressure}.
  */
 final class RequestBatcher {
   /** An open snapshot may double the memory of the table, if every key changes meanwhile. */
   static final int MOST_EXPORTS = 4;
+
+  private static final Duration READMIT_AFTER = Duration.ofMillis(2);
+
+  private record Delayed(Replicator.Write write, long since) {}
 
   private final ActorContext<Replicator.Command> context;
   private final ReplicaEnvironment environment;
@@ -45,6 +55,11 @@ final class RequestBatcher {
   private final CoreDriver driver;
   private final RequestCounter requests;
   private final BackPressure pressure;
+  private final ShardPressure eviction;
+  private final Deque<Delayed> delayed = new ArrayDeque<>(); // until eviction has made room
+  private long delayedBytes;
+  private boolean readmitting;
+  private boolean evicted; // whether the policy did so at the last heartbeat
   private boolean flushing;
 
   RequestBatcher(
@@ -66,12 +81,72 @@ final class RequestBatcher {
     this.driver = driver;
     this.pressure = driver.pressure();
     this.requests = new RequestCounter(actors.reads()::served);
+    this.eviction = new ShardPressure(shard, environment.memory(), environment.use());
+    actors.publishedTable().evictOn(eviction);
     environment.listener().counting(shard, requests);
     environment.listener().limitedBy(shard, environment.use());
   }
 
-  void write(Replicator.Write asked) {
-    Replicator.Write write = markIfNoRoom(asked);
+  /** A coordinator's messages never wait, since its locks may keep keys from being evicted. */
+  void write(Replicator.Write write) {
+    if (delayed.isEmpty() && !eviction.policy().evicts()) {
+      admit(markIfNoRoom(write));
+      return;
+    }
+    long now = environment.clock().nanos();
+    int bytes = write.burst().bytes().length();
+    if (BurstContent.of(write.burst()) == BurstContent.COORDINATION) {
+      admit(marked(write, eviction.admission(0, now)));
+    } else if (!delayed.isEmpty()
+        && (delayedBytes + bytes > environment.raft().pendingBytes()
+            || isTooLong(now - delayed.element().since))) {
+      write.rejectTo().tell(new RejectedBurst(shard, write.number(), new Reason.Busy()));
+    } else {
+      delayed.add(new Delayed(write, now));
+      delayedBytes += bytes;
+      admitDelayed();
+    }
+  }
+
+  void readmit() {
+    readmitting = false;
+    admitDelayed();
+  }
+
+  private void admitDelayed() {
+    if (delayed.isEmpty()) {
+      return;
+    }
+    long now = environment.clock().nanos();
+    Admission admission = eviction.admission(now - delayed.element().since, now);
+    if (admission != Admission.WAIT || !takesWrites()) {
+      delayed.forEach(waiting -> admit(marked(waiting.write, admission)));
+      delayed.clear();
+      delayedBytes = 0;
+    } else if (!readmitting) {
+      readmitting = true;
+      var _ = context.scheduleOnce(READMIT_AFTER, context.getSelf(), new Replicator.Readmit());
+    }
+  }
+
+  /** Eviction frees no disk soon enough, so a full one still refuses writes. */
+  private Replicator.Write marked(Replicator.Write write, Admission admission) {
+    return admission == Admission.CHECK_ROOM
+            || environment.memory().room(shard) == WriteBounds.Room.DISK_FULL
+        ? markIfNoRoom(write)
+        : write;
+  }
+
+  /** Lets an idle store notice a new policy, a smaller quota, or the growth of other shards. */
+  void reviewEviction() {
+    boolean evicts = eviction.policy().evicts();
+    if (evicts || evicted) {
+      store.tell(new Store.ReviewEviction());
+    }
+    evicted = evicts;
+  }
+
+  private void admit(Replicator.Write write) {
     BurstContent content = BurstContent.of(write.burst());
     if (!takesWrites()) {
       write.rejectTo().tell(rejection(write.number()));
@@ -127,7 +202,10 @@ final class RequestBatcher {
 
   /** Whether a further write would probably time out in the queue. */
   private boolean isStalled() {
-    long waited = writes.waited(environment.clock().nanos());
+    return isTooLong(writes.waited(environment.clock().nanos()));
+  }
+
+  private boolean isTooLong(long waited) {
     return waited > environment.settings().get().requests().timeout().toNanos();
   }
 

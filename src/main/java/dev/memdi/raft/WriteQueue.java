@@ -11,6 +11,7 @@ import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
 import dev.memdi.api.codec.BurstContent;
 import dev.memdi.api.codec.BurstDecoder;
+import dev.memdi.api.codec.BurstEncoder;
 import dev.memdi.api.codec.LoggedCommand;
 import dev.memdi.cluster.transport.MessageSender;
 import dev.memdi.raft.core.DurableChange;
@@ -40,7 +41,7 @@ final class WriteQueue {
   private final PublishedTable table;
   private long waitingBytes;
   private long mayLockUntil; // no later entry of the log can have a lock
-  private long releaseAt; // the last entry that releases a lock, until it is committed
+  private long releaseAt; // the last entry that releases a lock or evicts, until it is committed
 
   WriteQueue(int shard, long limit, MessageSender sender, PublishedTable table) {
     this.table = table;
@@ -118,6 +119,8 @@ final class WriteQueue {
       if (BurstContent.of(burst) == BurstContent.COORDINATION) {
         mayLockUntil = entry.last();
         releaseAt = isRelease(burst) ? entry.last() : releaseAt;
+      } else if (BurstEncoder.isEvict(burst)) {
+        releaseAt = entry.last(); // the leaders of other shards must see that there is room
       } else if (next.write().isPresent() && !mayBeLocked()) {
         acknowledgeAtOnce(next.write().get(), index);
       }
@@ -142,7 +145,7 @@ final class WriteQueue {
         && TransactionCodec.isRelease(message);
   }
 
-  /** Whether the last release of a lock was committed since the last call. */
+  /** Whether the last release of a lock, or eviction, was committed since the last call. */
   boolean takeRelease(long commit) {
     boolean committed = releaseAt != 0 && releaseAt <= commit;
     releaseAt = committed ? 0 : releaseAt;

@@ -17,11 +17,13 @@ import dev.memdi.command.CommandException;
 import dev.memdi.command.Keys;
 import dev.memdi.command.registry.DataCommands;
 import dev.memdi.engine.EngineException;
+import dev.memdi.store.eviction.KeyAccesses;
 import dev.memdi.table.OrderedCells;
 import dev.memdi.table.StoredValue;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -49,6 +51,7 @@ final class CommandKeys implements Keys {
   private final @Nullable WriteTransaction transaction;
   private @Nullable CommandCollection first; // most commands have one collection, and need no map
   private @Nullable Map<Key, CommandCollection> further;
+  private @Nullable KeyAccesses accesses; // null in a write, whose result all replicas must share
   private int unannounced; // collections that have changed since their last event
   private long workLeft = MOST_WORK;
 
@@ -99,7 +102,8 @@ final class CommandKeys implements Keys {
   }
 
   /** Runs a command that only reads. */
-  Result read(CommandCall call, long answerBytes) {
+  Result read(CommandCall call, long answerBytes, KeyAccesses recorded) {
+    accesses = recorded;
     Result result = run(call);
     long size = SizeEstimate.of(result);
     return size <= answerBytes || SizeEstimate.isSmall(result)
@@ -169,6 +173,14 @@ final class CommandKeys implements Keys {
   @Override
   public boolean exists(Key key) {
     return get(key) != null;
+  }
+
+  @Override
+  public OptionalLong use(Key key, boolean frequency) {
+    if (accesses == null) {
+      throw new CommandException("ERR the use of keys can't be read in a script or with a write");
+    }
+    return accesses.use(key, frequency, fieldTime);
   }
 
   @Override

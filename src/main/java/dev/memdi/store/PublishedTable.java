@@ -6,6 +6,8 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Result;
+import dev.memdi.store.eviction.Evictor;
+import dev.memdi.store.eviction.KeyAccesses;
 import dev.memdi.store.transaction.BatchId;
 import dev.memdi.store.transaction.ShardLock;
 import dev.memdi.table.MemoryTable;
@@ -42,6 +44,7 @@ public final class PublishedTable {
   private volatile long replaysFrom = NO_REPLAY;
   private volatile @Nullable LongSupplier mostDelta;
   private volatile Runnable whenFull = () -> {};
+  private volatile Evictor.@Nullable Demand demand;
 
   /** The state after everything up to {@code appliedIndex} was applied. */
   public static final class View {
@@ -52,6 +55,7 @@ public final class PublishedTable {
     private final @Nullable ShardLock lock;
     private final StoreBounds bounds;
     private final StoreRules rules;
+    private final KeyAccesses accesses;
 
     private View(StateMachine state, StoreBounds bounds) {
       this.appliedIndex = state.appliedIndex();
@@ -61,6 +65,7 @@ public final class PublishedTable {
       this.lock = state.transactions().lock().orElse(null);
       this.bounds = bounds;
       this.rules = state.rules();
+      this.accesses = state.accesses();
     }
 
     /** A table that the caller may change; empty if the data are in a storage engine. */
@@ -84,6 +89,9 @@ public final class PublishedTable {
         return null;
       }
       Result result = read(read, shardTime, hidesDue);
+      if (result != null && accesses.isOn()) {
+        accesses.read(read, result, table.keys(), shardTime);
+      }
       return result == null ? null : bounds.bound(new Outcome.Done(result, assurance));
     }
 
@@ -168,7 +176,7 @@ public final class PublishedTable {
                   appliedIndex,
                   shardTime,
                   Math.max(shardTime, stamp))
-              .read(call, bounds.answerBytes());
+              .read(call, bounds.answerBytes(), accesses);
       return asksStore[0] ? null : result;
     }
 
@@ -235,6 +243,15 @@ public final class PublishedTable {
   public void limitDelta(LongSupplier bytes, Runnable whenFull) {
     this.whenFull = whenFull;
     this.mostDelta = bytes;
+  }
+
+  /** Makes the store evict keys while it leads. The argument must be thread-safe. */
+  public void evictOn(Evictor.Demand wanted) {
+    demand = wanted;
+  }
+
+  Evictor.@Nullable Demand demand() {
+    return demand;
   }
 
   boolean isFull(StateMachine state) {

@@ -12,6 +12,7 @@ import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
 import dev.memdi.api.codec.BurstDecoder;
 import dev.memdi.api.codec.LoggedCommand;
+import dev.memdi.store.eviction.KeyAccesses;
 import dev.memdi.store.transaction.ParticipantState;
 import dev.memdi.store.transaction.ShardLock;
 import dev.memdi.store.waiting.WaitedKeys;
@@ -23,6 +24,7 @@ import dev.memdi.table.layered.Delta;
 import dev.memdi.table.layered.LayeredTable;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BiConsumer;
 
 /**
@@ -42,6 +44,8 @@ public final class StateMachine implements WaitedKeys.Source {
   private final Participant participant;
   private long appliedIndex;
   private long stamp;
+  private long evictions;
+  private long evicted;
 
   /** Receives the outcomes of an entry's commands. */
   public interface OutcomeListener {
@@ -67,7 +71,8 @@ public final class StateMachine implements WaitedKeys.Source {
   /** Like the other constructor, with an empty table of any kind. */
   public StateMachine(int shard, long historyBytes, StoreRules rules, Table table) {
     this.table = table;
-    this.reader = new TableReader(table, this::unchanged, this::appliedIndex, this::stamp);
+    this.reader =
+        new TableReader(table, this::unchanged, this::appliedIndex, this::stamp, this::accesses);
     this.shard = shard;
     this.rules = rules;
     this.sessions = new Sessions(rules);
@@ -107,6 +112,7 @@ public final class StateMachine implements WaitedKeys.Source {
       while (commands.hasNext()) {
         apply(commands.next(), index, i, outcomes);
         index++;
+        accesses().fit(table);
       }
     }
     appliedIndex = lastIndex;
@@ -140,6 +146,10 @@ public final class StateMachine implements WaitedKeys.Source {
         executor.expire(rules.expiresUntil(untilMillis, stamp), index, this::isLocked);
         outcomes.expired(untilMillis);
       }
+      case LoggedCommand.Evict(Map<Key, Long> revisions) -> {
+        evictions++;
+        evicted += executor.evict(revisions, index, stamp, this::isLocked);
+      }
       case LoggedCommand.Forget(long incarnation) -> sessions.forget(incarnation);
     }
   }
@@ -153,6 +163,21 @@ public final class StateMachine implements WaitedKeys.Source {
   /** The shard's part in two-phase commit. */
   public ParticipantState transactions() {
     return participant.state();
+  }
+
+  /** The use of keys. It is not replicated, so no write may depend on it. */
+  KeyAccesses accesses() {
+    return executor.transaction().accesses();
+  }
+
+  /** The number of evictions that this object has applied; each may remove many keys. */
+  long evictions() {
+    return evictions;
+  }
+
+  /** The number of keys that these have removed. */
+  public long evictedKeys() {
+    return evicted;
   }
 
   StoreRules rules() {
@@ -234,7 +259,11 @@ public final class StateMachine implements WaitedKeys.Source {
    * at least one entry, and a collection of more than {@code answerBytes} is not read as a whole.
    */
   public Result read(Operation.Read read, long shardTime, long pageBytes, long answerBytes) {
-    return reader.read(read, shardTime, pageBytes, answerBytes);
+    Result result = reader.read(read, shardTime, pageBytes, answerBytes);
+    if (accesses().isOn()) {
+      accesses().read(read, result, table.keys(), shardTime);
+    }
+    return result;
   }
 
   /** The history is searched only if a key has changed, or is absent after some removal. */

@@ -10,6 +10,7 @@ import dev.memdi.api.NumberedRead;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.codec.LoggedCommand;
 import dev.memdi.engine.EngineException;
+import dev.memdi.store.eviction.Evictor;
 import dev.memdi.store.transaction.BatchId;
 import dev.memdi.store.transaction.HeldWrites;
 import dev.memdi.store.transaction.ShardLock;
@@ -37,8 +38,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The actor around a shard's {@link StateMachine}. Applies committed entries in order, answers
- * their requesters, and answers reads. On the leader, it also has expired keys removed through the
- * log.
+ * their requesters, and answers reads. On the leader, it also has expired and evicted keys removed
+ * through the log.
  *
  * <p>With a storage engine, a small entry can copy large values into the delta. So the store pauses
  * between two entries while its delta is full. Most commands then wait, in their order.
@@ -110,6 +111,9 @@ public final class Store extends AbstractBehavior<Store.Command> {
 
   public record Describe(ActorRef<Description> replyTo) implements Command {}
 
+  /** Makes a leader follow its keyspace's eviction policy, and evict keys if that is due. */
+  public record ReviewEviction() implements Command {}
+
   record ExpiryTimer() implements Command {}
 
   private record WatchTimer() implements Command {}
@@ -132,6 +136,7 @@ public final class Store extends AbstractBehavior<Store.Command> {
   private final PendingWatches watches;
   private final WaitedKeys waited;
   private final ExpiryScheduler expiry;
+  private final Evictor evictor;
   private final Consumer<Burst> proposer;
   private final HeldWrites heldWrites = new HeldWrites();
   private final Outcomes outcomes = new Outcomes();
@@ -199,6 +204,14 @@ public final class Store extends AbstractBehavior<Store.Command> {
     this.watches = new PendingWatches(shard, bounds, delivery);
     this.waited = new WaitedKeys(shard, state, rules.pollsSeeEarlierChanges());
     this.expiry = new ExpiryScheduler(state, clock, rules, proposer, timers);
+    this.evictor =
+        new Evictor(
+            table,
+            state.accesses(),
+            publishedTable::demand,
+            proposer,
+            this::reviewEvictionSoon,
+            clock);
     this.reads = new ReadExecutor(state, rules, bounds, replies, expiry);
   }
 
@@ -245,6 +258,7 @@ public final class Store extends AbstractBehavior<Store.Command> {
       }
 
       case Read read -> {
+        evictor.followPolicy();
         reads.read(read);
         publishedTable.asked(state, bounds);
         reads.hurry();
@@ -279,6 +293,7 @@ public final class Store extends AbstractBehavior<Store.Command> {
         expiry.rang();
         reads.hurry();
       }
+      case ReviewEviction() -> evictor.review();
       case WatchTimer() -> {
         watches.dismiss(state, clock.nanos(), leadingSince);
         armWatchTimer();
@@ -289,6 +304,7 @@ public final class Store extends AbstractBehavior<Store.Command> {
 
   private Behavior<Command> apply(List<CommittedEntry> entries) {
     listener.applying(state);
+    evictor.followPolicy();
     long before = state.appliedIndex();
     if (LogReplay.isFor(entries, bounds.chunkBytes())) {
       publishedTable.replays(before + 1);
@@ -405,12 +421,20 @@ public final class Store extends AbstractBehavior<Store.Command> {
     }
     waited.review(clock.nanos());
     expiry.review();
+    evictor.changed(state.evictions());
+  }
+
+  private void reviewEvictionSoon() {
+    if (!timers.isTimerActive(ReviewEviction.class)) {
+      timers.startSingleTimer(ReviewEviction.class, new ReviewEviction(), Evictor.INTERVAL);
+    }
   }
 
   private void lead(long offsetMillis) {
     follow(); // reads of an earlier term must not be answered
     leadingSince = Optional.of(clock.nanos());
     expiry.lead(offsetMillis);
+    evictor.lead(offsetMillis);
   }
 
   private void follow() {
@@ -418,6 +442,7 @@ public final class Store extends AbstractBehavior<Store.Command> {
     reads.drop();
     heldWrites.clear();
     expiry.follow();
+    evictor.follow();
   }
 
   private void armWatchTimer() {

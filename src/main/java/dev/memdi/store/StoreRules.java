@@ -68,6 +68,11 @@ public interface StoreRules extends CommitRules {
     return Math.min(untilMillis, stampMillis);
   }
 
+  /** An eviction spares a key that has changed since the leader chose it. */
+  default boolean evicts(long revision, long chosenRevision) {
+    return revision == chosenRevision;
+  }
+
   /** A new leader's shard time continues after the last stamp of earlier leaders. */
   default long shardTime(long clockMillis, long offsetMillis) {
     return clockMillis + offsetMillis;

@@ -15,6 +15,7 @@ import dev.memdi.api.Revision;
 import dev.memdi.api.SizeEstimate;
 import dev.memdi.api.Step;
 import dev.memdi.command.registry.DataCommands;
+import dev.memdi.store.eviction.KeyAccesses;
 import dev.memdi.table.ElementReader;
 import dev.memdi.table.FieldDeadlines;
 import dev.memdi.table.LiveFields;
@@ -29,6 +30,7 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,12 +45,15 @@ final class TableReader {
   private final BiFunction<Operation.UnchangedSince, Long, Result> history;
   private final LongSupplier revision;
   private final LongSupplier stamp;
+  private final Supplier<KeyAccesses> accesses;
 
   TableReader(
       Table table,
       BiFunction<Operation.UnchangedSince, Long, Result> history,
       LongSupplier revision,
-      LongSupplier stamp) {
+      LongSupplier stamp,
+      Supplier<KeyAccesses> accesses) {
+    this.accesses = accesses;
     this.stamp = stamp;
     this.revision = revision;
     this.table = table;
@@ -99,7 +104,7 @@ final class TableReader {
                   revision.getAsLong(),
                   shardTime,
                   fieldTime(shardTime))
-              .read(call, answerBytes);
+              .read(call, answerBytes, accesses.get());
       case Operation.Fetch(Bytes query) ->
           new Result.Replied(ReplyValue.bulk(RowPages.answer(table, query, pageBytes / 4 + 1)));
       case Operation.UnchangedSince unchanged -> history.apply(unchanged, shardTime);

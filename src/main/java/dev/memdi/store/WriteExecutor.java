@@ -16,6 +16,7 @@ import dev.memdi.table.WritableTable;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -106,6 +107,29 @@ final class WriteExecutor {
       }
     }
     transaction.publish();
+  }
+
+  /** Removes the keys that still have these revisions, and returns their number. */
+  int evict(Map<Key, Long> revisions, long atIndex, long atStamp, Predicate<Key> locked) {
+    transaction.begin(WriteBounds.WIDEST, atIndex, atStamp);
+    int evicted = 0;
+    for (Map.Entry<Key, Long> chosen : revisions.entrySet()) {
+      Key key = chosen.getKey();
+      StoredValue stored = table.get(key);
+      if (stored == null
+          || locked.test(key)
+          || !rules.evicts(stored.revision(), chosen.getValue())) {
+        continue;
+      }
+      if (stored.isDue(atStamp)) {
+        removeExpired(key, stored);
+      } else {
+        transaction.remove(key, Causes.of(Cause.EVICTED));
+        evicted++;
+      }
+    }
+    transaction.publish();
+    return evicted;
   }
 
   /** If the batch is refused halfway, the caller undoes its changes. */

@@ -14,15 +14,18 @@ import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
 import dev.memdi.api.Step;
 import dev.memdi.api.WriteBounds;
+import dev.memdi.store.eviction.KeyAccesses;
 import dev.memdi.store.transaction.MergedTable;
 import dev.memdi.table.BPlusTree;
 import dev.memdi.table.StoredValue;
 import dev.memdi.table.WritableTable;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +41,8 @@ final class WriteTransaction {
   private final ArrayList<Change> changes = new ArrayList<>();
   private final ElementChanges elements;
 
+  private final KeyAccesses accesses = new KeyAccesses();
+  private final Set<Key> used = new LinkedHashSet<>(); // only while accesses are recorded
   private WriteBounds bounds = WriteBounds.WIDEST;
   private long index;
   private long stamp;
@@ -115,7 +120,7 @@ final class WriteTransaction {
 
   /** Like {@link #get}, for a key that may have expired since the write does not name it. */
   @Nullable StoredValue getUnlessDue(Key key) {
-    StoredValue stored = table.get(key);
+    StoredValue stored = get(key);
     return stored == null || (merged == null && stored.isDue(stamp)) ? null : stored;
   }
 
@@ -156,7 +161,29 @@ final class WriteTransaction {
   }
 
   @Nullable StoredValue get(Key key) {
-    return table.get(key);
+    StoredValue stored = table.get(key);
+    if (stored != null && accesses.isOn()) {
+      used.add(key);
+    }
+    return stored;
+  }
+
+  KeyAccesses accesses() {
+    return accesses;
+  }
+
+  /** A write counts once for each key that it has read or changed. */
+  private void recordAccesses() {
+    for (Change change : changes) {
+      if (change.after == null) {
+        used.remove(change.key);
+        accesses.forget(change.key);
+      } else {
+        used.add(change.key);
+      }
+    }
+    used.forEach(key -> accesses.touch(key, stamp));
+    used.clear();
   }
 
   /** Returns the previous value. */
@@ -231,6 +258,9 @@ final class WriteTransaction {
    * Adds one event to the history for each changed key, with all its causes and its final value.
    */
   void publish() {
+    if (accesses.isOn()) {
+      recordAccesses();
+    }
     for (Change change : changes) {
       elements.replaced(change.before, change.after);
     }

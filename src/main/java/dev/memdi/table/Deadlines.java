@@ -30,6 +30,9 @@ public final class Deadlines {
     /** Visits the rows from the first on, until the visitor stops. */
     void scan(BPlusTree.Visitor visitor);
 
+    /** All rows, for reads from any place. */
+    OrderedCells cells();
+
     /** The table gets other contents: forgets the rows in the heap. */
     void reset();
   }
@@ -48,6 +51,11 @@ public final class Deadlines {
     @Override
     public void scan(BPlusTree.Visitor visitor) {
       tree.scan(FIRST, true, visitor);
+    }
+
+    @Override
+    public OrderedCells cells() {
+      return tree;
     }
 
     @Override
@@ -94,10 +102,18 @@ public final class Deadlines {
   /** Visits the keys whose deadline is at or before {@code shardTime}, earliest first. */
   public void due(long shardTime, Visitor visitor) {
     entries.scan(stored -> {
-      byte[] entry = stored.key().array();
-      return deadline(entry) <= shardTime
-          && visitor.visit(Arrays.copyOfRange(entry, Long.BYTES, entry.length));
+      return deadline(stored.key().array()) <= shardTime && visitor.visit(keyOf(stored));
     });
+  }
+
+  OrderedCells rows() {
+    return entries.cells();
+  }
+
+  /** The key that a row names. */
+  public static byte[] keyOf(StoredValue row) {
+    byte[] entry = row.key().array();
+    return Arrays.copyOfRange(entry, Long.BYTES, entry.length);
   }
 
   public void clear() {

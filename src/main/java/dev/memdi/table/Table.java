@@ -158,6 +158,11 @@ public abstract class Table implements WritableTable {
     return due;
   }
 
+  /** The rows of {@link Deadlines}. */
+  public OrderedCells deadlineRows() {
+    return deadlines.rows();
+  }
+
   /** Whether any key with the prefix has expired at {@code shardTime}. */
   public boolean hasDue(Bytes prefix, long shardTime) {
     boolean[] found = new boolean[1];

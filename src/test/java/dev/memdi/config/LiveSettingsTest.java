@@ -2,6 +2,7 @@ package dev.memdi.config;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
@@ -9,6 +10,7 @@ import com.typesafe.config.ConfigParseOptions;
 import dev.memdi.api.Ack;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Durability;
+import dev.memdi.api.EvictionPolicy;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.OnMajorityLoss;
@@ -44,6 +46,28 @@ class LiveSettingsTest {
 
   private static Keyspace cache(LiveSettings settings) {
     return settings.get().cluster().keyspaces().named("cache").orElseThrow();
+  }
+
+  @Test
+  void evictionOfAKeyspaceGoesBeforeTheDefaultAndSparesTheCatalog() {
+    LiveSettings settings = of(KEYSPACES + ", memdi.cluster.eviction = volatile-ttl");
+    assertEquals(EvictionPolicy.VOLATILE_TTL, settings.eviction(cache(settings)));
+
+    assertEquals(
+        List.of(), follow(settings, Map.of("memdi.keyspaces.cache.eviction", "noeviction")));
+    var all = settings.get().cluster().keyspaces();
+    assertEquals(EvictionPolicy.NOEVICTION, settings.eviction(cache(settings)));
+    assertEquals(EvictionPolicy.VOLATILE_TTL, settings.eviction(all.inOrder().getFirst()));
+    assertEquals(EvictionPolicy.NOEVICTION, settings.eviction(all.system()));
+  }
+
+  @Test
+  void leaderlessKeyspaceRefusesEviction() {
+    LiveSettings settings =
+        of("memdi.keyspaces = [ { name = default }, { name = carts, mode = leaderless } ]");
+    String problem =
+        settings.problem("memdi.keyspaces.carts.eviction", "allkeys-lru").orElseThrow();
+    assertTrue(problem.contains("a leaderless one can't evict"), problem);
   }
 
   @Test
@@ -175,7 +199,7 @@ class LiveSettingsTest {
           memdi.requests.timeuot          | 9s      | memdi.requests.timeuot: unknown key; did you mean memdi.requests.timeout? (the cluster's settings)
           memdi.raft.lease                | 9s      | memdi.raft.lease can't change while nodes run: set it in the configuration of each node, and restart them
           memdi.cluster.shards            | 9       | memdi.cluster.shards can't change while nodes run: set it in the configuration of each node (node.conf: 2), and restart them
-          memdi.keyspaces.cache.shards    | 9       | memdi.keyspaces.cache.shards: of a keyspace, only ack, read and on-majority-loss can change
+          memdi.keyspaces.cache.shards    | 9       | memdi.keyspaces.cache.shards: of a keyspace, only ack, read, eviction and on-majority-loss can change
           memdi                           | 9       | memdi: is a section, not a setting
           memdi.requests                  | 9       | memdi.requests: is a section, not a setting
           a..b                            | 9       | 'a..b' is not the name of a setting, such as memdi.requests.timeout

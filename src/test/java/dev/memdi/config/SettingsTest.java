@@ -112,7 +112,7 @@ class SettingsTest {
                     new RaftSettings.Flush(Duration.ofMillis(200), 4 << 20),
                     1000),
                 settings.raft()),
-        () -> assertEquals(new StoreSettings(16 << 20), settings.store()),
+        () -> assertEquals(new StoreSettings(16 << 20, Map.of()), settings.store()),
         () ->
             assertEquals(
                 new EngineSettings(256 << 20, new SizeOrShare(0, 10), new TreeMap<>()),

@@ -9,6 +9,7 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.ClusterPlacement;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Durability;
+import dev.memdi.api.EvictionPolicy;
 import dev.memdi.api.Key;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.KeyspaceSize;
@@ -161,14 +162,23 @@ class RecordJsonTest {
             "carts", Keyspaces.FIRST_CREATED, Ack.ONE, Consistency.QUORUM, Siblings.HIDDEN, 2);
 
     assertThat(
-            written(KeyspacesJson.Entry.of(orders, Optional.empty(), Optional.empty(), "memory")))
+            written(
+                KeyspacesJson.Entry.of(
+                    orders,
+                    Optional.empty(),
+                    Optional.empty(),
+                    "memory",
+                    EvictionPolicy.NOEVICTION)))
         .isEqualTo(
             """
             {"keyspace":"orders","firstShard":8,"shards":4,"durability":"sync",\
             "onMajorityLoss":"wait","ack":"disk","read":"local","mode":"leader","quota":{"keys":9}}\
             """);
     var size = Optional.of(new KeyspaceSize(1, 2));
-    assertThat(written(KeyspacesJson.Entry.of(carts.view(), Optional.of(carts), size, "memory")))
+    assertThat(
+            written(
+                KeyspacesJson.Entry.of(
+                    carts.view(), Optional.of(carts), size, "memory", EvictionPolicy.NOEVICTION)))
         .startsWith("{\"keyspace\":\"carts\",\"mode\":\"leaderless\",\"firstShard\":")
         .endsWith("\"read\":\"quorum\",\"copies\":2,\"merge\":\"last\",\"keys\":1,\"bytes\":2}");
   }

@@ -56,6 +56,7 @@ final class NaiveStore {
     values.values().removeIf(value -> value.deadline.isPresent() && value.deadline.get() <= stamp);
     return switch (command) {
       case LoggedCommand.Expire _ -> null;
+      case LoggedCommand.Evict _ -> throw new UnsupportedOperationException("evicts nothing");
       case LoggedCommand.Forget(long incarnation) -> {
         closed.add(incarnation);
         yield null;

@@ -1,6 +1,7 @@
 package dev.memdi.api.admin;
 
 import dev.memdi.api.EngineNames;
+import dev.memdi.api.EvictionPolicy;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.LeaderlessKeyspace;
 import dev.memdi.api.Quota;
@@ -108,8 +109,14 @@ public sealed interface AdminCommand {
    * chooses the shard numbers.
    *
    * @param engine see {@link EngineNames}
+   * @param eviction empty to follow {@code memdi.cluster.eviction}
    */
-  record CreateKeyspace(Keyspace keyspace, String engine) implements AdminCommand {
+  record CreateKeyspace(Keyspace keyspace, String engine, Optional<EvictionPolicy> eviction)
+      implements AdminCommand {
+    public CreateKeyspace(Keyspace keyspace, String engine) {
+      this(keyspace, engine, Optional.empty());
+    }
+
     public CreateKeyspace(Keyspace keyspace) {
       this(keyspace, EngineNames.MEMORY);
     }

@@ -1,9 +1,12 @@
 package dev.memdi.api.codec;
 
 import dev.memdi.api.Burst;
+import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.WriteBounds;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.NoSuchElementException;
 
 /**
@@ -29,14 +32,14 @@ public final class BurstDecoder implements Iterator<LoggedCommand> {
               .formatted(version, BurstEncoder.VERSION));
     }
     this.kind = in.takeByte();
-    if (kind < BurstEncoder.CLIENT || kind > BurstEncoder.DISK_FULL) {
+    if (kind < BurstEncoder.CLIENT || kind > BurstEncoder.EVICT) {
       throw new MalformedBytesException("unknown burst kind " + kind);
     }
-    boolean bounded = kind >= BurstEncoder.BOUNDED;
+    boolean bounded = kind >= BurstEncoder.BOUNDED && kind <= BurstEncoder.DISK_FULL;
     boolean client = kind == BurstEncoder.CLIENT || bounded;
     if (!client && burst.count() != 1) {
       throw new MalformedBytesException(
-          "an expire or forget command must be alone in its burst, which has %d commands"
+          "an expire, evict or forget command must be alone in its burst, which has %d commands"
               .formatted(burst.count()));
     }
     this.incarnation = client ? in.takeLong() : 0;
@@ -77,7 +80,7 @@ public final class BurstDecoder implements Iterator<LoggedCommand> {
 
   /** The tag of the first write, or 0 if the burst has none. Nothing can be read afterwards. */
   int firstTag() {
-    if (kind == BurstEncoder.EXPIRE || kind == BurstEncoder.FORGET) {
+    if (kind == BurstEncoder.EXPIRE || kind == BurstEncoder.FORGET || kind == BurstEncoder.EVICT) {
       return 0;
     }
     sequence = in.takeSigned();
@@ -98,6 +101,7 @@ public final class BurstDecoder implements Iterator<LoggedCommand> {
         switch (kind) {
           case BurstEncoder.EXPIRE -> new LoggedCommand.Expire(in.takeSigned());
           case BurstEncoder.FORGET -> new LoggedCommand.Forget(in.takeLong());
+          case BurstEncoder.EVICT -> readEvict();
           default -> {
             sequence += in.takeSigned();
             Operation.Write write = OperationCodec.readWrite(in);
@@ -108,5 +112,13 @@ public final class BurstDecoder implements Iterator<LoggedCommand> {
       in.expectEnd();
     }
     return command;
+  }
+
+  private LoggedCommand readEvict() {
+    Map<Key, Long> revisions = new LinkedHashMap<>();
+    for (int count = in.takeCount("keys"); count > 0; count--) {
+      revisions.put(OperationCodec.takeKey(in), in.takeUpTo(Long.MAX_VALUE, "a revision"));
+    }
+    return new LoggedCommand.Evict(revisions);
   }
 }

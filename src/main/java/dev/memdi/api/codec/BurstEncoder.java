@@ -2,8 +2,10 @@ package dev.memdi.api.codec;
 
 import dev.memdi.api.Burst;
 import dev.memdi.api.Bytes;
+import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.WriteBounds;
+import java.util.Map;
 
 /**
  * Encodes writes from one edge to one shard as a {@link Burst}. {@link #build} empties the encoder,
@@ -18,6 +20,7 @@ import dev.memdi.api.WriteBounds;
  *   version 1 | 5 FULL | the same as BOUNDED
  *   version 1 | 6 OVER_QUOTA | the same as BOUNDED
  *   version 1 | 7 DISK_FULL | the same as BOUNDED
+ *   version 1 | 8 EVICT | count | { key, revision }*
  * </pre>
  *
  * <p>While the memory for data is full, a leader turns BOUNDED into FULL; into OVER_QUOTA while the
@@ -33,6 +36,7 @@ public final class BurstEncoder {
   static final int FULL = 5;
   static final int OVER_QUOTA = 6;
   static final int DISK_FULL = 7;
+  static final int EVICT = 8;
 
   private static final int KIND_OFFSET = 1;
   private static final int FLOOR_OFFSET = 2 + Long.BYTES;
@@ -134,6 +138,22 @@ public final class BurstEncoder {
     out.putByte(FORGET);
     out.putLong(incarnation);
     return new Burst(1, out.toBytes());
+  }
+
+  public static Burst evict(Map<Key, Long> revisions) {
+    ByteWriter out = new ByteWriter(256);
+    out.putByte(VERSION);
+    out.putByte(EVICT);
+    out.putVarint(revisions.size());
+    revisions.forEach((key, revision) -> {
+      OperationCodec.putKey(key, out);
+      out.putVarint(revision);
+    });
+    return new Burst(1, out.toBytes());
+  }
+
+  public static boolean isEvict(Burst burst) {
+    return burst.bytes().at(KIND_OFFSET) == EVICT;
   }
 
   /** Whether the burst closes a session. */

@@ -1,7 +1,9 @@
 package dev.memdi.api.codec;
 
+import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.WriteBounds;
+import java.util.Map;
 
 /** A command in a {@link dev.memdi.api.Burst}, applied to a shard's state. Takes one log index. */
 public sealed interface LoggedCommand {
@@ -27,6 +29,9 @@ public sealed interface LoggedCommand {
    * at most 4096 keys.
    */
   record Expire(long untilMillis) implements LoggedCommand {}
+
+  /** Removes each key that still has that revision, unless it is locked. */
+  record Evict(Map<Key, Long> revisions) implements LoggedCommand {}
 
   /**
    * Closes the session of an edge's incarnation that has ended. Its later writes are not applied.

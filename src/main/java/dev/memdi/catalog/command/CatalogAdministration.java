@@ -9,7 +9,9 @@ import dev.memdi.api.Clock;
 import dev.memdi.api.ClusterOperation;
 import dev.memdi.api.ClusterPlacement;
 import dev.memdi.api.ClusterSetting;
+import dev.memdi.api.ClusterView;
 import dev.memdi.api.EngineUsage;
+import dev.memdi.api.EvictionPolicy;
 import dev.memdi.api.Key;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.LeaderlessKeyspace;
@@ -54,6 +56,9 @@ import org.apache.pekko.actor.typed.ActorRef;
 public final class CatalogAdministration implements CommandExecutor {
   /** The default timeout of the command line. */
   private static final Duration USUAL_TIMEOUT = Duration.ofSeconds(15);
+
+  private static final String CANNOT_EVICT =
+      "an earlier release runs on some nodes, which can't evict keys: upgrade all nodes first";
 
   /**
    * This node's part in the catalog.
@@ -116,8 +121,10 @@ public final class CatalogAdministration implements CommandExecutor {
               ReplicaMoves.cancel(current, cluster, shard, clock.epochMillis()));
       case AdminCommand.ChangeSetting(String key, Optional<String> value) ->
           writeSetting(key, value);
-      case AdminCommand.CreateKeyspace(Keyspace wanted, String engine) ->
-          keyspaces().create(wanted, engine);
+      case AdminCommand.CreateKeyspace(Keyspace wanted, String engine, var eviction) ->
+          eviction.isEmpty()
+              ? keyspaces().create(wanted, engine)
+              : createEvicting(wanted, engine, eviction.get());
       case AdminCommand.CreateLeaderlessKeyspace(LeaderlessKeyspace wanted, String engine) ->
           keyspaces().create(wanted, engine);
       case AdminCommand.ChangeEngine(String name, String engine) ->
@@ -148,12 +155,35 @@ public final class CatalogAdministration implements CommandExecutor {
             "look at the moves before you try again");
   }
 
+  /** A repeated command finds its keyspace, and sets the policy that it may still lack. */
+  private CompletionStage<Verdict> createEvicting(
+      Keyspace wanted, String engine, EvictionPolicy policy) {
+    if (policy.evicts() && parts.level().getAsInt() < ClusterView.Node.EVICTION) {
+      return impossible(CANNOT_EVICT);
+    }
+    String key = LiveSettings.evictionKey(wanted.name());
+    return keyspaces()
+        .create(wanted, engine)
+        .thenCompose(created ->
+            created instanceof Verdict.Accepted
+                ? writeUnchecked(key, Optional.of(policy.text()))
+                    .thenApply(set -> set instanceof Verdict.Accepted ? created : set)
+                : answer(created));
+  }
+
   /** This node checks the value. All nodes then follow the catalog. */
   private CompletionStage<Verdict> writeSetting(String key, Optional<String> value) {
     Optional<String> problem = value.flatMap(given -> parts.live().problem(key, given));
     if (problem.isPresent()) {
       return impossible(problem.get());
     }
+    boolean evicts = value.flatMap(EvictionPolicy::of).filter(EvictionPolicy::evicts).isPresent();
+    return evicts && parts.level().getAsInt() < ClusterView.Node.EVICTION
+        ? impossible(CANNOT_EVICT)
+        : writeUnchecked(key, value);
+  }
+
+  private CompletionStage<Verdict> writeUnchecked(String key, Optional<String> value) {
     Key entry = SettingEntries.keyOf(key);
     Verdict done =
         new Verdict.Accepted(

@@ -50,6 +50,7 @@ public final class KeyspaceCommand extends CommandGroup {
         "  memdi keyspace create orders --shards 4 --durability sync",
         "  memdi keyspace create carts --mode leaderless --merge siblings",
         "  memdi keyspace create archive --engine rocksdb",
+        "  memdi keyspace create cache --bytes 1GiB --eviction allkeys-lru",
         ""
       })
   public static final class Create extends ClusterCommand {
@@ -120,6 +121,13 @@ public final class KeyspaceCommand extends CommandGroup {
         description = "What a shard does if a majority may have lost writes: wait or continue.")
     private Optional<String> onMajorityLoss = Optional.empty();
 
+    @Option(
+        names = "--eviction",
+        paramLabel = "POLICY",
+        description =
+            "Which keys it deletes when it is nearly full: a policy of Redis, such as allkeys-lru.")
+    private Optional<String> eviction = Optional.empty();
+
     @Mixin private QuotaOptions quota = new QuotaOptions();
 
     @Override
@@ -132,6 +140,7 @@ public final class KeyspaceCommand extends CommandGroup {
       shards.ifPresent(value -> settings.put("shards", value));
       durability.ifPresent(value -> settings.put("durability", value));
       engine.ifPresent(value -> settings.put("engine", value));
+      eviction.ifPresent(value -> settings.put("eviction", value));
       ack.ifPresent(value -> settings.put("ack", value));
       read.ifPresent(value -> settings.put("read", value));
       onMajorityLoss.ifPresent(value -> settings.put("on-majority-loss", value));
@@ -168,6 +177,7 @@ public final class KeyspaceCommand extends CommandGroup {
               "READ",
               "MERGE",
               "QUOTA",
+              "EVICTION",
               "KEYS",
               "SIZE");
       for (KeyspacesJson.Entry keyspace : list.keyspaces()) {
@@ -184,6 +194,7 @@ public final class KeyspaceCommand extends CommandGroup {
             keyspace.read(),
             keyspace.merge(),
             keyspace.quota().map(ListAll::limits),
+            keyspace.eviction(),
             keyspace.keys().or(() -> sum(own, PlacementJson.Shard::keys)),
             PlacementText.bytes(keyspace.bytes().or(() -> sum(own, PlacementJson.Shard::bytes))));
       }

@@ -40,6 +40,7 @@ public final class KeyspaceList {
     settings.put("mode", keyspace.mode());
     settings.put("durability", keyspace.durability());
     settings.put("engine", keyspace.engine());
+    settings.put("eviction", keyspace.eviction());
     settings.put("ack", keyspace.ack());
     settings.put("read", keyspace.read());
     if (keyspace.isLeaderless()) {

@@ -33,9 +33,9 @@ public record ChangesQuestion(int shard, int number, Bytes prefix, long from, bo
    * The part of the changes that the client gets. A blocking command gets only the revision of its
    * key's last change. The attempts of other consumers don't count, or they would wake each other.
    */
-  public Changes answer(Changes all) {
+  public Changes answer(Changes all, boolean knowsEvictions) {
     if (!isOfKey) {
-      return all.ofValues();
+      return all.ofValues(knowsEvictions);
     }
     List<Changes.Event> last =
         all.events().reversed().stream()

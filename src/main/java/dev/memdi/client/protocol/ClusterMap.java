@@ -39,6 +39,9 @@ public record ClusterMap(
   /** A client sends this instead of {@link #VERSION} if it supports leaderless keyspaces. */
   public static final int VERSION_WITH_LEADERLESS = 2;
 
+  /** A client sends this if it also knows {@link dev.memdi.api.Cause#EVICTED}. */
+  public static final int VERSION_WITH_EVICTIONS = 3;
+
   /** The lowest level of a node that answers a {@link ChangesRequest}. */
   public static final int WATCHES = 1;
 

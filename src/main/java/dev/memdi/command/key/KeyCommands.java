@@ -40,7 +40,7 @@ public final class KeyCommands {
         read("exists", -2, KeyCommands::exists, "Returns how many of the keys exist")
             .keys(KeySpec.range(1, -1, 1, KeySpec.Access.READ))
             .fast(),
-        read("touch", -2, KeyCommands::exists, "The same as EXISTS")
+        read("touch", -2, KeyCommands::touch, "Like EXISTS, and counts as a use of the keys")
             .keys(KeySpec.range(1, -1, 1, KeySpec.Access.READ))
             .fast(),
         read(
@@ -81,6 +81,20 @@ public final class KeyCommands {
 
   private static StepPlan exists(Words in) {
     return count(in, Step.Peek::new, StepAnswers::found);
+  }
+
+  /** Only a read of the value counts as a use. A collection refuses it, but is used too. */
+  private static StepPlan touch(Words in) {
+    if (!in.context().recordsAccesses()) {
+      return exists(in);
+    }
+    return new StepPlan(
+        in.keys(1).stream().<Step>map(Step.Look::new).toList(),
+        answers ->
+            ReplyValue.integer(
+                IntStream.range(0, answers.size())
+                    .filter(at -> answers.isOfWrongType(at) || answers.found(at))
+                    .count()));
   }
 
   private static StepPlan count(

@@ -13,13 +13,11 @@ import dev.memdi.command.Words;
 import java.util.List;
 import java.util.function.Function;
 
-/**
- * {@code OBJECT}: how a key is stored. All strings have the same encoding, and the use of keys is
- * not tracked.
- */
+/** {@code OBJECT}: how a key is stored and used. All strings have the same encoding. */
 public final class ObjectCommands {
 
-  private static final String NO_IDLE_TIME = "ERR No key is evicted here, idle time not tracked.";
+  private static final String NO_IDLE_TIME =
+      "ERR An LFU maxmemory policy or noeviction is selected, idle time not tracked.";
   private static final String NO_FREQUENCY =
       "ERR An LFU maxmemory policy is not selected, access frequency not"
           + " tracked. Please note that when switching between policies at"
@@ -41,18 +39,14 @@ public final class ObjectCommands {
                 in -> ofKey(in, _ -> ReplyValue.integer(1)),
                 "Returns the reference count of a value, which is always 1")
             .keys(KeySpec.at(2, KeySpec.Access.READ)),
-        read(
-                "object|idletime",
-                3,
-                in -> refuse(in, NO_IDLE_TIME),
-                "Returns an error, since idle time is not tracked")
-            .keys(KeySpec.at(2, KeySpec.Access.READ)),
-        read(
-                "object|freq",
-                3,
-                in -> refuse(in, NO_FREQUENCY),
-                "Returns an error, since access frequency is not tracked")
-            .keys(KeySpec.at(2, KeySpec.Access.READ)));
+        use(
+            "object|idletime",
+            false,
+            "Returns the seconds since a key was used; needs an eviction policy other than LFU"),
+        use(
+            "object|freq",
+            true,
+            "Returns the logarithmic access count of a key; needs an LFU eviction policy"));
   }
 
   private static StepPlan encoding(Words in) {
@@ -69,12 +63,18 @@ public final class ObjectCommands {
                 }));
   }
 
-  private static StepPlan refuse(Words in, String error) {
-    return ofKey(
-        in,
-        _ -> {
-          throw new CommandException(error);
-        });
+  private static DataCommand use(String name, boolean frequency, String summary) {
+    DataCommand.AsksLeader action =
+        (in, keys) -> {
+          if (!keys.exists(in.key(2))) {
+            return ReplyValue.NULL;
+          }
+          return ReplyValue.integer(
+              keys.use(in.key(2), frequency)
+                  .orElseThrow(
+                      () -> new CommandException(frequency ? NO_FREQUENCY : NO_IDLE_TIME)));
+        };
+    return DataCommand.read(name, 3, action, summary).keys(KeySpec.at(2, KeySpec.Access.READ));
   }
 
   /** Replies to the type of an existing key, or with null. */

@@ -67,7 +67,7 @@ public final class PendingWatchPolls {
           asked.shard(),
           asked.prefix(),
           asked.from(),
-          changes -> question.answer(changes.ofValues().ofShard(number)));
+          changes -> question.answer(changes.ofValues(true).ofShard(number)));
     }
   }
 

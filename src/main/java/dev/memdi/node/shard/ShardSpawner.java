@@ -100,6 +100,7 @@ public final class ShardSpawner {
       Optional<ShardBootstrap.InitialVoters> initialVoters,
       KeyspaceUse use,
       Consumer<LeaderChange> leaders) {
+    use.evictBy(() -> parts.live().eviction(keyspace));
     List<NodeSession> sessions =
         IntStream.range(keyspace.first(), keyspace.end()).mapToObj(this::session).toList();
     CoordinatorActor.Setup setup = coordinators(keyspace, sessions);

@@ -292,6 +292,10 @@ public final class MaintenancePlan {
    * own incarnations may look like such a session.
    */
   public boolean isUnderstood(Burst burst) {
+    if (BurstEncoder.isEvict(burst)) {
+      return view.nodes().stream().mapToInt(ClusterView.Node::level).min().orElse(0)
+          >= ClusterView.Node.EVICTION;
+    }
     return !BurstEncoder.isForget(burst)
         || (!view.nodes().isEmpty()
             && view.nodes().stream().allMatch(node -> node.memory().isPresent()));

@@ -13,6 +13,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -31,21 +32,31 @@ import org.jspecify.annotations.Nullable;
  * for lack of memory. While there is such a node, there is no limit.
  */
 public final class DataMemory {
+  /** From this part of its limit on, a node that can evict reports its shards to their leaders. */
+  private static final double NEARLY_FULL = 0.85;
+
   /** The data of one shard on this node, and the nodes that have a replica of the shard. */
   public final class Share {
     private final AtomicLong bytes = new AtomicLong();
     private volatile boolean here;
     private volatile Predicate<String> holders = _ -> false;
     private volatile @Nullable ReplicaStores stores;
+    private volatile BooleanSupplier evicts = () -> false;
 
     private Share() {}
 
     public void changed(long byBytes) {
       bytes.addAndGet(byBytes);
       long now = used.addAndGet(byBytes);
-      if (now >= limit && now - byBytes < limit) {
+      if ((now >= limit && now - byBytes < limit)
+          || (isNearlyFull(now) && !isNearlyFull(now - byBytes) && canEvict())) {
         listener.run();
       }
+    }
+
+    /** Names the test whether the shard's keyspace can make room by eviction. */
+    public void relievedBy(BooleanSupplier eviction) {
+      evicts = eviction;
     }
 
     /** The replica on this node keeps its data in these stores. */
@@ -81,6 +92,7 @@ public final class DataMemory {
   private volatile List<Limit> limits = List.of();
   private volatile Map<String, Shortage> reported = Map.of();
   private volatile boolean diskFullHere;
+  private volatile boolean othersAreFull;
   private volatile boolean allKnowFullDisks = true;
   private volatile Runnable listener = () -> {};
   private volatile long smallest; // of all limits; negative while there is no limit
@@ -131,7 +143,7 @@ public final class DataMemory {
 
   /** This node's report for the others. */
   public Shortage shortage() {
-    boolean heapIsFull = isFullHere();
+    boolean heapIsFull = isFullHere() || (isNearlyFull(used.get()) && canEvict());
     boolean diskIsFull = diskFullHere;
     if (!heapIsFull && !diskIsFull) {
       return Shortage.NONE;
@@ -150,12 +162,48 @@ public final class DataMemory {
   /** Records the latest {@linkplain #shortage reports} of the other nodes that are full. */
   public void reported(Map<String, Shortage> byNode) {
     reported = new TreeMap<>(byNode);
+    othersAreFull = !byNode.entrySet().stream().allMatch(it -> isEarly(it.getKey(), it.getValue()));
+  }
+
+  /** Whether a node has sent that report only for the sake of eviction. */
+  private boolean isEarly(String node, Shortage report) {
+    long held = report.heap().values().stream().mapToLong(Long::longValue).sum();
+    return !report.diskIsFull()
+        && limits.stream()
+            .anyMatch(it ->
+                it.node().equals(node) && held >= NEARLY_FULL * it.bytes() && held < it.bytes());
+  }
+
+  private boolean canEvict() {
+    return shares.values().stream().anyMatch(share -> share.evicts.getAsBoolean());
+  }
+
+  private boolean isNearlyFull(long bytes) {
+    return bytes >= NEARLY_FULL * limit;
+  }
+
+  /** The highest use of the limit among the nodes with the shard in their heap; 0 if it is low. */
+  double fill(int shard) {
+    Share share = shares.get(shard);
+    if (share == null
+        || smallest < 0
+        || (reported.isEmpty() && used.get() < NEARLY_FULL * smallest)) {
+      return 0;
+    }
+    double fill = share.here && !share.isInEngine() ? (double) used.get() / limit : 0;
+    for (Limit node : limits) {
+      Shortage report = reported.getOrDefault(node.node(), Shortage.NONE);
+      if (share.holders.test(node.node()) && !isInEngine(shard, share, report)) {
+        fill = Math.max(fill, heldBy(node, report, true) / node.bytes());
+      }
+    }
+    return fill;
   }
 
   /** False if no shard is full. Cheap enough for each request. */
   public boolean mayBeFull() {
     long least = smallest;
-    return (least >= 0 && used.get() >= least) || diskFullHere || !reported.isEmpty();
+    return (least >= 0 && used.get() >= least) || diskFullHere || othersAreFull;
   }
 
   /** Whether this node is at its own limit. */
@@ -169,6 +217,12 @@ public final class DataMemory {
 
   /** Whether the shard may take writes that add data. It may if its replicas are unknown. */
   public Room room(int shard) {
+    Room room = roomWithoutEviction(shard);
+    Share share = room == Room.FULL ? shares.get(shard) : null;
+    return share != null && share.evicts.getAsBoolean() ? Room.FREE : room;
+  }
+
+  private Room roomWithoutEviction(int shard) {
     if (!mayBeFull()) {
       return Room.FREE;
     }
@@ -178,9 +232,9 @@ public final class DataMemory {
     return lacks(Room.FULL, shard) ? Room.FULL : Room.FREE;
   }
 
-  /** The shard's {@link #room} as a mark that all nodes can read in its log. */
+  /** The shard's room without eviction, as a mark that all nodes can read in its log. */
   public Room roomInLog(int shard) {
-    Room room = room(shard);
+    Room room = roomWithoutEviction(shard);
     if (room != Room.DISK_FULL || allKnowFullDisks) {
       return room;
     }
@@ -210,10 +264,8 @@ public final class DataMemory {
     List<String> full = new ArrayList<>();
     for (Limit node : limits) {
       Shortage report = reported.getOrDefault(node.node(), Shortage.NONE);
-      boolean inEngine =
-          report.equals(Shortage.NONE) ? share.isInEngine() : report.inEngine().contains(shard);
       if (share.holders.test(node.node())
-          && (inEngine
+          && (isInEngine(shard, share, report)
               ? lack == Room.DISK_FULL && report.diskIsFull()
               : lack == Room.FULL && isHeapFull(node, report))) {
         full.add(node.node());
@@ -222,20 +274,35 @@ public final class DataMemory {
     return full;
   }
 
+  private static boolean isInEngine(int shard, Share share, Shortage report) {
+    return report.equals(Shortage.NONE) ? share.isInEngine() : report.inEngine().contains(shard);
+  }
+
   private boolean isHeapFull(Limit node, Shortage report) {
     if (smallest < 0 || (report.heap().isEmpty() && used.get() < node.bytes())) {
       return false;
     }
+    return heldBy(node, report, false) >= node.bytes();
+  }
+
+  /**
+   * Estimates the bytes in a node's heap. With {@code evicting}, the shards that this node can't
+   * see are assumed to have shrunk like the others. Otherwise a leader would also evict their part.
+   */
+  private double heldBy(Limit node, Shortage report, boolean evicting) {
     long held = 0;
     for (Map.Entry<Integer, Share> shard : shares.entrySet()) {
       Share share = shard.getValue();
       boolean counts = report.heap().isEmpty() ? share.here : isAlike(shard.getKey(), report);
       held += counts && share.holders.test(node.node()) ? share.bytes.get() : 0;
     }
+    long unseen = 0;
+    long heldThen = 0;
     for (Map.Entry<Integer, Long> shard : report.heap().entrySet()) {
-      held += isAlike(shard.getKey(), report) ? 0 : shard.getValue();
+      unseen += isAlike(shard.getKey(), report) ? 0 : shard.getValue();
+      heldThen += isAlike(shard.getKey(), report) ? shard.getValue() : 0;
     }
-    return held >= node.bytes();
+    return held + unseen * (evicting && held < heldThen ? (double) held / heldThen : 1);
   }
 
   /** Whether the shard takes the same heap here as on the reporting node. Deltas differ. */

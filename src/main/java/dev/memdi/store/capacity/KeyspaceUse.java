@@ -1,5 +1,6 @@
 package dev.memdi.store.capacity;
 
+import dev.memdi.api.EvictionPolicy;
 import dev.memdi.api.Quota;
 import dev.memdi.store.StateMachine;
 import dev.memdi.store.StoreListener;
@@ -8,6 +9,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 
 /**
  * Compares what a keyspace holds with its quota, for the leaders on this node. The node counts the
@@ -28,6 +30,9 @@ public final class KeyspaceUse {
   private final AtomicLong bytes = new AtomicLong();
   private final AtomicLong keys = new AtomicLong();
   private volatile Quota quota;
+  private final Set<Integer> withDeadlines = ConcurrentHashMap.newKeySet();
+  private final AtomicLong evicted = new AtomicLong();
+  private volatile Supplier<EvictionPolicy> policy = () -> EvictionPolicy.NOEVICTION;
   private double writesLeft = Double.MAX_VALUE; // negative after a burst that was too large
   private long filledAt;
 
@@ -48,6 +53,30 @@ public final class KeyspaceUse {
     quota = changed;
   }
 
+  /** Names the source of the eviction policy, which must be thread-safe. */
+  public void evictBy(Supplier<EvictionPolicy> current) {
+    policy = current;
+  }
+
+  public EvictionPolicy policy() {
+    return policy.get();
+  }
+
+  /** Whether the policy evicts, and a replica on this node seems to have a key for it. */
+  public boolean canEvict() {
+    EvictionPolicy current = policy();
+    return current.evicts() && (current.isVolatile() ? !withDeadlines.isEmpty() : keys.get() > 0);
+  }
+
+  /** The number of keys that were evicted from the replicas on this node. */
+  long evicted() {
+    return evicted.get();
+  }
+
+  int shards() {
+    return shards;
+  }
+
   /** This node leads the shard, or does no longer. */
   public void leads(int shard, boolean leads) {
     if (leads) {
@@ -59,6 +88,7 @@ public final class KeyspaceUse {
 
   /** This node has no data of the shard. */
   public void left(int shard) {
+    withDeadlines.remove(shard);
     Held before = held.remove(shard);
     if (before != null) {
       known.decrementAndGet();
@@ -68,6 +98,11 @@ public final class KeyspaceUse {
 
   private void holds(int shard, StateMachine state) {
     holds(shard, state.bytes(), state.keys());
+    if (state.nextDeadline() == Long.MAX_VALUE) {
+      withDeadlines.remove(shard);
+    } else if (!withDeadlines.contains(shard)) { // needs no lock
+      withDeadlines.add(shard);
+    }
   }
 
   void holds(int shard, long ofBytes, long ofKeys) {
@@ -87,6 +122,8 @@ public final class KeyspaceUse {
   /** Counts what a replica on this node holds, and passes everything on to {@code next}. */
   public StoreListener listener(int shard, StoreListener next) {
     return new StoreListener() {
+      private long counted;
+
       @Override
       public void applying(StateMachine state) {
         next.applying(state);
@@ -95,6 +132,10 @@ public final class KeyspaceUse {
       @Override
       public void applied(long firstIndex, long lastIndex, StateMachine state) {
         holds(shard, state);
+        if (state.evictedKeys() != counted) {
+          evicted.addAndGet(state.evictedKeys() - counted);
+          counted = state.evictedKeys();
+        }
         next.applied(firstIndex, lastIndex, state);
       }
 
@@ -113,14 +154,18 @@ public final class KeyspaceUse {
 
   /** Whether the keyspace holds all that it may. */
   public boolean isFull() {
-    Quota limits = quota;
-    return limits.limitsData()
-        && (reaches(bytes.get(), limits.bytes()) || reaches(keys.get(), limits.keys()));
+    return quota.limitsData() && fill() >= 1;
   }
 
-  private boolean reaches(long counted, long limit) {
+  /** The part of its quota that the keyspace uses; 0 without one. */
+  double fill() {
+    Quota limits = quota;
+    return Math.max(part(bytes.get(), limits.bytes()), part(keys.get(), limits.keys()));
+  }
+
+  private double part(long counted, long limit) {
     int replicas = Math.max(1, known.get());
-    return limit > 0 && (double) counted * shards / replicas >= limit;
+    return limit > 0 ? (double) counted * shards / replicas / limit : 0;
   }
 
   /**

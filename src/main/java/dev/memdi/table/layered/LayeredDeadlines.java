@@ -2,6 +2,7 @@ package dev.memdi.table.layered;
 
 import dev.memdi.table.BPlusTree;
 import dev.memdi.table.Deadlines;
+import dev.memdi.table.OrderedCells;
 import dev.memdi.table.StoredValue;
 import java.util.Arrays;
 import java.util.Objects;
@@ -55,6 +56,11 @@ public final class LayeredDeadlines implements Deadlines.Rows {
     if (goesOn[0]) {
       rows.scan(bound, END, visitor);
     }
+  }
+
+  @Override
+  public OrderedCells cells() {
+    return rows;
   }
 
   /** The store has other rows now, because it was restored. */

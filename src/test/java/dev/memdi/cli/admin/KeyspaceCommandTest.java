@@ -85,6 +85,16 @@ class KeyspaceCommandTest {
   }
 
   @Test
+  void keyspaceIsCreatedWithAnEvictionPolicy() {
+    create("pages", "--shards", "1", "--eviction", "volatile-lfu");
+    Await.that(
+        "it is listed",
+        () ->
+            outputOf(new KeyspaceCommand.ListAll()).matches("(?s).*pages [^\n]* volatile-lfu .*"));
+    drop("pages");
+  }
+
+  @Test
   void listShowsCreatedKeyspacesAndQuotas() throws Exception {
     create("carts", "--shards", "2", "--ack", "leader", "--read", "local", "--bytes", "1MiB");
     Await.until(
@@ -96,10 +106,10 @@ class KeyspaceCommandTest {
     assertThat(outputOf(new KeyspaceCommand.ListAll()))
         .isEqualTo(
             """
-            KEYSPACE  MODE        SHARDS  REPLICAS  DURABILITY  ENGINE  ACK     READ          MERGE  QUOTA    KEYS  SIZE
-            default   leader      1       -         memory      memory  quorum  linearizable  -      -        0     0 B
-            carts     leader      2       -         memory      memory  leader  local         -      1.0 MiB  0     0 B
-            presence  leaderless  -       -         memory      memory  quorum  one           last   -        1     6 B
+            KEYSPACE  MODE        SHARDS  REPLICAS  DURABILITY  ENGINE  ACK     READ          MERGE  QUOTA    EVICTION  KEYS  SIZE
+            default   leader      1       -         memory      memory  quorum  linearizable  -      -        -         0     0 B
+            carts     leader      2       -         memory      memory  leader  local         -      1.0 MiB  -         0     0 B
+            presence  leaderless  -       -         memory      memory  quorum  one           last   -        -         1     6 B
             """);
 
     assertThat(
@@ -123,7 +133,7 @@ class KeyspaceCommandTest {
     create("notes", "--mode", "leaderless", "--copies", "2", "--merge", "siblings", "--ack", "one");
     assertThat(outputOf(new KeyspaceCommand.ListAll()))
         .containsPattern(
-            "notes +leaderless +- +2 +memory +memory +one +one +siblings +- +0 +0 B\n");
+            "notes +leaderless +- +2 +memory +memory +one +one +siblings +- +- +0 +0 B\n");
     assertThat(
             outputOf(
                 new KeyspaceCommand.Create(),

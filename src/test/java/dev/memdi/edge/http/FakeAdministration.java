@@ -160,7 +160,7 @@ public final class FakeAdministration implements Administration {
       case AdminCommand.CancelMove(int shard) -> takeBackMove(shard);
       case AdminCommand.ChangeSetting(String key, Optional<String> value) ->
           changeSetting(key, value);
-      case AdminCommand.CreateKeyspace(Keyspace wanted, String _) -> createKeyspace(wanted);
+      case AdminCommand.CreateKeyspace(Keyspace wanted, String _, _) -> createKeyspace(wanted);
       case AdminCommand.CreateLeaderlessKeyspace(LeaderlessKeyspace wanted, String _) ->
           createKeyspace(wanted);
       case AdminCommand.ChangeEngine(String name, String engine) ->

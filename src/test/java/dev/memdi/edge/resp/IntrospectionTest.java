@@ -76,7 +76,8 @@ class IntrospectionTest {
       assertThat(client.call("OBJECT", "ENCODING", "n")).isEqualTo("raw");
       assertThat(client.call("OBJECT", "REFCOUNT", "n")).isEqualTo(":1");
       assertThat(client.call("OBJECT", "IDLETIME", "n"))
-          .isEqualTo("-ERR No key is evicted here, idle time not tracked.");
+          .isEqualTo(
+              "-ERR An LFU maxmemory policy or noeviction is selected, idle time not tracked.");
       assertThat(client.call("OBJECT", "IDLETIME", "none")).isEqualTo("nil");
       client.write("MULTI\r\nOBJECT ENCODING n\r\nMEMORY USAGE n\r\nOBJECT FREQ n\r\nEXEC\r\n");
       for (int i = 0; i < 4; i++) {

@@ -61,7 +61,7 @@ public final class LostWritesAreReported implements Invariant {
             }
           }
           case LoggedCommand.Forget(long incarnation) -> floors.put(incarnation, Long.MAX_VALUE);
-          case LoggedCommand.Expire expire -> {}
+          case LoggedCommand.Expire _, LoggedCommand.Evict _ -> {}
         }
       }
     }

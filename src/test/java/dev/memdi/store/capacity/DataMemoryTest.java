@@ -62,6 +62,31 @@ class DataMemoryTest {
   }
 
   @Test
+  void nodeThatCanEvictReportsEarlyAndHasRoomForEdges() {
+    DataMemory.Share cache = shard(0, 86, "n0", "n1");
+    nodesWith(100, 100);
+    assertThat(memory.shortage()).isEqualTo(Shortage.NONE);
+    cache.relievedBy(() -> true);
+    assertThat(memory.shortage().heap()).isEqualTo(Map.of(0, 86L));
+
+    cache.changed(14);
+    assertThat(memory.room(0)).isEqualTo(Room.FREE);
+    assertThat(memory.roomInLog(0)).isEqualTo(Room.FULL);
+  }
+
+  @Test
+  void leaderEvictsOnlyItsPartOfAnotherNodesExcess() {
+    DataMemory.Share cache = shard(0, 20, "n0", "n1");
+    nodesWith(100, 100);
+    memory.reported(Map.of("n1", new Shortage(Map.of(0, 20L, 1, 76L), Set.of(), false)));
+    assertThat(memory.mayBeFull()).isFalse();
+    assertThat(memory.fill(0)).isEqualTo(0.96);
+
+    cache.changed(-5);
+    assertThat(memory.fill(0)).isEqualTo(0.72);
+  }
+
+  @Test
   void heapLimitsOnlyShardsInMemoryAndDiskOnlyThoseInAnEngine() {
     DataMemory.Share cache = shard(0, 90, "n0", "n1");
     inEngine(1, 10, "n0", "n1");

@@ -12,6 +12,7 @@ import dev.memdi.api.Ack;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Durability;
 import dev.memdi.api.EngineNames;
+import dev.memdi.api.EvictionPolicy;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.LeaderlessKeyspace;
@@ -27,6 +28,7 @@ import dev.memdi.routing.StoredData;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -34,6 +36,7 @@ import java.util.stream.Stream;
 public final class KeyspaceRoutes {
   private static final String TEMPLATE = "/cluster/keyspaces/{name}";
   private static final String ENGINE = "engine";
+  private static final String EVICTION = "eviction";
   private static final String BYTES = "bytes";
   private static final String KEYS = "keys";
   private static final String WRITES = "writes-per-second";
@@ -55,7 +58,7 @@ public final class KeyspaceRoutes {
 
   public static List<Route> routes() {
     String[] settings =
-        Stream.concat(SETTINGS.stream(), Stream.of("mode", ENGINE, BYTES, KEYS, WRITES))
+        Stream.concat(SETTINGS.stream(), Stream.of("mode", ENGINE, EVICTION, BYTES, KEYS, WRITES))
             .toArray(String[]::new);
     return List.of(
         query(
@@ -78,7 +81,13 @@ public final class KeyspaceRoutes {
     for (Router router : context.node().routers().all()) {
       Keyspace keyspace = context.backend().settings().keyspace(router.keyspace());
       String engine = context.node().administration().engineOf(keyspace);
-      keyspaces.add(KeyspacesJson.Entry.of(keyspace, router.leaderless(), router.size(), engine));
+      keyspaces.add(
+          KeyspacesJson.Entry.of(
+              keyspace,
+              router.leaderless(),
+              router.size(),
+              engine,
+              context.backend().settings().eviction(keyspace)));
     }
     return new KeyspacesJson(
         keyspaces,
@@ -90,7 +99,17 @@ public final class KeyspaceRoutes {
   private static AdminCommand create(RequestContext context) {
     return context.choice("mode", Mode.LEADER) == Mode.LEADERLESS
         ? new AdminCommand.CreateLeaderlessKeyspace(leaderless(context), engine(context))
-        : new AdminCommand.CreateKeyspace(wanted(context), engine(context));
+        : new AdminCommand.CreateKeyspace(wanted(context), engine(context), eviction(context));
+  }
+
+  private static Optional<EvictionPolicy> eviction(RequestContext context) {
+    return context
+        .text(EVICTION)
+        .map(text ->
+            EvictionPolicy.of(text)
+                .orElseThrow(() ->
+                    Rejection.invalid(
+                        "eviction: '%s' is none of %s".formatted(text, EvictionPolicy.texts()))));
   }
 
   private static AdminCommand changeEngine(RequestContext context) {
@@ -130,6 +149,7 @@ public final class KeyspaceRoutes {
       }
     }
     Map<String, String> given = new TreeMap<>();
+    context.text(EVICTION).ifPresent(policy -> given.put(EVICTION, policy));
     given.put("durability", RequestContext.word(durabilityOr(Durability.MEMORY, context)));
     for (String setting : SETTINGS) {
       context.text(setting).ifPresent(value -> given.put(setting, value));

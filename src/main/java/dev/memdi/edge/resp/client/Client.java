@@ -33,6 +33,7 @@ public final class Client {
   private final ClientChannels channels = new ClientChannels();
   private volatile String name = "";
   private volatile int version = 2;
+  private volatile boolean knowsEvictions;
   private volatile int database;
   private volatile GuardedNode node;
   private volatile GuardedRouter router;
@@ -120,6 +121,15 @@ public final class Client {
 
   public void setVersion(int chosen) {
     version = chosen;
+  }
+
+  /** Whether it is a Java client that can decode the cause of an eviction. */
+  public boolean knowsEvictions() {
+    return knowsEvictions;
+  }
+
+  public void setKnowsEvictions(boolean knows) {
+    knowsEvictions = knows;
   }
 
   public CommandBatch.Options options() {

@@ -115,7 +115,7 @@ public final class TuningParameters {
   }
 
   /** In Redis, {@code 1k} is 1000 and {@code 1kb} is 1024. */
-  private static String bytes(String text) {
+  public static String bytes(String text) {
     Matcher size = SIZE.matcher(text);
     if (!size.matches()) {
       throw new IllegalArgumentException("argument must be a memory value");

@@ -37,7 +37,7 @@ final class CommittedWrites {
         }
       }
       case LoggedCommand.Forget(long incarnation) -> floors.put(incarnation, Long.MAX_VALUE);
-      case LoggedCommand.Expire expire -> {}
+      case LoggedCommand.Expire _, LoggedCommand.Evict _ -> {}
     }
   }
 

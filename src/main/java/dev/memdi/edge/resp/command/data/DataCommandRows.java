@@ -1,5 +1,6 @@
 package dev.memdi.edge.resp.command.data;
 
+import dev.memdi.api.Consistency;
 import dev.memdi.api.Step;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
@@ -10,8 +11,10 @@ import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.dispatch.Call;
 import dev.memdi.edge.resp.dispatch.Category;
 import dev.memdi.edge.resp.dispatch.Command;
+import dev.memdi.edge.resp.plan.CommandBatch;
 import dev.memdi.edge.resp.plan.Errors;
 import dev.memdi.edge.resp.plan.Plan;
+import dev.memdi.edge.resp.protocol.Reply;
 import dev.memdi.routing.FeatureCheck;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -57,6 +60,7 @@ public final class DataCommandRows {
         command.has(DataCommand.Trait.WRITE)
             ? CommandRow.write(command.name(), command.arity(), action)
             : CommandRow.read(command.name(), command.arity(), action);
+    row = command.action() instanceof DataCommand.AsksLeader ? row.alone() : row;
     for (DataCommand.Trait trait : command.traits()) {
       row =
           trait == DataCommand.Trait.DANGEROUS
@@ -84,6 +88,24 @@ public final class DataCommandRows {
       DataCommands.refusePatterns(step.call(), call.client().router().shards())
           .ifPresent(Errors::raise);
     }
-    return Plan.one(step, answers -> answers.replied(0));
+    return command.action() instanceof DataCommand.AsksLeader
+        ? atLeader(step, call)
+        : Plan.one(step, answers -> answers.replied(0));
+  }
+
+  /** In a batch, the read could become part of a write, or go to a follower. */
+  private static Plan atLeader(Step.Call step, Call call) {
+    call.client().router().refuse(List.of(step)).ifPresent(Errors::raise);
+    CommandBatch.Options own = call.client().options();
+    CommandBatch batch =
+        new CommandBatch(
+            call.client().router(),
+            new CommandBatch.Options(
+                own.ack(), Consistency.LINEARIZABLE, _ -> false, own.timeout()));
+    int number = batch.add(List.of(step));
+    return new Plan.Later(whenDone ->
+        batch.submit(() ->
+            whenDone.accept(
+                Errors.replyOrError(() -> Reply.of(batch.answers(number).replied(0))))));
   }
 }

@@ -59,6 +59,7 @@ public final class MemdiCommands {
                 .router(call.text(3))
                 .map(GuardedRouter::keyspace)
                 .orElseThrow(() -> Errors.of(Refusal.Invalid.noKeyspace(call.text(3))));
+    call.client().setKnowsEvictions(version >= ClusterMap.VERSION_WITH_EVICTIONS);
     if (keyspace.isLeaderless() && version < ClusterMap.VERSION_WITH_LEADERLESS) {
       throw new CommandException(
           "ERR keyspace %s has no leaders, and this client is too old for that: upgrade it"

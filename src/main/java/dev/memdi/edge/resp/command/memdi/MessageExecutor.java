@@ -150,7 +150,10 @@ record MessageExecutor(Client client, RespBackend backend, long messageBytes, Re
               poll.prefix(),
               poll.from(),
               changes -> {
-                Changes sent = answers().hasRoom() ? poll.answer(changes) : noneYet(poll);
+                Changes sent =
+                    answers().hasRoom()
+                        ? poll.answer(changes, client.knowsEvictions())
+                        : noneYet(poll);
                 NodeAnswer answer =
                     new ChangesAnswer(
                         message.sequence(), isMoved(message, router), sent.ofShard(number));

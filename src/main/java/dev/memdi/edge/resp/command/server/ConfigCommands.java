@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /**
  * {@code CONFIG}: the parameters of Redis that have a meaning in memdi, and {@link
@@ -39,14 +40,7 @@ public final class ConfigCommands {
 
   /** Redis can change these. memdi can't, so it only accepts the value that they have. */
   private static final Set<String> KEPT =
-      Set.of(
-          "appendonly",
-          "appendfsync",
-          "maxmemory",
-          "maxmemory-policy",
-          "proto-max-bulk-len",
-          "save",
-          "timeout");
+      Set.of("appendonly", "appendfsync", "proto-max-bulk-len", "save", "timeout");
 
   private ConfigCommands() {}
 
@@ -68,8 +62,8 @@ public final class ConfigCommands {
     all.put("cluster-enabled", backend.redirection().isOn() ? "yes" : "no");
     all.put("databases", Integer.toString(Database.COUNT));
     all.put(MAX_CLIENTS, Long.toString(backend.clients().limit()));
-    all.put("maxmemory", Long.toString(backend.settings().limits().memory()));
-    all.put("maxmemory-policy", "noeviction");
+    all.put("maxmemory", Long.toString(MemoryParameters.limit(call)));
+    all.put("maxmemory-policy", MemoryParameters.policy(call).text());
     all.put(EVENTS, backend.events().classes().text());
     all.put("port", Integer.toString(backend.settings().node().resp().port()));
     all.put("proto-max-bulk-len", Integer.toString(backend.settings().limits().value()));
@@ -118,8 +112,15 @@ public final class ConfigCommands {
       }
     }
     List<Runnable> changes = new ArrayList<>();
+    List<MemoryParameters.Change> ofCluster = new ArrayList<>();
     wanted.forEach((name, text) -> {
-      if (!name.equals(EVENTS)
+      if (name.equals(MemoryParameters.LIMIT) || name.equals(MemoryParameters.POLICY)) {
+        try {
+          ofCluster.add(MemoryParameters.change(call, name, text));
+        } catch (IllegalArgumentException e) {
+          throw failed(name, String.valueOf(e.getMessage()));
+        }
+      } else if (!name.equals(EVENTS)
           && !(KEPT.contains(name) && text.equalsIgnoreCase(known.get(name)))) {
         changes.add(change(call.backend(), name, text));
       }
@@ -128,10 +129,33 @@ public final class ConfigCommands {
         wanted.containsKey(EVENTS)
             ? classes(wanted.get(EVENTS))
             : call.backend().events().classes();
-    return new Plan.Later(whenDone -> {
-      changes.forEach(Runnable::run);
-      call.backend().events().configure(classes, () -> whenDone.accept(Reply.OK));
-    });
+    return new Plan.Later(whenDone ->
+        changeCluster(
+            call,
+            ofCluster,
+            whenDone,
+            () -> {
+              changes.forEach(Runnable::run);
+              call.backend().events().configure(classes, () -> whenDone.accept(Reply.OK));
+            }));
+  }
+
+  /** Makes the changes in their order, and then the rest. It stops at the first that fails. */
+  private static void changeCluster(
+      Call call, List<MemoryParameters.Change> changes, Consumer<Reply> whenFailed, Runnable rest) {
+    if (changes.isEmpty()) {
+      rest.run();
+      return;
+    }
+    MemoryParameters.Change first = changes.getFirst();
+    var _ =
+        first
+            .run(call)
+            .thenAccept(problem ->
+                problem.ifPresentOrElse(
+                    why -> whenFailed.accept(Reply.error(failed(first.name(), why).line())),
+                    () ->
+                        changeCluster(call, changes.subList(1, changes.size()), whenFailed, rest)));
   }
 
   /** Checks a new value, and returns the action that sets it. */

@@ -42,7 +42,6 @@ public final class ServerCommands {
   private static final String KEYSPACE = "Keyspace";
   private static final String MEMORY = "Memory";
   private static final String POLICY = "maxmemory_policy";
-  private static final String NO_EVICTION = "noeviction";
   private static final Set<String> EVERYTHING = Set.of("all", "everything");
   private static final Set<String> NOT_BY_DEFAULT = Set.of("Commandstats", "Latencystats");
 
@@ -103,7 +102,7 @@ public final class ServerCommands {
                 node.replicas(),
                 call.client().options().timeout())
             .thenApply(scripts -> {
-              sections.put(MEMORY, memory(node.memory(), scripts));
+              sections.put(MEMORY, memory(call, node.memory(), scripts));
               return sections;
             });
     if (!wants.test(KEYSPACE)) {
@@ -125,7 +124,7 @@ public final class ServerCommands {
   private static Map<String, Map<String, Object>> ofAnyUser(Call call) {
     Map<String, Map<String, Object>> sections = sections(call, _ -> false);
     sections.keySet().removeAll(Set.of("Clients", "Stats", "Errorstats"));
-    sections.put(MEMORY, Map.of(POLICY, NO_EVICTION));
+    sections.put(MEMORY, Map.of(POLICY, MemoryParameters.policy(call).text()));
     return sections;
   }
 
@@ -176,12 +175,12 @@ public final class ServerCommands {
   }
 
   /** Memory of the data and its limit; tools compare these two values. */
-  private static Map<String, Object> memory(Status.Memory memory, long scripts) {
+  private static Map<String, Object> memory(Call call, Status.Memory memory, long scripts) {
     Map<String, Object> lines = new LinkedHashMap<>();
     lines.put("used_memory", memory.used());
     lines.put("number_of_cached_scripts", scripts);
-    lines.put("maxmemory", memory.limit());
-    lines.put(POLICY, NO_EVICTION);
+    lines.put("maxmemory", MemoryParameters.limit(call));
+    lines.put(POLICY, MemoryParameters.policy(call).text());
     return lines;
   }
 

@@ -1,0 +1,222 @@
+package dev.memdi.edge.resp;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.memdi.testing.Await;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Eviction on three nodes, as a Redis client sees it. */
+@Tag("cluster")
+@Tag("long")
+class EvictionTest {
+  private static final long LIMIT = 8 << 20;
+  private static final String VALUE = "v".repeat(1000);
+  private static final String SCRIPT =
+      "for _, key in ipairs(KEYS) do redis.call('SET', key, ARGV[1], 'EX', 9999) end";
+
+  private static RespNode nodes;
+  private RawRespClient client;
+
+  @BeforeAll
+  static void start() {
+    nodes = RespNode.start(3, "memdi { limits.memory = %d, cluster.shards = 4 }".formatted(LIMIT));
+  }
+
+  @AfterAll
+  static void stop() {
+    nodes.close();
+  }
+
+  @BeforeEach
+  void connect() {
+    client = nodes.raw(0);
+    assertThat(client.call("FLUSHALL")).isEqualTo("+OK");
+  }
+
+  @AfterEach
+  void disconnect() {
+    client.close();
+  }
+
+  private void configure(String policy, long bytes) {
+    assertThat(client.call("CONFIG", "SET", "maxmemory-policy", policy, "maxmemory", "" + bytes))
+        .isEqualTo("+OK");
+    String wanted =
+        "[maxmemory, %d, maxmemory-policy, %s]".formatted(bytes == 0 ? LIMIT : bytes, policy);
+    assertThat(client.call("CONFIG", "GET", "maxmemory", "maxmemory-policy")).isEqualTo(wanted);
+    for (int node = 1; node < 3; node++) {
+      try (RawRespClient other = nodes.raw(node)) {
+        Await.that(
+            "all nodes have it",
+            () -> other.call("CONFIG", "GET", "maxmemory", "maxmemory-policy").equals(wanted));
+      }
+    }
+  }
+
+  /** Sends the commands in one pipeline, and expects no error. */
+  private static void send(RawRespClient to, int count, IntFunction<String> commands) {
+    String all =
+        String.join("\r\n", IntStream.range(0, count).mapToObj(commands).toList()) + "\r\n";
+    to.write(all);
+    all.lines()
+        .forEach(_ -> assertThat(to.read()).doesNotStartWith("-").doesNotContain("OOM", "closed"));
+  }
+
+  private static long info(RawRespClient of, String name) {
+    return of.call("INFO")
+        .lines()
+        .filter(line -> line.startsWith(name + ":"))
+        .mapToLong(line -> Long.parseLong(line.substring(name.length() + 1)))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private long keys() {
+    return Long.parseLong(client.call("DBSIZE").substring(1));
+  }
+
+  private long existing(String prefix, int count) {
+    return IntStream.range(0, count)
+        .filter(i -> client.call("EXISTS", prefix + i).equals(":1"))
+        .count();
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {0, 2 << 20})
+  void noWriteIsRefusedUnderSteadyOverload(long quota) throws Exception {
+    configure(quota == 0 ? "allkeys-lru" : "volatile-lfu", quota);
+    String sha = client.call("SCRIPT", "LOAD", SCRIPT);
+    List<IntFunction<String>> writers =
+        List.of(
+            i -> "SET a%d %s EX 9999".formatted(i, VALUE),
+            i -> "SET {one-shard}%d %s EX 9999".formatted(i, VALUE),
+            i -> "MULTI\r\nHSET {%1$d}h f %2$s\r\nEXPIRE {%1$d}h 9999\r\nEXEC".formatted(i, VALUE),
+            i -> i % 10 > 0 ? "PING" : "EVALSHA %s 2 s%d t%<d %s".formatted(sha, i, VALUE),
+            i ->
+                i % 50 > 0
+                    ? "PING"
+                    : "MULTI\r\nSETEX m%d 9999 v\r\nSETEX n%<d 9999 v\r\nEXEC".formatted(i));
+    List<Callable<Long>> work = new ArrayList<>();
+    for (IntFunction<String> writer : writers) {
+      int node = work.size() % 3;
+      work.add(() -> {
+        try (RawRespClient own = nodes.raw(node)) {
+          long most = 0;
+          for (int round = 0; round < 80; round++) {
+            int first = round * 100;
+            send(own, 100, i -> writer.apply(first + i));
+            most = round % 8 == 0 ? Math.max(most, info(own, "used_memory")) : most;
+          }
+          return most;
+        }
+      });
+    }
+    try (ExecutorService threads = Executors.newFixedThreadPool(work.size())) {
+      for (Future<Long> used : threads.invokeAll(work)) {
+        assertThat(used.get()).isLessThan((quota == 0 ? LIMIT : quota) + (1 << 20));
+      }
+    }
+    assertThat(info(client, "used_memory")).isGreaterThan((quota == 0 ? LIMIT : quota) / 4 * 3);
+    assertThat(client.call("SCRIPT", "EXISTS", sha)).isEqualTo("[:1]");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"allkeys-lru", "allkeys-lfu", "volatile-lru", "volatile-lfu", "volatile-ttl"})
+  void hotKeysStay(String policy) {
+    configure(policy, 1 << 20);
+    send(client, 50, i -> "SET hot%d %s EX 99999".formatted(i, VALUE));
+    for (int round = 0; round < 30; round++) {
+      int first = round * 100;
+      send(client, 50, i -> (i % 2 == 0 ? "GET hot" : "TOUCH hot") + i);
+      send(client, 100, i -> "SET cold%d %s EX 9999".formatted(first + i, VALUE));
+    }
+    assertThat(existing("hot", 50)).isGreaterThan(45);
+    assertThat(keys()).isBetween(700L, 1200L);
+  }
+
+  @Test
+  void volatilePolicyRefusesWritesWhenNoKeyHasATtl() {
+    configure("volatile-random", 100_000);
+    send(client, 50, i -> "SET mortal%d %s EX 9999".formatted(i, VALUE));
+    int kept = 0;
+    String reply;
+    while ((reply = client.call("SET", "kept" + kept, VALUE)).equals("+OK") && kept < 1000) {
+      kept++;
+    }
+    assertThat(reply).startsWith("-OOM");
+    assertThat(existing("mortal", 50)).isZero();
+    assertThat(existing("kept", kept)).isEqualTo(kept);
+    assertThat(client.call("DEL", "kept0")).isEqualTo(":1");
+  }
+
+  @Test
+  void smallerQuotaEvictsFromAnIdleKeyspaceAndNotifies() {
+    configure("noeviction", 0);
+    send(client, 2000, i -> "RPUSH list%d %s".formatted(i, VALUE));
+    client.call("CONFIG", "SET", "notify-keyspace-events", "Ee");
+    try (RawRespClient subscriber = nodes.raw(0)) {
+      subscriber.call("SUBSCRIBE", "__keyevent@0__:evicted");
+      configure("allkeys-random", 1 << 20);
+      assertThat(subscriber.read()).startsWith("[message, __keyevent@0__:evicted, list");
+    }
+    Await.that("the keys fit", () -> keys() < 1000);
+    assertThat(keys()).isGreaterThan(700);
+    client.call("CONFIG", "SET", "notify-keyspace-events", "");
+  }
+
+  @Test
+  void eachNodeReportsTheUseOfAKey() {
+    configure("allkeys-lfu", 0);
+    client.write("SET hot 1\r\nSET cold 1\r\nOBJECT FREQ cold\r\n");
+    assertThat(List.of(client.read(), client.read())).containsOnly("+OK");
+    assertThat(client.read()).isIn(":5", ":4"); // a minute may have begun
+    send(client, 1000, _ -> "GET hot");
+    for (int node = 0; node < 3; node++) {
+      try (RawRespClient other = nodes.raw(node)) {
+        assertThat(Long.parseLong(other.call("OBJECT", "FREQ", "hot").substring(1)))
+            .isBetween(17L, 20L);
+        assertThat(other.call("OBJECT", "FREQ", "none")).isEqualTo("nil");
+        assertThat(other.call("OBJECT", "IDLETIME", "hot")).startsWith("-ERR An LFU");
+        assertThat(other.call("INFO", "memory")).contains("maxmemory_policy:allkeys-lfu");
+      }
+    }
+    assertThat(client.call("EVAL", "return redis.call('OBJECT', 'FREQ', 'hot')", "0"))
+        .contains("can't be read in a script");
+
+    configure("allkeys-lru", 0);
+    Await.that(
+        "it is idle",
+        () ->
+            client.call("EXISTS", "hot").equals(":1")
+                && client.call("OBJECT", "IDLETIME", "hot").matches(":[1-9]\\d*"));
+    client.call("GET", "hot");
+    assertThat(client.call("OBJECT", "IDLETIME", "hot")).isEqualTo(":0");
+  }
+
+  @Test
+  void invalidValueChangesNothing() {
+    configure("noeviction", 0);
+    assertThat(client.call("CONFIG", "SET", "maxmemory", "1mb", "maxmemory-policy", "lru"))
+        .startsWith(
+            "-ERR CONFIG SET failed (possibly related to argument 'maxmemory-policy') - argument(s) must be one of the following: volatile-lru, volatile-lfu,");
+    assertThat(client.call("CONFIG", "SET", "maxmemory", "much"))
+        .endsWith("argument must be a memory value");
+    assertThat(client.call("CONFIG", "GET", "maxmemory")).isEqualTo("[maxmemory, " + LIMIT + "]");
+  }
+}
