@@ -116,7 +116,8 @@ final class PackedElements {
       BadData.check(first <= 0xf4, "a listpack has an unknown encoding");
       number = in.signed(first == 0xf4 ? 8 : first - 0xf1 + 2);
     }
-    // The element's size follows in groups of seven bits, for reading backward.
+    // The element's size follows in groups of seven bits, for reading backward. Older servers
+    // put a zero in front of some sizes.
     long size = before - in.left();
     long repeated = 0;
     for (int i = 0; i < 5 && repeated < size; i++) {

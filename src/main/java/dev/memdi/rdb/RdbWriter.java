@@ -31,7 +31,7 @@ public final class RdbWriter implements RdbListener, Closeable {
   private long database = -1;
   private int version = Codes.REDIS_6;
 
-  /** Redis and Valkey differ only in how they store the TTLs of fields. */
+  /** Redis and Valkey differ in the TTLs of fields, and in a detail of listpacks. */
   public RdbWriter(Path path, boolean forValkey) throws IOException {
     this.forValkey = forValkey;
     this.file = FileChannel.open(path, CREATE, TRUNCATE_EXISTING, READ, WRITE);

@@ -36,6 +36,7 @@ final class StreamWriter {
 
   private final RdbOutput nodes;
   private final RdbOutput groups;
+  private final boolean forValkey;
   private final List<Piece.Entry> node = new ArrayList<>();
   private final RdbOutput listpack = new RdbOutput(null);
   private long listpackElements;
@@ -49,9 +50,10 @@ final class StreamWriter {
   private @Nullable Count consumers; // null until the group's pending entries have ended
   private @Nullable Bytes consumer;
 
-  StreamWriter(RdbOutput nodes, RdbOutput groups) {
+  StreamWriter(RdbOutput nodes, RdbOutput groups, boolean forValkey) {
     this.nodes = nodes;
     this.groups = groups;
+    this.forValkey = forValkey;
   }
 
   void add(Piece piece) throws IOException {
@@ -210,10 +212,14 @@ final class StreamWriter {
     }
   }
 
-  /** Appends the element's size. Redis takes one byte more for 2^14 - 1 and its like. */
+  /**
+   * Appends the element's size. For 2^14 - 1 and 2^21 - 1, Redis 6 and 7 need one byte more than
+   * Redis 8.8 and Valkey 9.1, and no form suits both.
+   */
   private void endElement(long start) throws IOException {
     long size = listpack.size() - start;
-    int shift = size <= 0x7f ? 0 : (Long.SIZE - 1 - Long.numberOfLeadingZeros(size + 1)) / 7 * 7;
+    long padded = forValkey || size <= 0x7f ? size : size + 1;
+    int shift = (Long.SIZE - 1 - Long.numberOfLeadingZeros(padded)) / 7 * 7;
     listpack.put((int) (size >>> shift));
     for (shift -= 7; shift >= 0; shift -= 7) {
       listpack.put((int) (size >>> shift) | 0x80);

@@ -57,7 +57,7 @@ public final class ValueWriter {
         }
       }
       default -> {
-        stream = stream == null ? new StreamWriter(body, groups) : stream;
+        stream = stream == null ? new StreamWriter(body, groups, forValkey) : stream;
         stream.add(piece);
       }
     }

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -31,6 +32,18 @@ class RdbWriterTest {
     }
     assertThat(Files.readAllBytes(path)).startsWith(Bytes.utf8(header).array());
     assertThat(events(Files.readAllBytes(path))).isEqualTo(events(RdbSamples.file(name)));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false,00ffff", "true,7fff"})
+  void sizeOf16383BytesHasTheFormOfItsServer(boolean forValkey, String size) throws IOException {
+    Path path = directory.resolve("copy.rdb");
+    try (RdbWriter writer = new RdbWriter(path, forValkey)) {
+      read(RdbSamples.file("redis-7.2"), writer);
+      writer.finish();
+    }
+    assertThat(HexFormat.of().formatHex(Files.readAllBytes(path)).contains("636465" + size))
+        .isTrue();
   }
 
   @Test
