@@ -50,9 +50,17 @@ public sealed interface Step {
    * @param words the command, such as {@code EVAL}, and its arguments
    * @param keys those that the script declares; it may use others too
    * @param allowed the rights of its caller; the node overwrites those that a client has sent
+   * @param reportsReads whether to return {@link Result.Many} of two replies: that of the script,
+   *     and an array of the stored keys that it has read, or a null if they are too many
    */
   record Script(
-      List<Bytes> words, List<Key> keys, int database, long epochMillis, long seed, Allowed allowed)
+      List<Bytes> words,
+      List<Key> keys,
+      int database,
+      long epochMillis,
+      long seed,
+      Allowed allowed,
+      boolean reportsReads)
       implements Step {
     /** The prefixes of the keys and channels that a script may use, in each database alike. */
     public record Allowed(List<Bytes> read, List<Bytes> write, List<Bytes> publish) {
@@ -73,11 +81,15 @@ public sealed interface Step {
 
     /** A script with all rights. */
     public Script(List<Bytes> words, List<Key> keys, int database, long epochMillis, long seed) {
-      this(words, keys, database, epochMillis, seed, Allowed.ALL);
+      this(words, keys, database, epochMillis, seed, Allowed.ALL, false);
     }
 
     public Script with(Allowed other) {
-      return new Script(words, keys, database, epochMillis, seed, other);
+      return new Script(words, keys, database, epochMillis, seed, other, reportsReads);
+    }
+
+    public Script reportingReads() {
+      return new Script(words, keys, database, epochMillis, seed, allowed, true);
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.memdi.command;
 
+import dev.memdi.api.Assurance;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Element;
 import dev.memdi.api.Outcome;
@@ -36,6 +37,26 @@ public final class StepAnswers {
 
   public Outcome outcome(int step) {
     return outcomes[from + Objects.checkIndex(step, size())];
+  }
+
+  /** The outcomes from step {@code first} until before {@code end}. */
+  public StepAnswers part(int first, int end) {
+    return new StepAnswers(outcomes, from + first, from + end);
+  }
+
+  /**
+   * A revision up to which a step has seen all changes of its key; 0 if none is known. A read among
+   * writes may see only a part of its revision.
+   */
+  public long seenRevision(int step) {
+    return outcome(step) instanceof Outcome.Done(Result.Found found, Assurance.Linearizable _)
+            && found.revision().index() < 1L << 62 // no placeholder of a coordinator
+        ? found.revision().index()
+        : 0;
+  }
+
+  public boolean isDone(int step) {
+    return outcome(step) instanceof Outcome.Done;
   }
 
   public Result result(int step) {

@@ -2,10 +2,13 @@ package dev.memdi.store;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Cause;
+import dev.memdi.api.Database;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.ReplyValue;
+import dev.memdi.api.Result;
 import dev.memdi.api.Step;
 import dev.memdi.api.WriteBounds;
 import dev.memdi.command.ScriptKeys;
@@ -15,10 +18,12 @@ import dev.memdi.store.transaction.PendingRevisions;
 import dev.memdi.store.transaction.ShardEffects;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
@@ -28,6 +33,9 @@ import java.util.function.BooleanSupplier;
  * would. It collects their effects, which only a commit brings into the shards.
  */
 public final class BatchExecutor {
+  /** Bounds the keys that a script reports as read. */
+  private static final int REPORTED_BYTES = 64 << 10;
+
   /** A request starts no further script once its scripts have used this many steps of Lua. */
   static final long MOST_STEPS = 200_000_000;
 
@@ -114,26 +122,50 @@ public final class BatchExecutor {
                   + " steps: send this one on its own. It changed nothing"));
     }
     int actions = afterCommit.size();
-    Outcome outcome = scripts.run(script, new KeysOfScript(executor.transaction().size()));
+    KeysOfScript keys = new KeysOfScript(executor.transaction().size(), script.reportsReads());
+    Outcome outcome = scripts.run(script, keys);
     if (outcome instanceof Outcome.Refused) {
       if (stepsOnLoop.isPresent()) {
         throw new Stopped(); // refuses the whole request
       }
       afterCommit.subList(actions, afterCommit.size()).clear();
     }
-    return outcome;
+    return script.reportsReads() && outcome instanceof Outcome.Done(Result reply, var assurance)
+        ? new Outcome.Done(new Result.Many(List.of(reply, keys.report())), assurance)
+        : outcome;
   }
 
   private final class KeysOfScript implements ScriptKeys {
     private final int changesBefore;
+    private final Set<Key> read = new LinkedHashSet<>();
+    private long room; // for the names of further keys that are read
 
-    KeysOfScript(int changesBefore) {
+    KeysOfScript(int changesBefore, boolean reportsReads) {
       this.changesBefore = changesBefore;
+      this.room = reportsReads ? REPORTED_BYTES : 0;
+    }
+
+    private void noteReads(Step step) {
+      if (room > 0
+          && (step instanceof Step.Call call ? !call.writes() : step instanceof Step.Inspect)) {
+        for (Key key : step.keys()) {
+          room -=
+              Database.of(key) != Database.SCRIPTS && read.add(key) ? 32 + key.bytes().length() : 0;
+        }
+      }
+    }
+
+    Result report() {
+      return new Result.Replied(
+          room > 0
+              ? ReplyValue.array(read.stream().map(key -> ReplyValue.bulk(key.bytes())).toList())
+              : ReplyValue.NULL);
     }
 
     /** As in Redis, full memory does not stop a script that has begun to write. */
     @Override
     public Outcome run(Step step) {
+      noteReads(step);
       boolean needsRoom = executor.transaction().size() == changesBefore;
       return checked(executor.steps().stepOfScript(step, needsRoom));
     }

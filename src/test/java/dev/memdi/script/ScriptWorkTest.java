@@ -86,7 +86,7 @@ class ScriptWorkTest implements MergedTable.Shards {
 
   private static Outcome outcome(BatchExecutor executor, int times, String... command) {
     List<Bytes> words = Stream.of(command).map(Bytes::utf8).toList();
-    Step script = new Step.Script(words, List.of(), 0, 1, 1, Step.Script.Allowed.ALL);
+    Step script = new Step.Script(words, List.of(), 0, 1, 1);
     return executor.execute(
         new Operation.Steps(List.of(), Collections.nCopies(times, script)),
         new WriteBounds(1 << 20, 32 << 20));

@@ -70,6 +70,7 @@ final class CallCodec {
     putWords(script.allowed().read(), out);
     putWords(script.allowed().write(), out);
     putWords(script.allowed().publish(), out);
+    out.putVarint(script.reportsReads() ? 1 : 0);
   }
 
   static Step.Script readScript(ByteReader in) {
@@ -79,7 +80,8 @@ final class CallCodec {
         (int) in.takeUpTo(Database.COUNT - 1, "a database"),
         in.takeSigned(),
         in.takeLong(),
-        new Step.Script.Allowed(takeWords(in), takeWords(in), takeWords(in)));
+        new Step.Script.Allowed(takeWords(in), takeWords(in), takeWords(in)),
+        in.takeUpTo(1, "whether a script reports its reads") == 1);
   }
 
   /** Throws if the reply is too deep, so that no log gets an entry that can't be read. */

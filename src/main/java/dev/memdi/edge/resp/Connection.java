@@ -8,6 +8,7 @@ import dev.memdi.edge.resp.client.Client;
 import dev.memdi.edge.resp.client.ClientStats;
 import dev.memdi.edge.resp.client.GuardedNode;
 import dev.memdi.edge.resp.client.PushedAnswers;
+import dev.memdi.edge.resp.client.Tracker;
 import dev.memdi.edge.resp.client.UnguardedNode;
 import dev.memdi.edge.resp.dispatch.RespBackend;
 import dev.memdi.edge.resp.protocol.ConnectionActivity;
@@ -91,6 +92,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     client().cancelBlocking();
     client().channels().close();
     backend.subscriptions().unsubscribeAll(client());
+    backend.tracking().close(client());
     backend.clients().remove(client());
     super.channelInactive(context);
   }
@@ -261,6 +263,11 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
   /** Called after each batch. */
   private void afterBatch(ChannelHandlerContext context) {
+    Tracker tracker = client().tracker();
+    Reply invalidations = tracker == null ? null : tracker.afterBatch();
+    if (invalidations != null) {
+      push(context, invalidations);
+    }
     if (inbox.isClosed()) {
       gracefulClose().closeIfDone();
       return;

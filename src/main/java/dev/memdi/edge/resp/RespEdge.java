@@ -11,6 +11,7 @@ import dev.memdi.config.OpenFiles;
 import dev.memdi.config.Settings;
 import dev.memdi.edge.resp.client.Clients;
 import dev.memdi.edge.resp.client.SessionNumbers;
+import dev.memdi.edge.resp.client.Tracking;
 import dev.memdi.edge.resp.client.UnguardedNode;
 import dev.memdi.edge.resp.cluster.Redirection;
 import dev.memdi.edge.resp.cluster.Topology;
@@ -142,6 +143,7 @@ public final class RespEdge {
             new Monitors(),
             subscriptions,
             new KeyspaceEvents(routers.home(resp.keyspace()), subscriptions),
+            new Tracking(routers, threads.next()),
             new TuningParameters(),
             new Cursors(CURSOR_BYTES, self.incarnation()),
             new SessionNumbers(new SecureRandom(), clock.nanos()));

@@ -17,6 +17,7 @@ import dev.memdi.edge.resp.command.server.LatencyCommands;
 import dev.memdi.edge.resp.command.server.PubSubCommands;
 import dev.memdi.edge.resp.command.server.ServerCommands;
 import dev.memdi.edge.resp.command.server.SignInCommands;
+import dev.memdi.edge.resp.command.server.TrackingCommands;
 import dev.memdi.edge.resp.command.server.TransactionCommands;
 import dev.memdi.edge.resp.command.server.WaitCommands;
 import dev.memdi.edge.resp.dispatch.Category;
@@ -39,6 +40,7 @@ public final class StandardCommands {
     add(ConnectionCommands.rows(), "connection", Category.CONNECTION);
     add(SignInCommands.rows(), "connection", Category.CONNECTION);
     add(ClientCommands.rows(), "connection", Category.CONNECTION);
+    add(TrackingCommands.rows(), "connection", Category.CONNECTION);
     add(ServerCommands.rows(), "server");
     add(ConfigCommands.rows(), "server");
     add(LatencyCommands.rows(), "server");

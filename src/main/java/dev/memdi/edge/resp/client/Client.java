@@ -40,6 +40,7 @@ public final class Client {
   private @Nullable Ack ack; // if it has chosen one
   private @Nullable Consistency read;
   private IntPredicate readsLocally = _ -> false;
+  private volatile @Nullable Tracker tracker;
   private boolean silent;
   private int skipped; // how many of the next replies are left out
   private volatile Optional<Transaction> transaction = Optional.empty();
@@ -135,10 +136,11 @@ public final class Client {
   public CommandBatch.Options options() {
     int first = router.keyspace().first();
     RequestDefaults defaults = defaults();
+    boolean tracks = tracker != null; // a stale value might be older than its invalidation
     return new CommandBatch.Options(
         ack == null ? defaults.ack() : ack,
-        read == null ? defaults.read() : read,
-        shard -> readsLocally.test(first + shard),
+        tracks ? Consistency.LINEARIZABLE : read == null ? defaults.read() : read,
+        shard -> !tracks && readsLocally.test(first + shard),
         defaults.timeout());
   }
 
@@ -149,7 +151,8 @@ public final class Client {
 
   /** Whether all its reads are linearizable. */
   public boolean readsAtLeaders() {
-    return read() == Consistency.LINEARIZABLE && !stats.is(ClientFlag.READ_ONLY);
+    return tracker != null
+        || (read() == Consistency.LINEARIZABLE && !stats.is(ClientFlag.READ_ONLY));
   }
 
   public void readLocally(IntPredicate shards) {
@@ -279,6 +282,19 @@ public final class Client {
   /** Sends a message, which is written on the connection's thread. Thread-safe. */
   public void push(Reply message) {
     pushes.accept(message);
+  }
+
+  /** Null unless {@code CLIENT TRACKING} is on. */
+  public @Nullable Tracker tracker() {
+    return tracker;
+  }
+
+  void setTracker(@Nullable Tracker chosen) {
+    tracker = chosen;
+  }
+
+  public boolean hasUserOf(Client other) {
+    return node.user().name().equals(other.node.user().name());
   }
 
   public PushedAnswers answers() {

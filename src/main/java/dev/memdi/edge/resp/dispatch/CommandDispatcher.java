@@ -2,6 +2,7 @@ package dev.memdi.edge.resp.dispatch;
 
 import dev.memdi.command.CommandException;
 import dev.memdi.edge.resp.client.Client;
+import dev.memdi.edge.resp.client.Tracker;
 import dev.memdi.edge.resp.client.Transaction;
 import dev.memdi.edge.resp.plan.Errors;
 import dev.memdi.edge.resp.plan.Plan;
@@ -35,6 +36,23 @@ public final class CommandDispatcher {
   private CommandDispatcher() {}
 
   public static Plan plan(
+      Optional<Command> found, WireRequest request, Client client, RespBackend backend) {
+    return tracked(checkedPlan(found, request, client, backend), found, client);
+  }
+
+  /** The plan for a client with {@code CLIENT TRACKING}; for others it stays as it is. */
+  static Plan tracked(Plan plan, Optional<Command> found, Client client) {
+    Tracker tracker = client.tracker();
+    return tracker == null
+        ? plan
+        : tracker.track(
+            plan,
+            found.map(Command::name).orElse(""),
+            found.filter(command -> command.has(Command.Flag.READONLY)).isPresent(),
+            found.filter(command -> command.has(Command.Flag.BLOCKING)).isPresent());
+  }
+
+  private static Plan checkedPlan(
       Optional<Command> found, WireRequest request, Client client, RespBackend backend) {
     try {
       Command command =
@@ -84,7 +102,8 @@ public final class CommandDispatcher {
    * Throws if the user may not do the command. As in Redis, other errors are left to {@code EXEC}.
    */
   private static void refuseDenied(Call call) {
-    if (call.client().node().user().grants().isUnlimited()) {
+    if (call.client().node().user().grants().isUnlimited()
+        || call.command().isIn(Category.CONNECTION)) { // no keys, and CLIENT CACHING would act now
       return;
     }
     try {

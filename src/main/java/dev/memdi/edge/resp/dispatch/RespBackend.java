@@ -9,6 +9,7 @@ import dev.memdi.config.Settings;
 import dev.memdi.edge.resp.client.Client;
 import dev.memdi.edge.resp.client.Clients;
 import dev.memdi.edge.resp.client.SessionNumbers;
+import dev.memdi.edge.resp.client.Tracking;
 import dev.memdi.edge.resp.cluster.Redirection;
 import dev.memdi.edge.resp.cluster.Topology;
 import dev.memdi.edge.resp.pubsub.KeyspaceEvents;
@@ -34,6 +35,7 @@ public record RespBackend(
     Monitors monitors,
     Subscriptions subscriptions,
     KeyspaceEvents events,
+    Tracking tracking,
     TuningParameters tuning,
     Cursors cursors,
     SessionNumbers sessions) {

@@ -91,7 +91,8 @@ public final class TransactionRun {
   private static Plan plan(Call call) {
     try {
       call.checkRights(); // the user may have changed since
-      return CommandDispatcher.planIfAllowed(call);
+      return CommandDispatcher.tracked(
+          CommandDispatcher.planIfAllowed(call), Optional.of(call.command()), call.client());
     } catch (CommandException e) {
       return Plan.now(Reply.error(e.line()));
     }

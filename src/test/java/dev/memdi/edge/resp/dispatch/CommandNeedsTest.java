@@ -49,7 +49,11 @@ class CommandNeedsTest {
       ACL WHOAMI
       AUTH admin secret
       CLIENT ACK
+      CLIENT CACHING YES
       CLIENT GETNAME
+      CLIENT GETREDIR
+      CLIENT TRACKING OFF
+      CLIENT TRACKINGINFO
       CLIENT HELP
       CLIENT ID
       CLIENT INFO

@@ -254,6 +254,7 @@ public final class KeyspaceCommands {
   private static void flush(
       Call call, List<Bytes> prefixes, Optional<Key> after, Consumer<Reply> whenDone) {
     if (prefixes.isEmpty()) {
+      call.backend().tracking().flushed(call.client());
       whenDone.accept(Reply.OK);
       return;
     }

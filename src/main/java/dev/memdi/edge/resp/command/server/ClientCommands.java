@@ -185,6 +185,9 @@ public final class ClientCommands {
     if (call.client().watched().size() > 0) {
       throw new CommandException("ERR CLIENT KEYSPACE is not allowed while keys are watched");
     }
+    if (call.client().tracker() != null) {
+      throw new CommandException("ERR CLIENT KEYSPACE is not allowed while tracking is on");
+    }
     GuardedRouter router =
         call.client()
             .node()

@@ -107,7 +107,7 @@ final class ClientList {
             Map.entry("events", (connection.reads() ? "r" : "") + (unsent > 0 ? "w" : "")),
             Map.entry("cmd", stats.command()),
             Map.entry("user", AclRules.nameOf(client.node().user())),
-            Map.entry("redir", -1),
+            Map.entry("redir", TrackingCommands.redirect(client)),
             Map.entry("resp", client.version()),
             Map.entry("lib-name", stats.library()),
             Map.entry("lib-ver", stats.libraryVersion()),
@@ -120,6 +120,7 @@ final class ClientList {
     String flags =
         (client.isSubscribed() ? "P" : "")
             + (client.transaction().isPresent() ? "x" : "")
+            + TrackingCommands.flags(client)
             + Arrays.stream(ClientStats.ClientFlag.values())
                 .filter(client.stats()::is)
                 .map(ClientStats.ClientFlag::letter)

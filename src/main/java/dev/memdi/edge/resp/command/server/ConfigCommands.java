@@ -33,6 +33,7 @@ import java.util.function.Consumer;
 public final class ConfigCommands {
   private static final String EVENTS = "notify-keyspace-events";
   private static final String MAX_CLIENTS = "maxclients";
+  private static final String TRACKED_KEYS = "tracking-table-max-keys";
   private static final long MOST = 4294967295L;
 
   /** The parameters that describe the node, and need the right {@code status}. */
@@ -70,6 +71,7 @@ public final class ConfigCommands {
     all.put("save", "");
     all.put("timeout", "0");
     backend.slow().limits().forEach(limit -> all.put(limit.name(), limit.value().toString()));
+    all.put(TRACKED_KEYS, Long.toString(backend.tracking().maxKeys()));
     backend.tuning().addTo(all);
     return all;
   }
@@ -171,6 +173,10 @@ public final class ConfigCommands {
           long value = Long.parseLong(TuningParameters.integer(text, limit.least(), limit.most()));
           return () -> limit.value().set(value);
         }
+      }
+      if (name.equals(TRACKED_KEYS)) {
+        long limit = Long.parseLong(TuningParameters.integer(text, 0, Long.MAX_VALUE));
+        return () -> backend.tracking().setMaxKeys(limit);
       }
       if (backend.tuning().has(current)) {
         return backend.tuning().change(current, text);

@@ -219,6 +219,7 @@ public final class ServerCommands {
     stats.put("keyspace_misses", backend.statistics().sinceReset(Snapshot::misses));
     stats.put("total_error_replies", clients.errors().total());
     stats.put("memdi_clients_cut_off", clients.cutOff());
+    backend.tracking().describe(connected, stats);
     sections.put("Stats", stats);
     sections.put("Replication", Map.of("role", "master"));
     if (wants.test("CPU")) {

@@ -1,0 +1,305 @@
+package dev.memdi.edge.resp.client;
+
+import dev.memdi.access.Grants;
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Database;
+import dev.memdi.api.Key;
+import dev.memdi.api.ReplyValue;
+import dev.memdi.api.Result;
+import dev.memdi.api.Step;
+import dev.memdi.edge.resp.client.OwnWrites.Write;
+import dev.memdi.edge.resp.plan.Plan;
+import dev.memdi.edge.resp.protocol.Reply;
+import dev.memdi.edge.resp.protocol.ReplyWriter;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The tracking of one client. A key is registered when its reply is made. If a change of it was
+ * reported since the read began, the reply may be older, so an invalidation follows it at once.
+ * Public methods run on the connection's thread; the others need the lock of the table.
+ */
+public final class Tracker {
+  /** The options in the order of {@code CLIENT TRACKINGINFO}. */
+  public enum Option {
+    BCAST,
+    OPTIN,
+    OPTOUT,
+    NOLOOP
+  }
+
+  private static final Bytes CHANNEL = Bytes.utf8("__redis__:invalidate");
+
+  /** Unsent names beyond this are replaced by one invalidation of all keys. */
+  private static final int MOST_BROADCAST_BYTES = 4 << 20;
+
+  final TrackingTable table;
+  final Map<Bytes, Long> keys = new HashMap<>(); // with the revision that the first read saw
+
+  private final Client client;
+  private final Clients clients;
+  private final OwnWrites own = new OwnWrites();
+  private final NavigableSet<Bytes> prefixes = new TreeSet<>();
+  private Map<Bytes, Write> unsent = new LinkedHashMap<>();
+  private long unsentBytes;
+  private boolean sendsAll; // the null that invalidates all keys is unsent
+  private int unsentTicks;
+  private Grants grants;
+  private Set<Option> options = Set.of();
+  private volatile long redirect;
+  private volatile boolean broken;
+  private boolean caching; // CLIENT CACHING applies to the next command
+  private boolean busy; // replies are outstanding
+  private boolean flushing; // one of them is that of a flush
+
+  Tracker(Client client, Clients clients, TrackingTable table) {
+    this.client = client;
+    this.clients = clients;
+    this.table = table;
+    this.grants = client.node().user().grants();
+  }
+
+  /** Sets the options and adds prefixes. The stage completes when changes are being watched. */
+  public CompletionStage<Void> configure(Set<Option> chosen, long target, List<Bytes> more) {
+    synchronized (table) {
+      options = chosen;
+      redirect = target;
+      broken = false;
+      if (has(Option.BCAST)) {
+        prefixes.addAll(more.isEmpty() ? List.of(Bytes.EMPTY) : more);
+        table.broadcasts.add(this);
+      }
+    }
+    return table.begun;
+  }
+
+  /** Returns whether it was the last tracker of its table. */
+  boolean leave() {
+    synchronized (table) {
+      List.copyOf(keys.keySet()).forEach(name -> table.remove(name, this));
+      unsent.clear();
+      sendsAll = false;
+      table.broadcasts.remove(this);
+      return table.trackers.remove(this) && table.trackers.isEmpty();
+    }
+  }
+
+  public boolean has(Option option) {
+    return options.contains(option);
+  }
+
+  /** The ID of the connection that gets the invalidations; 0 for the client's own. */
+  public long redirect() {
+    return redirect;
+  }
+
+  public boolean isBroken() {
+    return broken;
+  }
+
+  public Set<Bytes> prefixes() {
+    return Collections.unmodifiableSet(prefixes);
+  }
+
+  public boolean isCaching() {
+    return caching;
+  }
+
+  public void setCaching() {
+    caching = true;
+  }
+
+  /** Returns the plan of a command, which also registers the keys that it reads. */
+  public Plan track(Plan plan, String command, boolean readOnly, boolean mayBlock) {
+    boolean wanted = has(Option.OPTIN) ? caching : !(has(Option.OPTOUT) && caching);
+    caching &= client.transaction().isPresent() || command.startsWith("client|");
+    busy = true;
+    flushing |= command.startsWith("flush");
+    if (!(plan instanceof Plan.Keyed keyed) || keyed.steps().isEmpty()) {
+      return plan;
+    }
+    long since = table.clock();
+    if (keyed.steps().getFirst() instanceof Step.Script script) {
+      return wanted ? track(script, since) : plan;
+    }
+    if (!readOnly || !wanted) {
+      return !readOnly && !mayBlock && has(Option.NOLOOP) ? own.note(keyed, client) : plan;
+    }
+    return new Plan.Keyed(
+        keyed.steps(),
+        answers -> {
+          for (int i = 0; i < answers.size(); i++) {
+            long seen = answers.seenRevision(i);
+            keyed.steps().get(i).keys().forEach(key -> read(key, since, seen));
+          }
+          return keyed.reply().apply(answers);
+        });
+  }
+
+  private Plan track(Step.Script script, long since) {
+    return Plan.one(
+        script.reportingReads(),
+        answers -> {
+          List<Result> both = ((Result.Many) answers.result(0)).results();
+          if (both.getLast() instanceof Result.Replied(ReplyValue.Aggregate(_, var names))) {
+            names.forEach(name -> read(new Key(((ReplyValue.Bulk) name).bytes()), since, 0));
+          } else {
+            synchronized (table) {
+              invalidateAll(true);
+            }
+          }
+          return ((Result.Replied) both.getFirst()).value();
+        });
+  }
+
+  private void read(Key key, long since, long seen) {
+    Bytes name = Database.name(key);
+    synchronized (table) {
+      if (client.tracker() == this
+          && client.router().reads(key)
+          && (!has(Option.BCAST) || prefixOf(name) != null)) {
+        if (table.hasChanged(name, since, seen)) {
+          invalidate(name, Write.UNKNOWN);
+        } else if (!has(Option.BCAST)) {
+          table.add(name, this, seen);
+        }
+      }
+    }
+  }
+
+  /** Prefixes do not overlap, except for the empty one. */
+  private @Nullable Bytes prefixOf(Bytes name) {
+    Bytes nearest = prefixes.contains(Bytes.EMPTY) ? Bytes.EMPTY : prefixes.floor(name);
+    return nearest != null && name.startsWith(nearest) ? nearest : null;
+  }
+
+  /** A replica may report a change after a read at the leader has seen it. */
+  void changed(Bytes name, Write write) {
+    if (write.revision().index() > keys.getOrDefault(name, 0L)) {
+      invalidate(name, write);
+    }
+  }
+
+  void broadcast(Bytes name, Write write) {
+    if (!sendsAll && prefixOf(name) != null && client.router().reads(new Key(name))) {
+      invalidate(name, write);
+      unsentBytes += 128 + name.length();
+      sendsAll = unsentBytes > MOST_BROADCAST_BYTES;
+    }
+  }
+
+  private void invalidate(Bytes name, Write write) {
+    sendSoon();
+    unsent.merge(name, write, (_, _) -> Write.UNKNOWN);
+  }
+
+  void drop(Bytes name) {
+    table.remove(name, this);
+    invalidate(name, Write.UNKNOWN);
+  }
+
+  /** Names each key where it can, since Lettuce's cache ignores the null. */
+  void invalidateAll(boolean withNull) {
+    List.copyOf(keys.keySet()).forEach(this::drop);
+    if (withNull || has(Option.BCAST)) {
+      sendSoon();
+      sendsAll = true;
+    }
+  }
+
+  private boolean hasUnsent() {
+    return sendsAll || !unsent.isEmpty();
+  }
+
+  private void sendSoon() {
+    if (!hasUnsent()) {
+      client.push(out -> send(out, !busy));
+    }
+  }
+
+  /** A command that waits must not hold back invalidations. But EXEC has replies made early. */
+  void tick() {
+    Grants now = client.node().user().grants();
+    if (!now.list().equals(grants.list())) {
+      grants = now;
+      invalidateAll(false);
+    }
+    if (hasUnsent() && ++unsentTicks > 1) {
+      client.push(out -> send(out, !busy || !client.stats().command().equals("exec")));
+    }
+  }
+
+  /** The replies of a batch are written. Returns the invalidations to follow them, if any. */
+  public @Nullable Reply afterBatch() {
+    busy = false;
+    synchronized (table) {
+      if (flushing && sendsAll) {
+        unsent.clear(); // as in Redis, the client of a flush gets only the null
+      }
+      flushing = false;
+      return hasUnsent() ? out -> send(out, true) : null;
+    }
+  }
+
+  private void send(ReplyWriter out, boolean due) {
+    List<ReplyValue> messages = due ? take() : List.of();
+    if (redirect == 0) {
+      write(messages, client, out);
+    } else if (!messages.isEmpty()) {
+      Client target = clients.withId(redirect).filter(client::hasUserOf).orElse(null);
+      broken |= target == null;
+      if (target != null) {
+        target.push(to -> write(messages, target, to));
+      } else if (client.version() == 3) {
+        out.push(2);
+        out.bulk(Bytes.utf8("tracking-redir-broken"));
+        out.integer(redirect);
+      }
+    }
+  }
+
+  /** The content of the unsent messages: one for each key, or with BCAST for each prefix. */
+  private List<ReplyValue> take() {
+    synchronized (table) {
+      Map<@Nullable Bytes, List<ReplyValue>> groups = new LinkedHashMap<>();
+      unsent.forEach((name, write) -> {
+        if (!has(Option.NOLOOP) || !own.remove(name, write)) {
+          table.remove(name, this);
+          groups
+              .computeIfAbsent(has(Option.BCAST) ? prefixOf(name) : name, _ -> new ArrayList<>())
+              .add(ReplyValue.bulk(name));
+        }
+      });
+      List<ReplyValue> messages = new ArrayList<>(sendsAll ? List.of(ReplyValue.NULL) : List.of());
+      groups.values().forEach(names -> messages.add(ReplyValue.array(names)));
+      unsent = new LinkedHashMap<>();
+      unsentBytes = 0;
+      unsentTicks = 0;
+      sendsAll = false;
+      return messages;
+    }
+  }
+
+  private void write(List<ReplyValue> messages, Client to, ReplyWriter out) {
+    boolean pushes = to.version() == 3;
+    if (pushes || (redirect != 0 && to.isSubscribed())) {
+      for (ReplyValue names : messages) {
+        out.push(pushes ? 2 : 3);
+        out.bulk(Bytes.utf8(pushes ? "invalidate" : "message"));
+        if (!pushes) {
+          out.bulk(CHANNEL);
+        }
+        out.value(names);
+      }
+    }
+  }
+}

@@ -1,0 +1,142 @@
+package dev.memdi.edge.resp.client;
+
+import dev.memdi.api.Ack;
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Changes;
+import dev.memdi.api.Consistency;
+import dev.memdi.api.Key;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Request;
+import dev.memdi.api.Result;
+import dev.memdi.api.Revision;
+import dev.memdi.routing.Router;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+
+/**
+ * Follows the changes of one shard for a {@link TrackingTable}, on the table's thread.
+ *
+ * <p>A replica that lags or is cut off looks like an idle one. So the feed keeps asking the leader
+ * for the shard's revision, and must reach it in time. Otherwise all keys count as changed.
+ */
+final class TrackingFeed {
+  /** The ticks for which the feed may be behind the leader. */
+  private static final int LONGEST_LAG = 6;
+
+  /** The ticks within which even a poll without changes is answered. */
+  private static final int LONGEST_POLL = 120;
+
+  private static final long UNKNOWN = Long.MAX_VALUE;
+
+  /** Completes when no later change can be missed, or when waiting for that has taken too long. */
+  final CompletableFuture<Void> begun = new CompletableFuture<>();
+
+  private final TrackingTable table;
+  private final Router router;
+  private final int shard;
+  private final Request probe;
+  private long next; // the first revision that was not reported; 0 before the first page
+  private long target = UNKNOWN; // the leader's revision after the tick probedAt
+  private long polls;
+  private long ticks;
+  private long probedAt;
+  private long currentAt; // the changes before this tick are reported
+  private long movedAt; // the last tick at which next has changed, or had no reason to
+
+  TrackingFeed(TrackingTable table, Router router, int shard) {
+    this.table = table;
+    this.router = router;
+    this.shard = shard;
+    List<Key> any =
+        Stream.iterate(0, n -> n + 1)
+            .map(n -> Key.utf8(n.toString()))
+            .filter(key -> router.shardOf(key) == shard)
+            .limit(1)
+            .toList();
+    Operation revision = new Operation.UnchangedSince(any, Revision.NONE);
+    Duration timeout = Duration.ofMillis(LONGEST_LAG * TrackingTable.TICK_MILLIS);
+    this.probe = new Request(revision, Ack.QUORUM, Consistency.LINEARIZABLE, timeout);
+  }
+
+  /** Asks for the next page. An earlier poll may still answer first. */
+  void poll() {
+    long from = next;
+    long number = ++polls;
+    router.changes(
+        shard,
+        Bytes.EMPTY,
+        from,
+        page -> {
+          boolean moves = page.gap() || page.next() > from;
+          // a dropped keyspace answers at once, again and again
+          table.after(moves ? 0 : 50, () -> arrived(page, from, moves || number == polls));
+        });
+  }
+
+  private void arrived(Changes page, long from, boolean counts) {
+    if (from != next || !counts) {
+      return;
+    }
+    next = Math.max(page.gap() ? page.from() : from, page.next());
+    movedAt = next == from ? movedAt : ticks;
+    if (page.gap() || (from == 0 && next > 0 && !begun.complete(null))) {
+      table.invalidateAll(false);
+    }
+    table.changed(page.events());
+    poll();
+  }
+
+  void probe() {
+    long now = ticks;
+    probedAt = now;
+    target = UNKNOWN;
+    router.submit(
+        probe,
+        outcome -> {
+          if (outcome instanceof Outcome.Done(Result.Counted(long revision), _)) {
+            table.after(0, () -> target = probedAt == now ? revision : target);
+          }
+        });
+  }
+
+  void tick() {
+    ticks++;
+    if (next > target) {
+      movedAt = ticks;
+      confirm();
+    } else if (ticks - currentAt >= LONGEST_LAG) {
+      table.invalidateAll(false);
+      begun.complete(null);
+      currentAt = ticks;
+      probe();
+    } else if (target == UNKNOWN) {
+      probe();
+    } else if (isStill() && ticks - movedAt < LONGEST_POLL) {
+      long wanted = target;
+      router.changes(shard, Bytes.EMPTY, 0, now -> table.after(0, () -> compare(now, wanted)));
+    }
+  }
+
+  /**
+   * Entries without changes end no poll. If the replica has the leader's revision, either they are
+   * all that is missing, or the poll waits at a node that has failed. A new one covers both cases.
+   */
+  private void compare(Changes present, long wanted) {
+    if (target == wanted && present.next() > wanted && isStill()) {
+      poll();
+      confirm();
+    }
+  }
+
+  private boolean isStill() {
+    return ticks - movedAt > 1;
+  }
+
+  private void confirm() {
+    currentAt = probedAt;
+    probe();
+  }
+}

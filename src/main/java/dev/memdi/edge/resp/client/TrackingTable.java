@@ -1,0 +1,141 @@
+package dev.memdi.edge.resp.client;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Changes;
+import dev.memdi.api.Database;
+import dev.memdi.routing.Router;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+
+/**
+ * The keys of one keyspace that this node's clients may have cached. As in Redis, a name stands for
+ * the keys of all databases. Thread-safe; its lock also guards the state of its trackers.
+ */
+final class TrackingTable {
+  static final long TICK_MILLIS = 500;
+
+  /** The heap for one key of one client, besides the name. */
+  private static final int ITEM_BYTES = 400;
+
+  private static final long MOST_BYTES = Runtime.getRuntime().maxMemory() / 16;
+
+  final CompletableFuture<Void> begun;
+  final Set<Tracker> trackers = new HashSet<>();
+  final Set<Tracker> broadcasts = new HashSet<>();
+  final LinkedHashMap<Bytes, Set<Tracker>> readers = new LinkedHashMap<>(); // oldest first
+
+  private final Tracking node;
+  private final ScheduledExecutorService thread;
+  private final List<TrackingFeed> feeds = new ArrayList<>();
+  private final long[] changedAt = new long[1 << 16]; // by the hash of a name
+  private final long[] revisions = new long[1 << 16]; // the highest ones, likewise
+  private long allChangedAt;
+  private long bytes;
+  private volatile long clock; // counts the reported changes
+  private volatile boolean closed;
+
+  TrackingTable(Tracking node, Router router, ScheduledExecutorService thread) {
+    this.node = node;
+    this.thread = thread;
+    IntStream.range(0, router.shards()).forEach(n -> feeds.add(new TrackingFeed(this, router, n)));
+    this.begun =
+        CompletableFuture.allOf(
+            feeds.stream().map(feed -> feed.begun).toArray(CompletableFuture<?>[]::new));
+    after(0, () -> feeds.forEach(TrackingFeed::poll));
+    after(TICK_MILLIS, this::tick);
+  }
+
+  /** Runs {@code work} on the table's thread, unless the table is closed by then. */
+  void after(long millis, Runnable work) {
+    try {
+      var _ =
+          thread.schedule(
+              () -> {
+                if (!closed) {
+                  work.run();
+                }
+              },
+              millis,
+              TimeUnit.MILLISECONDS);
+    } catch (RejectedExecutionException stopped) {
+      closed = true;
+    }
+  }
+
+  void close() {
+    closed = true;
+    begun.complete(null);
+  }
+
+  private synchronized void tick() {
+    after(TICK_MILLIS, this::tick);
+    feeds.forEach(TrackingFeed::tick);
+    trackers.forEach(Tracker::tick);
+  }
+
+  long clock() {
+    return clock;
+  }
+
+  /** Whether a change above the revision {@code seen} may have been reported since that clock. */
+  boolean hasChanged(Bytes name, long since, long seen) {
+    return allChangedAt > since || (changedAt[slot(name)] > since && revisions[slot(name)] > seen);
+  }
+
+  private int slot(Bytes name) {
+    return (name.hashCode() * 0x9E3779B9) >>> 16;
+  }
+
+  @SuppressWarnings("NonAtomicVolatileUpdate") // only written under the lock
+  synchronized void changed(List<Changes.Event> events) {
+    for (Changes.Event event : events) {
+      if (Database.of(event.key()) != Database.SCRIPTS) {
+        Bytes name = Database.name(event.key());
+        var write = new OwnWrites.Write(event.revision(), event.causes().size());
+        changedAt[slot(name)] = ++clock;
+        revisions[slot(name)] = Math.max(revisions[slot(name)], event.revision().index());
+        readers.getOrDefault(name, Set.of()).forEach(reader -> reader.changed(name, write));
+        broadcasts.forEach(tracker -> tracker.broadcast(name, write));
+      }
+    }
+  }
+
+  /** Any key may have changed; {@code flushed} if the reason is a flush. */
+  @SuppressWarnings("NonAtomicVolatileUpdate") // only written under the lock
+  synchronized void invalidateAll(boolean flushed) {
+    allChangedAt = ++clock;
+    trackers.forEach(tracker -> tracker.invalidateAll(flushed));
+  }
+
+  void add(Bytes name, Tracker tracker, long seen) {
+    if (tracker.keys.putIfAbsent(name, seen) == null) {
+      readers.computeIfAbsent(name, _ -> HashSet.newHashSet(1)).add(tracker);
+      bytes += ITEM_BYTES + name.length();
+      trim();
+    }
+  }
+
+  void remove(Bytes name, Tracker tracker) {
+    if (tracker.keys.remove(name) != null) {
+      readers.computeIfPresent(name, (_, all) -> all.remove(tracker) && all.isEmpty() ? null : all);
+      bytes -= ITEM_BYTES + name.length();
+    }
+  }
+
+  /** Invalidates the oldest keys until the others fit. */
+  synchronized void trim() {
+    long most = node.maxKeys();
+    while ((most > 0 && readers.size() > most) || bytes > MOST_BYTES / node.keyspaces()) {
+      var oldest = readers.firstEntry();
+      List.copyOf(oldest.getValue()).forEach(reader -> reader.drop(oldest.getKey()));
+    }
+  }
+}
