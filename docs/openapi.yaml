@@ -873,6 +873,38 @@ paths:
         '504': {$ref: '#/components/responses/unknown'}
         '507': {$ref: '#/components/responses/full'}
 
+  /import:
+    post:
+      operationId: importWrites
+      tags: [many]
+      summary: Execute the writes of an import
+      description: >
+        For memdi import. The body has at most one write for each shard, in the binary format of the
+        nodes. It needs a keyspace with leaders. Programs use /command and /batch.
+      parameters:
+        - $ref: '#/components/parameters/keyspace'
+        - $ref: '#/components/parameters/databases'
+        - $ref: '#/components/parameters/ack'
+        - $ref: '#/components/parameters/timeout'
+      requestBody:
+        required: true
+        content:
+          application/octet-stream:
+            schema: {}
+      responses:
+        '200':
+          description: The outcome of each write
+          content:
+            application/octet-stream:
+              schema: {}
+        '400': {$ref: '#/components/responses/invalid'}
+        '408': {$ref: '#/components/responses/bodyTimeout'}
+        '409': {$ref: '#/components/responses/impossible'}
+        '413': {$ref: '#/components/responses/tooLarge'}
+        '415': {$ref: '#/components/responses/unsupportedEncoding'}
+        '429': {$ref: '#/components/responses/busy'}
+        '503': {$ref: '#/components/responses/unavailable'}
+
   /revisions:
     post:
       operationId: raiseRevisions

@@ -18,6 +18,8 @@ import dev.memdi.cli.keys.CliCommand;
 import dev.memdi.cli.local.LocalCommand;
 import dev.memdi.cli.local.RehearseCommand;
 import dev.memdi.cli.local.TrainingCluster;
+import dev.memdi.cli.migration.ExportCommand;
+import dev.memdi.cli.migration.ImportCommand;
 import dev.memdi.cli.security.CertsCommand;
 import dev.memdi.cli.security.UserCommand;
 import dev.memdi.cli.server.LogCommand;
@@ -137,6 +139,7 @@ public final class Main implements Runnable {
     return switch (args.length > 0 ? args[0] : "") {
       case "node" -> only(new NodeCommand(start, Main::check));
       case "local" -> only(new LocalCommand(Main.class));
+      case "import" -> only(new ImportCommand());
       case "cli" -> only(CliCommand.create(System.getenv(), args.length > 1 ? args[1] : ""));
       default -> all(start, args.length > 0 ? args[0] : "");
     };
@@ -178,6 +181,8 @@ public final class Main implements Runnable {
             .addSubcommand(new CatalogCommand())
             .addSubcommand(new BackupCommand())
             .addSubcommand(new RestoreCommand())
+            .addSubcommand(new ImportCommand())
+            .addSubcommand(new ExportCommand())
             .addSubcommand(new CertsCommand())
             .addSubcommand(new UserCommand())
             .addSubcommand(new LogCommand(LogInspection::inspect))

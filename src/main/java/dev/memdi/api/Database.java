@@ -56,6 +56,20 @@ public final class Database {
     return new Key(database == 0 ? name : prefix(database).concat(name));
   }
 
+  /** A key of {@link #SCRIPTS} for each shard, in their order. */
+  public static List<Key> hiddenInEachShard(String name, int shards) {
+    Key[] found = new Key[shards];
+    for (int tag = 0, missing = shards; missing > 0; tag++) {
+      Key key = key(SCRIPTS, Bytes.utf8(name + "{" + tag + "}"));
+      int shard = HashSlot.shardOf(HashSlot.of(key), shards);
+      if (found[shard] == null) {
+        found[shard] = key;
+        missing--;
+      }
+    }
+    return List.of(found);
+  }
+
   /** The database of a stored key. */
   public static int of(Key key) {
     Bytes bytes = key.bytes();

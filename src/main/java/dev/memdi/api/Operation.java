@@ -233,6 +233,14 @@ public sealed interface Operation {
       return !checks.isEmpty();
     }
 
+    /**
+     * Whether a step that fails refuses the whole operation. An import needs that. It asks by a
+     * first check of a key in {@link Database#SCRIPTS}, which other clients can't name.
+     */
+    public boolean isAllOrNothing() {
+      return isTransaction() && Database.of(checks.getFirst().key()) == Database.SCRIPTS;
+    }
+
     /** The keys of the checks, followed by those of the steps. */
     @Override
     public List<Key> keys() {

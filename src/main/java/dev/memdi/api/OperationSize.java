@@ -43,7 +43,7 @@ public final class OperationSize {
     return sum(checks, c -> BASE + c.key().bytes().length() + of(c.condition()));
   }
 
-  private static int of(Step step) {
+  public static int of(Step step) {
     return switch (step) {
       case Step.Make(Operation.Change change) -> of(change);
       case Step.Together(Operation.Batch batch) -> of(batch);

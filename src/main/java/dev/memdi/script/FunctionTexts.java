@@ -1,12 +1,14 @@
 package dev.memdi.script;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.Database;
 import dev.memdi.api.Element;
 import dev.memdi.api.ElementEdit;
 import dev.memdi.api.Key;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.ScriptKeys;
 import dev.memdi.command.Words;
+import dev.memdi.command.registry.ScriptCommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -21,18 +23,17 @@ final class FunctionTexts {
   /** Bounds the time of commands that run the text of each. */
   static final int MOST_LIBRARIES = 256;
 
-  private static final Key LOADED = ReservedHash.keyOf("loaded-functions{06S}"); // in slot 0
   private static final String COPIED = "copied-functions";
   private static final char FUNCTION = 'f'; // the SHA of its library's text
   private static final char LIBRARY = 'l'; // the SHA of its text
-  private static final char TEXT = 't';
+  private static final char TEXT = ScriptCommand.LIBRARY_TEXT;
 
   private final LuaScripts lua;
   private final List<Key> copies;
 
   FunctionTexts(LuaScripts lua, int shards) {
     this.lua = lua;
-    this.copies = ReservedHash.inEachShard(COPIED, shards);
+    this.copies = Database.hiddenInEachShard(COPIED, shards);
   }
 
   /** The library of a function, from the home if it has a copy. */
@@ -103,7 +104,7 @@ final class FunctionTexts {
   }
 
   private ReservedHash own(ScriptKeys keys, int shard) {
-    return new ReservedHash(keys, shard == 0 ? LOADED : copies.get(shard));
+    return new ReservedHash(keys, shard == 0 ? ScriptCommand.LIBRARIES : copies.get(shard));
   }
 
   private Optional<FunctionLibrary> library(ReservedHash hash, char kind, String name) {

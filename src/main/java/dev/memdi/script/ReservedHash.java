@@ -25,20 +25,6 @@ import java.util.Optional;
 record ReservedHash(ScriptKeys keys, Key key) {
   private static final int PAGE = 1000;
 
-  /** A key for each shard, in their order. */
-  static List<Key> inEachShard(String name, int shards) {
-    Key[] found = new Key[shards];
-    for (int tag = 0, missing = shards; missing > 0; tag++) {
-      Key key = keyOf(name + "{" + tag + "}");
-      int shard = HashSlot.shardOf(HashSlot.of(key), shards);
-      if (found[shard] == null) {
-        found[shard] = key;
-        missing--;
-      }
-    }
-    return List.of(found);
-  }
-
   /** Lists the keys, since a restore may have brought some of another number of shards. */
   static void deleteAll(ScriptKeys keys, String name) {
     for (Key key : keys.names(keyOf(name + "{").bytes(), Optional.empty(), HashSlot.SLOTS)) {

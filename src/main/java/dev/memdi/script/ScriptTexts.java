@@ -1,6 +1,7 @@
 package dev.memdi.script;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.Database;
 import dev.memdi.api.Element;
 import dev.memdi.api.ElementEdit;
 import dev.memdi.api.Key;
@@ -34,7 +35,7 @@ final class ScriptTexts {
 
   ScriptTexts(LuaScripts lua, int shards) {
     this.lua = lua;
-    this.recent = ReservedHash.inEachShard(RECENT, shards);
+    this.recent = Database.hiddenInEachShard(RECENT, shards);
   }
 
   /** Looks in other shards only if the home lacks the script. That sends the request to shard 0. */

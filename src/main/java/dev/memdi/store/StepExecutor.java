@@ -83,6 +83,9 @@ final class StepExecutor {
           && busy.isLackOfRoom()) {
         return new Outcome.Refused(busy);
       }
+      if (result instanceof Result.Failed(Refusal refusal) && write.isAllOrNothing()) {
+        return new Outcome.Refused(refusal);
+      }
       answered += SizeEstimate.of(result);
       results.add(result);
     }

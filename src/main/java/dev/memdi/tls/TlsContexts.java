@@ -8,12 +8,15 @@ import io.netty.handler.ssl.SslProvider;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
+import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.ECKey;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
@@ -102,22 +105,25 @@ record TlsContexts(
 
   private static SSLContext remoting(CertificateSet certificates, NodeTrust nodes) {
     try {
-      char[] password = UUID.randomUUID().toString().toCharArray(); // it stays in memory
-      KeyStore store = KeyStore.getInstance("PKCS12");
-      store.load(null, null);
-      store.setKeyEntry(
-          "node",
-          certificates.key(),
-          password,
-          certificates.chain().toArray(X509Certificate[]::new));
-      KeyManagerFactory keys =
-          KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
-      keys.init(store, password);
       SSLContext context = SSLContext.getInstance(NEWEST);
-      context.init(keys.getKeyManagers(), new TrustManager[] {nodes}, new SecureRandom());
+      context.init(
+          keys(certificates.chain(), certificates.key()),
+          new TrustManager[] {nodes},
+          new SecureRandom());
       return context;
     } catch (GeneralSecurityException | IOException e) {
       throw new IllegalStateException("this JVM can't use the certificates", e);
     }
+  }
+
+  static KeyManager[] keys(List<X509Certificate> chain, PrivateKey key)
+      throws GeneralSecurityException, IOException {
+    char[] password = UUID.randomUUID().toString().toCharArray(); // it stays in memory
+    KeyStore store = KeyStore.getInstance("PKCS12");
+    store.load(null, null);
+    store.setKeyEntry("node", key, password, chain.toArray(X509Certificate[]::new));
+    KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+    keys.init(store, password);
+    return keys.getKeyManagers();
   }
 }

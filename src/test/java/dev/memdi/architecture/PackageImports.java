@@ -31,7 +31,17 @@ record PackageImports(String name, List<String> mayImport) {
           row("cluster", "api", "config"),
           row("tls", "api", "config"),
           row("link", "api", "config", "cluster", "tls"),
-          row("edge.http", "api", "json", "access", "admin", "config", "cluster", "routing", "tls"),
+          row(
+              "edge.http",
+              "api",
+              "json",
+              "access",
+              "admin",
+              "command",
+              "config",
+              "cluster",
+              "routing",
+              "tls"),
           row(
               "edge.resp",
               "api",
@@ -91,6 +101,7 @@ record PackageImports(String name, List<String> mayImport) {
               "api",
               "json",
               "access", // the file of users, which nodes read and the command writes
+              "command", // an import finds the keys of commands
               "compression",
               "rdb",
               "config", // a backup is fsynced like the other files that must last

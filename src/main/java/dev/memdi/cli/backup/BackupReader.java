@@ -3,6 +3,7 @@ package dev.memdi.cli.backup;
 import dev.memdi.api.codec.CheckedRecords;
 import dev.memdi.api.codec.MalformedBytesException;
 import dev.memdi.compression.Zstandard;
+import dev.memdi.rdb.RdbReader;
 import java.io.BufferedInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -65,7 +66,10 @@ public final class BackupReader {
   private static void checkVersion(Path file, InputStream in) throws IOException {
     byte[] magic = in.readNBytes(PartCodec.MAGIC.length);
     if (!Arrays.equals(magic, PartCodec.MAGIC)) {
-      throw new DamagedException(file, "not a memdi backup");
+      boolean isOfRedis = RdbReader.isRdb(Arrays.copyOf(magic, 6));
+      throw new DamagedException(
+          file,
+          "not a memdi backup" + (isOfRedis ? ", but a file of Redis: use memdi import" : ""));
     }
     byte[] version = in.readNBytes(Short.BYTES);
     if (version.length < Short.BYTES) {

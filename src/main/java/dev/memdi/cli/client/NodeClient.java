@@ -121,6 +121,13 @@ public final class NodeClient {
     return answer(open(method, target, Map.of(), TerminalText.encode(body)));
   }
 
+  /** Posts bytes, and returns those of the answer. */
+  public byte[] post(String target, byte[] body) throws IOException {
+    HttpURLConnection connection = open("POST", target, Map.of(), body);
+    check(connection);
+    return body(connection);
+  }
+
   /** Sends a change of a key with these headers, and returns the key's revision, if it has one. */
   public String writeKey(String method, String target, Map<String, String> headers, byte[] body)
       throws IOException {

@@ -59,7 +59,7 @@ public final class NodeUrl {
   }
 
   /** Decodes a part of a URL; a plus is a plus, unlike in a form. */
-  static String decode(String part) {
+  public static String decode(String part) {
     return URLDecoder.decode(part.replace("+", "%2B"), UTF_8);
   }
 

@@ -50,6 +50,13 @@ public enum ScriptCommand {
   public static final Key LOADED =
       Database.key(Database.SCRIPTS, Bytes.utf8("loaded-scripts{06S}"));
 
+  /** The hash with the libraries of functions, also in slot 0. */
+  public static final Key LIBRARIES =
+      Database.key(Database.SCRIPTS, Bytes.utf8("loaded-functions{06S}"));
+
+  /** The first letter of the fields of {@link #LIBRARIES} that hold a library's text. */
+  public static final char LIBRARY_TEXT = 't';
+
   private static final int LONGEST_WORD = 16;
   private static final KeySpec DECLARED = KeySpec.counted(2, KeySpec.Access.READ_WRITE);
   private static final KeySpec DECLARED_READ = KeySpec.counted(2, KeySpec.Access.READ);

@@ -34,10 +34,10 @@ final class ConsumerGroup {
   /** The active time of a consumer that has never got an entry. */
   static final long NEVER = -1;
 
-  private static final int GROUPS = 2;
+  static final int GROUPS = 2;
   private static final int CONSUMER_NAMES = 3;
-  private static final int CONSUMERS = 4;
-  private static final int PENDING = 5;
+  static final int CONSUMERS = 4;
+  static final int PENDING = 5;
   private static final int OWNED = 6;
 
   /** A consumer. Its group stores changes of the fields in {@link #changed}. */

@@ -23,6 +23,7 @@ import dev.memdi.edge.http.data.BackupRoutes;
 import dev.memdi.edge.http.data.BatchRoutes;
 import dev.memdi.edge.http.data.CollectionRoutes;
 import dev.memdi.edge.http.data.CommandRoute;
+import dev.memdi.edge.http.data.ImportRoute;
 import dev.memdi.edge.http.data.KeyRoutes;
 import dev.memdi.edge.http.data.PlainTextRoutes;
 import dev.memdi.edge.http.data.ScanRoutes;
@@ -229,6 +230,7 @@ public final class HttpEdge {
     routes.addAll(KeyspaceRoutes.routes());
     routes.addAll(RegistryRoutes.routes());
     routes.addAll(BackupRoutes.routes());
+    routes.add(ImportRoute.route());
     routes.addAll(new ProbeRoutes(administration, meters).routes());
     routes.addAll(AccessRoute.routes());
     routes.addAll(ConsoleRoutes.routes());

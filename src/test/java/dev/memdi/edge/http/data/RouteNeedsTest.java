@@ -66,6 +66,7 @@ class RouteNeedsTest extends HttpEdgeFixture {
               new Example("/batch", "{\"operations\":[{\"op\":\"delete\",\"key\":\"a\"}]}")),
           Map.entry("POST /command", new Example("/command", "{\"words\":[\"LLEN\",\"l\"]}")),
           Map.entry("POST /collections", new Example("/collections", "")),
+          Map.entry("POST /import", new Example("/import", "")),
           Map.entry("POST /revisions", new Example("/revisions?above=7", "")),
           Map.entry("POST /mget", new Example("/mget", "{\"keys\":[\"a\"]}")),
           Map.entry(

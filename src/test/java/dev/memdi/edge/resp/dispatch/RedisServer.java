@@ -10,6 +10,8 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.regex.Pattern;
 
 /** A real Redis, for comparison. */
@@ -22,20 +24,21 @@ public final class RedisServer implements AutoCloseable {
     this.port = port;
   }
 
-  /** Listens when it comes back. */
-  public static RedisServer start(Path directory) throws IOException {
+  /** Listens when it comes back. The property {@code test.redis-server} names another program. */
+  public static RedisServer start(Path directory, String... options) throws IOException {
     int port = Ports.free();
-    Process process =
-        new ProcessBuilder(
-                "redis-server",
-                "--port",
-                "" + port,
+    List<String> command =
+        new ArrayList<>(
+            List.of(
+                System.getProperty("test.redis-server", "redis-server"),
                 "--save",
                 "",
                 "--hz",
-                "500",
-                "--bind",
-                "127.0.0.1")
+                "500"));
+    command.addAll(List.of(options));
+    command.addAll(List.of("--port", "" + port, "--bind", "127.0.0.1"));
+    Process process =
+        new ProcessBuilder(command)
             .directory(directory.toFile())
             .redirectErrorStream(true)
             .redirectOutput(directory.resolve("log").toFile())
@@ -53,6 +56,10 @@ public final class RedisServer implements AutoCloseable {
     Process process = new ProcessBuilder("redis-server", "--version").start();
     String version = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     return Pattern.compile(" v=(7\\.[4-9]|[89]|\\d\\d)").matcher(version).find();
+  }
+
+  public int port() {
+    return port;
   }
 
   public RawRespClient raw() {

@@ -1,0 +1,414 @@
+package dev.memdi.cli.migration;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Database;
+import dev.memdi.api.Key;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Step;
+import dev.memdi.command.CommandContext;
+import dev.memdi.command.CommandException;
+import dev.memdi.command.registry.DataCommands;
+import dev.memdi.command.registry.ScriptCommand;
+import dev.memdi.rdb.Piece;
+import dev.memdi.rdb.PieceCommands;
+import dev.memdi.rdb.RdbKey;
+import dev.memdi.rdb.RdbListener;
+import dev.memdi.rdb.RdbReader;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Turns the keys of an RDB file, and the commands that Redis logs or replicates, into steps. Redis
+ * passes on only commands that had an effect, so their conditions held.
+ */
+final class CommandReplay implements RdbListener {
+  private static final long LATEST_FIELD = (1L << 46) - 1;
+  private static final Set<String> IGNORED =
+      Set.of("PING", "REPLCONF", "PUBLISH", "SPUBLISH", "EXEC");
+
+  /** {@code HSET} that keeps the TTLs of its fields. */
+  private static final String KEEPING_HSET =
+      """
+      for i = 1, #ARGV, 2 do
+        local at = redis.call('hpexpiretime', KEYS[1], 'fields', 1, ARGV[i])[1]
+        redis.call('hset', KEYS[1], ARGV[i], ARGV[i + 1])
+        if at > 0 then redis.call('hpexpireat', KEYS[1], at, 'fields', 1, ARGV[i]) end
+      end\
+      """;
+
+  private final ImportTarget target;
+  private @Nullable List<List<Bytes>> transaction;
+  private int selected;
+  private boolean holds;
+  private boolean hasHeld;
+  private long keys;
+  private long writes;
+  private long deletions;
+
+  // the key that is being read
+  private RdbKey key = new RdbKey(0, Bytes.EMPTY, "", RdbKey.NEVER);
+  private boolean isNew;
+  private boolean needsTtl;
+
+  /**
+   * @param holds whether commands may follow, so that keys need the {@link ExpiryHold}
+   */
+  CommandReplay(ImportTarget target, boolean holds) {
+    this.target = target;
+    this.holds = holds;
+  }
+
+  long keys() {
+    return keys;
+  }
+
+  /** The number of commands that changed data. */
+  long writes() {
+    return writes;
+  }
+
+  /** How many of {@link #writes} Redis may have made by itself, when keys or fields expired. */
+  long deletions() {
+    return deletions;
+  }
+
+  /** Forgets the commands after a {@code MULTI} without {@code EXEC}; returns if there is one. */
+  boolean dropTransaction() {
+    boolean isOpen = transaction != null;
+    transaction = null;
+    return isOpen;
+  }
+
+  void startExpiry() {
+    if (hasHeld) {
+      target.startExpiry();
+    }
+    holds = false;
+    hasHeld = false;
+  }
+
+  @Override
+  public void aux(Bytes name, Bytes value) {
+    switch (name.utf8()) {
+      case "lua" -> add(0, words("SCRIPT", "LOAD", value));
+      case "repl-stream-db" -> selected = (int) number(value);
+      default -> {}
+    }
+  }
+
+  @Override
+  public void library(Bytes code) {
+    add(0, words("FUNCTION", "LOAD", "REPLACE", code));
+  }
+
+  /** Loads a payload of {@code FUNCTION DUMP}. */
+  void libraries(Bytes payload) {
+    add(0, words("FUNCTION", "RESTORE", payload, "REPLACE"));
+  }
+
+  @Override
+  public void key(RdbKey next) {
+    keys++;
+    begin(next);
+  }
+
+  private void begin(RdbKey next) {
+    key = next;
+    isNew = true;
+    needsTtl = key.expiresAt() != RdbKey.NEVER;
+  }
+
+  @Override
+  public void piece(Piece piece) {
+    if (piece instanceof Piece.Text(Bytes value, boolean isFirst, boolean isLast)
+        && isFirst
+        && isLast) {
+      set(
+          key.database(),
+          key.name(),
+          value,
+          needsTtl ? List.of("PXAT", deadline(key.expiresAt())) : List.of());
+      needsTtl = false;
+      return;
+    }
+    if (isNew) {
+      delete(key.database(), key.name());
+      isNew = false;
+    }
+    for (List<Bytes> words : PieceCommands.of(key.name(), piece)) {
+      if (upper(words.getFirst()).equals("HPEXPIREAT")) {
+        expireFields(key.database(), words, "PXAT");
+      } else {
+        add(key.database(), words);
+      }
+    }
+  }
+
+  @Override
+  public void endOfKey() {
+    if (needsTtl) {
+      add(key.database(), words("PEXPIREAT", key.name(), deadline(key.expiresAt())));
+    }
+  }
+
+  /** Replaces a key with a payload of {@code DUMP}. */
+  void restore(int database, Bytes name, long expiresAt, Bytes payload) throws IOException {
+    begin(new RdbKey(database, name, "", expiresAt));
+    RdbReader.readDump(
+        payload,
+        name,
+        new RdbListener() {
+          @Override
+          public void key(RdbKey withoutTtl) {}
+
+          @Override
+          public void piece(Piece piece) {
+            CommandReplay.this.piece(piece);
+          }
+        });
+    endOfKey();
+  }
+
+  void command(List<Bytes> words) throws IOException {
+    String name = upper(words.getFirst());
+    List<List<Bytes>> queued = transaction;
+    if (name.equals("MULTI")) {
+      transaction = new ArrayList<>();
+    } else if (queued != null && name.equals("EXEC")) {
+      transaction = null;
+      for (List<Bytes> each : queued) {
+        command(each);
+      }
+    } else if (queued != null) {
+      queued.add(words);
+    } else if (!IGNORED.contains(name)) {
+      try {
+        run(name, words);
+      } catch (IndexOutOfBoundsException e) {
+        throw new ImportException("the command %s lacks arguments".formatted(words));
+      }
+    }
+  }
+
+  private void run(String name, List<Bytes> in) throws IOException {
+    if (name.equals("SELECT")) {
+      selected = Math.clamp(number(in.get(1)), -1, Integer.MAX_VALUE);
+      return;
+    }
+    writes++;
+    deletions += name.equals("DEL") || name.equals("UNLINK") || name.equals("HDEL") ? 1 : 0;
+    switch (name) {
+      case "FLUSHALL" -> target.clear(ImportTarget.ALL_DATABASES);
+      case "FLUSHDB" -> target.clear(selected);
+      case "DEL", "UNLINK" -> in.stream().skip(1).forEach(it -> delete(selected, it));
+      case "SET" -> set(selected, in.get(1), in.get(2), ttlOption(in.subList(3, in.size())));
+      case "SETEX", "PSETEX" ->
+          set(selected, in.get(1), in.get(3), List.of("PXAT", deadline(unit(name), in.get(2))));
+      case "MSET", "MSETNX" -> setAll(in.subList(1, in.size()), List.of());
+      case "MSETEX" -> {
+        int end = 2 + 2 * (int) number(in.get(1));
+        setAll(in.subList(2, Math.max(2, end)), ttlOption(in.subList(end, in.size())));
+      }
+      case "EXPIRE", "PEXPIRE", "EXPIREAT", "PEXPIREAT" ->
+          add(selected, words("PEXPIREAT", in.get(1), deadline(unit(name), in.get(2))));
+      case "HEXPIRE", "HPEXPIRE", "HEXPIREAT", "HPEXPIREAT" ->
+          expireFields(selected, in, unit(name.substring(1)));
+      case "HSETEX" -> setFields(in);
+      case "RESTORE", "RESTORE-ASKING" -> {
+        boolean isAbsolute = indexOf("ABSTTL", in, 4) < in.size();
+        long ttl = number(in.get(2));
+        restore(
+            selected,
+            in.get(1),
+            ttl == 0 ? RdbKey.NEVER : ttl + (isAbsolute ? 0 : System.currentTimeMillis()),
+            in.get(3));
+      }
+      case "XADD", "XTRIM", "XDELEX", "XACKDEL" -> changeStream(name, in);
+      default -> add(selected, in);
+    }
+  }
+
+  private void setAll(List<Bytes> pairs, List<?> ttl) {
+    for (int at = 0; at < pairs.size(); at += 2) {
+      set(selected, pairs.get(at), pairs.get(at + 1), ttl);
+    }
+  }
+
+  private void set(long database, Bytes name, Bytes value, List<?> ttl) {
+    if (ttl.isEmpty()) {
+      target.add(new Step.Make(Operation.Set.of(stored(database, name), value)));
+    } else {
+      add(database, words("SET", name, value, ttl));
+    }
+  }
+
+  private void delete(long database, Bytes name) {
+    target.add(new Step.Make(Operation.Delete.of(stored(database, name))));
+  }
+
+  private void expireFields(long database, List<Bytes> in, String unit) {
+    long at = Math.min(deadline(unit, in.get(2)), LATEST_FIELD);
+    add(database, words("HPEXPIREAT", in.get(1), at, in.subList(3, in.size())));
+  }
+
+  /** {@code HSETEX} of Redis 8 and Valkey 9. */
+  private void setFields(List<Bytes> in) {
+    int at = indexOf("FIELDS", in, 2);
+    var _ = in.get(at + 1); // the number of fields
+    List<Bytes> pairs = in.subList(at + 2, in.size());
+    List<?> ttl = ttlOption(in.subList(2, at));
+    add(
+        selected,
+        ttl.size() == 1
+            ? words("EVAL", KEEPING_HSET, 1, in.get(1), pairs)
+            : words("HSET", in.get(1), pairs));
+    if (ttl.size() == 2) {
+      List<Bytes> fields =
+          IntStream.range(0, pairs.size() / 2).mapToObj(i -> pairs.get(2 * i)).toList();
+      add(
+          selected,
+          words(
+              "HPEXPIREAT",
+              in.get(1),
+              Math.min((Long) ttl.get(1), LATEST_FIELD),
+              "FIELDS",
+              fields.size(),
+              fields));
+    }
+  }
+
+  /** Since Redis 8.2 these may name what happens to pending entries. memdi always keeps them. */
+  private void changeStream(String name, List<Bytes> in) {
+    List<Bytes> rest = new ArrayList<>(in);
+    int at = name.equals("XACKDEL") ? 3 : 2;
+    for (boolean isOption = true; isOption && at < rest.size(); ) {
+      switch (upper(rest.get(at))) {
+        case "DELREF", "ACKED" -> throw unsupported(in, "memdi has no option " + rest.get(at));
+        case "KEEPREF" -> rest.remove(at);
+        case "NOMKSTREAM" -> at++;
+        case "MAXLEN", "MINID", "LIMIT" -> at += "=~".contains(upper(rest.get(at + 1))) ? 3 : 2;
+        default -> isOption = false;
+      }
+    }
+    if (name.equals("XACKDEL")) {
+      add(selected, words("XACK", in.get(1), in.get(2), rest.stream().skip(at + 2L).toList()));
+    }
+    add(
+        selected,
+        name.contains("DEL")
+            ? words("XDEL", in.get(1), rest.stream().skip(at + 2L).toList())
+            : rest);
+  }
+
+  /** Finds {@code KEEPTTL} or a TTL among options. Returns the latter as {@code PXAT}. */
+  private List<?> ttlOption(List<Bytes> options) {
+    for (int at = 0; at < options.size(); at++) {
+      switch (upper(options.get(at))) {
+        case "EX", "PX", "EXAT", "PXAT" -> {
+          return List.of("PXAT", deadline(upper(options.get(at)), options.get(at + 1)));
+        }
+        case "KEEPTTL" -> {
+          return List.of("KEEPTTL");
+        }
+        case "IFEQ", "IFNE", "IFDEQ", "IFDNE" -> at++;
+        default -> {}
+      }
+    }
+    return List.of();
+  }
+
+  /** The option of {@code SET} that counts time like this command. */
+  private static String unit(String command) {
+    return (command.startsWith("P") ? "PX" : "EX") + (command.endsWith("AT") ? "AT" : "");
+  }
+
+  private long deadline(String unit, Bytes word) {
+    long most = Long.MAX_VALUE / 2000;
+    long millis =
+        unit.startsWith("P") ? number(word) : 1000 * Math.clamp(number(word), -most, most);
+    return deadline(unit.endsWith("AT") ? millis : System.currentTimeMillis() + millis);
+  }
+
+  private long deadline(long millis) {
+    hasHeld |= holds;
+    return holds ? ExpiryHold.held(millis) : Math.max(1, millis);
+  }
+
+  private void add(long database, List<Bytes> words) {
+    try {
+      var _ = stored(database, words.get(Math.min(1, words.size() - 1)));
+      Step step = step((int) database, words);
+      if (!(step instanceof Step.Call(_, boolean changes)) || changes) {
+        target.add(step);
+      }
+    } catch (CommandException e) {
+      throw unsupported(words, String.valueOf(e.getMessage()));
+    }
+  }
+
+  private static ImportException unsupported(List<Bytes> words, String why) {
+    return new ImportException(
+        "cannot replay the command %s: %s. Import a snapshot from after it (BGSAVE or BGREWRITEAOF)"
+            .formatted(
+                words.stream().limit(2).map(Bytes::toString).collect(Collectors.joining(" ")),
+                why));
+  }
+
+  private static Key stored(long database, Bytes name) {
+    if (database < 0 || database >= Database.COUNT) {
+      throw new ImportException(
+          "key '%s' is in database %d, but memdi has only 0 to 15: MOVE it"
+              .formatted(name, database));
+    }
+    Key key = Database.key((int) database, name);
+    if (Database.of(key) != database) {
+      throw new ImportException(
+          "key '%s' starts with bytes that memdi reserves: rename it".formatted(name));
+    }
+    return key;
+  }
+
+  /** The node sets the time and the seed. */
+  static Step step(int database, List<Bytes> words) {
+    return ScriptCommand.of(words)
+        .<Step>map(script -> script.step(words, new CommandContext.InShard(database, 0, 0)))
+        .orElseGet(() -> DataCommands.step(words, database, 0, 0));
+  }
+
+  /** The words of a command, from bytes, texts, numbers and lists of these. */
+  static List<Bytes> words(Object... parts) {
+    List<Bytes> words = new ArrayList<>();
+    for (Object part : parts) {
+      for (Object word : part instanceof List<?> list ? list : List.of(part)) {
+        words.add(word instanceof Bytes bytes ? bytes : Bytes.utf8(word.toString()));
+      }
+    }
+    return words;
+  }
+
+  /** Returns the number of words if the option is not among them. */
+  private static int indexOf(String option, List<Bytes> words, int from) {
+    return IntStream.range(from, words.size())
+        .filter(at -> upper(words.get(at)).equals(option))
+        .findFirst()
+        .orElse(words.size());
+  }
+
+  private static String upper(Bytes word) {
+    return word.utf8().toUpperCase(Locale.ROOT);
+  }
+
+  private static long number(Bytes word) {
+    try {
+      return Long.parseLong(word.utf8());
+    } catch (NumberFormatException e) {
+      throw new ImportException("a command has '%s' in place of a number".formatted(word));
+    }
+  }
+}

@@ -1,0 +1,122 @@
+package dev.memdi.cli.migration;
+
+import dev.memdi.api.Keyspace;
+import dev.memdi.cli.backup.BackupWriter;
+import dev.memdi.cli.client.ClusterCa;
+import dev.memdi.cli.client.NodeSignIn;
+import dev.memdi.cli.client.NodeUrl;
+import dev.memdi.cli.client.NodesOption;
+import dev.memdi.cli.terminal.ProgressPrinter;
+import dev.memdi.config.DurableFile;
+import dev.memdi.rdb.RdbWriter;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code memdi export}: writes a keyspace into an RDB file. */
+@Command(
+    name = "export",
+    description = {
+      "Writes the keys and functions of a keyspace into an RDB file, which Redis loads. The cluster keeps serving. The file holds a keyspace with leaders at one point in time.",
+      "",
+      NodeSignIn.HELP + " An export takes the role operator.",
+      "",
+      ClusterCa.HELP
+    },
+    footer = {
+      "",
+      "Exit codes: 0 the file is complete, 1 there is none, 2 the command line is wrong.",
+      "",
+      "  memdi export dump.rdb"
+    },
+    mixinStandardHelpOptions = true,
+    sortOptions = false)
+public final class ExportCommand implements Callable<Integer> {
+  @Spec private CommandSpec spec;
+
+  @Mixin private NodesOption at = new NodesOption();
+
+  @Option(
+      names = "--keyspace",
+      paramLabel = "NAME",
+      description = "The keyspace to export (default: default).")
+  private String keyspace = Keyspace.DEFAULT;
+
+  @Option(names = "--overwrite", description = "Replace FILE if it exists.")
+  private boolean overwrite;
+
+  @Option(names = "--valkey", description = "Write TTLs of fields for Valkey 9, not for Redis 7.4.")
+  private boolean valkey;
+
+  @Parameters(paramLabel = "FILE", description = "The RDB file. It appears when it is complete.")
+  private Path file = Path.of("");
+
+  private long keys;
+  private int version;
+
+  @Override
+  public Integer call() {
+    NodesOption.Nodes nodes = at.nodes();
+    ProgressPrinter progress = new ProgressPrinter(spec.commandLine().getErr());
+    try {
+      Path whole = BackupWriter.target(file);
+      if (Files.exists(whole) && !overwrite) {
+        throw new IOException(file + " exists; choose another name, or add --overwrite");
+      }
+      Path directory = whole.resolveSibling("");
+      if (!Files.isDirectory(directory)) {
+        throw new IOException(file + " is in a directory that does not exist");
+      }
+      RemoteKeyspace source = RemoteKeyspace.find(nodes.client(), keyspace);
+      Path partial = Files.createTempFile(directory, "." + whole.getFileName() + ".", ".partial");
+      partial.toFile().deleteOnExit(); // if the process is stopped
+      try {
+        source.retry(() -> write(source, partial, progress));
+        Files.move(partial, whole, StandardCopyOption.ATOMIC_MOVE);
+      } finally {
+        Files.deleteIfExists(partial);
+      }
+      DurableFile.forceName(whole);
+      String server =
+          switch (version) {
+            case 9 -> "Redis 6";
+            case 10, 11 -> version == 10 ? "Redis 7.0" : "Redis 7.2";
+            default -> valkey ? "Valkey 9" : "Redis 7.4";
+          };
+      spec.commandLine()
+          .getOut()
+          .printf(
+              "%s: %s, %s, for %s or later%n",
+              file, ProgressPrinter.keys(keys), ProgressPrinter.bytes(Files.size(whole)), server)
+          .flush();
+      return ExitCode.OK;
+    } catch (IOException | ImportException e) {
+      progress.print("memdi: nothing was exported from " + nodes + ": " + NodeUrl.reason(e));
+      return ExitCode.SOFTWARE;
+    }
+  }
+
+  private void write(RemoteKeyspace source, Path partial, ProgressPrinter progress)
+      throws IOException {
+    keys = 0;
+    try (RdbWriter out = new RdbWriter(partial, valkey)) {
+      CopyTranslator translator = new CopyTranslator(out);
+      source.read((_, millis, entry, part) -> {
+        if (translator.add(millis, entry, part) && ++keys % 1024 == 0) {
+          progress.update("exporting: " + ProgressPrinter.keys(keys));
+        }
+      });
+      translator.endKey();
+      version = out.finish();
+    }
+  }
+}

@@ -1,0 +1,84 @@
+package dev.memdi.cli.migration;
+
+import dev.memdi.api.CollectionType;
+import dev.memdi.api.Element;
+import dev.memdi.api.Result;
+import dev.memdi.api.codec.ByteReader;
+import dev.memdi.api.codec.CollectionPart;
+import dev.memdi.api.codec.CopyStream;
+import dev.memdi.api.codec.MalformedBytesException;
+import dev.memdi.cli.client.ClusterCommand;
+import dev.memdi.cli.client.NodeClient;
+import dev.memdi.cli.client.NodeUrl;
+import dev.memdi.cli.client.Retry;
+import dev.memdi.json.KeyspacesJson;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Duration;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** A keyspace of a cluster, whose keys are read from the copy that backups use. */
+record RemoteKeyspace(NodeClient node, KeyspacesJson.Entry entry) {
+  private static final Retry RETRY = new Retry(Duration.ofMinutes(1));
+
+  /** Receives a string or a part of a collection. Its TTLs count from about {@code millis}. */
+  interface Visitor {
+    void visit(int shard, long millis, Result.Entry entry, @Nullable CollectionPart part)
+        throws IOException;
+  }
+
+  static RemoteKeyspace find(NodeClient node, String name) throws IOException {
+    node.useAllDatabases();
+    return node.get(KeyspacesJson.ROUTE + "?timeout=15s", KeyspacesJson.class).keyspaces().stream()
+        .filter(it -> it.keyspace().equals(name))
+        .map(it -> new RemoteKeyspace(node, it))
+        .findFirst()
+        .orElseThrow(() ->
+            new ImportException(
+                "there is no keyspace %s: create it with memdi keyspace create".formatted(name)));
+  }
+
+  String query() {
+    return ClusterCommand.query(Map.of("keyspace", entry.keyspace()));
+  }
+
+  /** Repeats an attempt while the cluster may only be changing its leaders. */
+  void retry(Retry.Attempt attempt) {
+    try {
+      RETRY.run(attempt);
+    } catch (IOException | InterruptedException e) {
+      throw new ImportException("%s: %s".formatted(node.reached(), NodeUrl.reason(e)));
+    }
+  }
+
+  /** Reads all keys: from one point in time if the keyspace has leaders. */
+  void read(Visitor visitor) throws IOException {
+    int count = entry.isLeaderless() ? 1 : entry.shards();
+    for (int first = 0; first < entry.shards(); first += count) {
+      String ofOne = "/cluster/shards/%d/copy?timeout=15s".formatted(entry.firstShard() + first);
+      try (InputStream in = node.stream(entry.isLeaderless() ? ofOne : "/cluster/copy" + query())) {
+        for (int shard = first; shard < first + count; shard++) {
+          CopyStream.Decoder parts = new CopyStream.Decoder(in);
+          long millis = ((CopyStream.Head) parts.next()).madeAtMillis();
+          while (parts.next() instanceof CopyStream.Page(var entries, boolean collections)) {
+            for (Result.Entry it : entries) {
+              visitor.visit(shard, millis, it, collections ? CollectionPart.of(it.value()) : null);
+            }
+          }
+        }
+      } catch (MalformedBytesException e) {
+        throw new IOException(e.getMessage(), e);
+      }
+    }
+  }
+
+  /** Whether the elements are the milliseconds that fields have left. */
+  static boolean hasFieldTtls(CollectionPart part) {
+    return part.type() == CollectionType.HASH && part.part() == 1;
+  }
+
+  static long millisLeft(Element field) {
+    return new ByteReader(field.value()).takeLong();
+  }
+}

@@ -1,0 +1,145 @@
+package dev.memdi.cli.migration;
+
+import dev.memdi.api.Bytes;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.SocketException;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Reads version 2 of the Redis protocol, and the RDB files within it. Not thread-safe. */
+final class RespInput extends InputStream {
+  private static final int LONGEST_LINE = 64 << 10;
+  private static final int LONGEST_WORD = 512 << 20;
+
+  /** An error reply. */
+  static final class ErrorReply extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    ErrorReply(String line) {
+      super(line);
+    }
+  }
+
+  /** Fills a buffer like {@link InputStream#read(byte[])}. */
+  interface Source {
+    int read(byte[] buffer) throws IOException;
+  }
+
+  private final Source source;
+  private final byte[] buffer = new byte[64 << 10];
+  private int from;
+  private int to;
+  private long before; // the bytes before those in the buffer
+
+  RespInput(Source source) {
+    this.source = source;
+  }
+
+  long position() {
+    return before + from;
+  }
+
+  /** Returns the next byte without taking it, or -1 at the end. */
+  int peek() throws IOException {
+    if (from == to) {
+      before += to;
+      from = 0;
+      to = 0;
+      to = Math.max(0, source.read(buffer));
+    }
+    return from == to ? -1 : buffer[from] & 0xFF;
+  }
+
+  @Override
+  public int read() throws IOException {
+    return peek() < 0 ? -1 : buffer[from++] & 0xFF;
+  }
+
+  @Override
+  public int read(byte[] into, int offset, int length) throws IOException {
+    if (length > 0 && peek() < 0) {
+      return -1;
+    }
+    int count = Math.min(length, to - from);
+    System.arraycopy(buffer, from, into, offset, count);
+    from += count;
+    return count;
+  }
+
+  /** Skips empty lines, which Redis sends while it prepares a snapshot. */
+  String line() throws IOException {
+    StringBuilder line = new StringBuilder();
+    for (int next = read(); next != '\n' || line.isEmpty(); next = read()) {
+      if (next < 0) {
+        throw new EOFException("it ends in the middle of a line");
+      } else if (line.length() == LONGEST_LINE) {
+        throw new IOException("a line has no end");
+      } else if (next != '\r' && next != '\n') {
+        line.append((char) next);
+      }
+    }
+    if (line.charAt(0) == '-') {
+      throw new ErrorReply(line.substring(1));
+    }
+    return line.toString();
+  }
+
+  List<Bytes> command() throws IOException {
+    List<Bytes> words = new ArrayList<>();
+    try {
+      for (long left = number('*', line(), 1, Integer.MAX_VALUE); left > 0; left--) {
+        words.add(bulk(line()));
+      }
+      return words;
+    } catch (EOFException | SocketException e) {
+      throw e;
+    } catch (IOException e) {
+      throw new IOException(
+          e.getMessage()
+              + (words.size() < 2
+                  ? ""
+                  : ", in %s of key '%s'".formatted(words.get(0), words.get(1))),
+          e);
+    }
+  }
+
+  /** The strings and numbers of a reply, without its nesting and its nulls. */
+  List<Bytes> reply() throws IOException {
+    List<Bytes> all = new ArrayList<>();
+    for (long left = 1; left > 0; left--) {
+      String line = line();
+      if (line.charAt(0) == '*') {
+        left += Math.max(0, number('*', line, -1, Integer.MAX_VALUE));
+      } else if (!line.equals("$-1")) {
+        all.add(line.charAt(0) == '$' ? bulk(line) : Bytes.utf8(line.substring(1)));
+      }
+    }
+    return all;
+  }
+
+  private Bytes bulk(String head) throws IOException {
+    byte[] bytes = readNBytes((int) number('$', head, 0, LONGEST_WORD)); // grows as they arrive
+    int first = read();
+    int second = read();
+    if (second < 0) {
+      throw new EOFException("it ends in the middle of a string");
+    } else if (first != '\r' || second != '\n') {
+      throw new IOException("a string has another length than announced");
+    }
+    return Bytes.wrap(bytes);
+  }
+
+  private static long number(char kind, String line, long least, long most) throws IOException {
+    try {
+      long number = Long.parseLong(line, 1, line.length(), 10);
+      if (line.charAt(0) == kind && number >= least && number <= most) {
+        return number;
+      }
+    } catch (NumberFormatException e) {
+      // the same message
+    }
+    throw new IOException("expected %s and a length, not '%s'".formatted(kind, Bytes.utf8(line)));
+  }
+}

@@ -1,0 +1,109 @@
+package dev.memdi.edge.http.data;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.ClusterView;
+import dev.memdi.api.CommandCall;
+import dev.memdi.api.Database;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Step;
+import dev.memdi.api.codec.ByteReader;
+import dev.memdi.api.codec.ByteWriter;
+import dev.memdi.api.codec.MalformedBytesException;
+import dev.memdi.api.codec.OperationCodec;
+import dev.memdi.api.codec.OutcomeCodec;
+import dev.memdi.command.CommandContext;
+import dev.memdi.command.CommandException;
+import dev.memdi.command.registry.DataCommands;
+import dev.memdi.command.registry.ScriptCommand;
+import dev.memdi.edge.http.route.Problem;
+import dev.memdi.edge.http.route.ProblemType;
+import dev.memdi.edge.http.route.Rejection;
+import dev.memdi.edge.http.route.RequestContext;
+import dev.memdi.edge.http.route.Responses;
+import dev.memdi.edge.http.route.Route;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ThreadLocalRandom;
+import org.apache.pekko.http.javadsl.model.HttpMethods;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+
+/**
+ * {@code POST /import}: executes the writes of {@code memdi import} at the same time. The body is a
+ * series of encoded {@link Operation.Steps}, and the response has the {@link Outcome} of each.
+ */
+public final class ImportRoute {
+  private ImportRoute() {}
+
+  public static Route route() {
+    return Route.write(HttpMethods.POST, "/import", ImportRoute::answer);
+  }
+
+  private static CompletionStage<HttpResponse> answer(RequestContext context) {
+    RequestContext.Sending sending = context.sending();
+    if (sending.router().keyspace().isLeaderless()
+        || sending.router().level() < ClusterView.Node.TRANSACTIONS) {
+      throw new Rejection(
+          Problem.of(
+              ProblemType.IMPOSSIBLE,
+              "an import needs a keyspace with leaders, and no node of an earlier version"));
+    }
+    return context
+        .body()
+        .read("the body", context.limits().sessionPendingBytes())
+        .thenComposeAsync(
+            body -> execute(sending, writes(body, sending.router().shards())),
+            context.backend().executor());
+  }
+
+  private static List<Operation> writes(Bytes body, int most) {
+    List<Operation> writes = new ArrayList<>();
+    long now = System.currentTimeMillis();
+    try {
+      for (ByteReader in = new ByteReader(body); in.remaining() > 0; ) {
+        if (writes.size() == most
+            || !(OperationCodec.read(in) instanceof Operation.Steps(var checks, var steps))) {
+          throw Rejection.invalid("the body may only have steps, once for each shard");
+        }
+        writes.add(
+            new Operation.Steps(checks, steps.stream().map(it -> rebuilt(it, now)).toList()));
+      }
+    } catch (MalformedBytesException | CommandException | IllegalArgumentException e) {
+      throw Rejection.invalid("the body has no writes of an import: " + e.getMessage());
+    }
+    return writes;
+  }
+
+  /** A client may not choose the keys, the time, the seed or the level of a command. */
+  private static Step rebuilt(Step step, long now) {
+    long seed = ThreadLocalRandom.current().nextLong();
+    return switch (step) {
+      case Step.Make _, Step.Look _ -> step;
+      case Step.Call(CommandCall call, _) ->
+          DataCommands.step(call.words(), call.database(), now, seed);
+      case Step.Script script
+          when script.database() < Database.COUNT && !script.words().isEmpty() ->
+          ScriptCommand.of(script.words())
+              .orElseThrow(CommandException::syntax)
+              .step(script.words(), new CommandContext.InShard(script.database(), now, seed));
+      default -> throw Rejection.invalid("an import has no such step");
+    };
+  }
+
+  private static CompletionStage<HttpResponse> execute(
+      RequestContext.Sending sending, List<Operation> writes) {
+    List<CompletableFuture<Outcome>> outcomes = new ArrayList<>();
+    for (Operation write : writes) {
+      outcomes.add(new CompletableFuture<>());
+      sending.router().submit(sending.request(write), outcomes.getLast()::complete);
+    }
+    return CompletableFuture.allOf(outcomes.toArray(CompletableFuture[]::new))
+        .thenApply(_ -> {
+          ByteWriter out = new ByteWriter();
+          outcomes.forEach(outcome -> OutcomeCodec.write(outcome.join(), out));
+          return Responses.bytes(out.toBytes());
+        });
+  }
+}

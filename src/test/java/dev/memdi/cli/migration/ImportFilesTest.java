@@ -1,0 +1,270 @@
+package dev.memdi.cli.migration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.HttpServer;
+import dev.memdi.access.FixedAccess;
+import dev.memdi.api.Bytes;
+import dev.memdi.cli.admin.Ended;
+import dev.memdi.cli.admin.HttpOf;
+import dev.memdi.cli.backup.RestoreCommand;
+import dev.memdi.edge.resp.RawRespClient;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@Timeout(120)
+@Tag("cluster")
+class ImportFilesTest {
+  private static final long LATER = 4_000_000_000_123L;
+
+  private static ServedCluster cluster;
+  private static RawRespClient memdi;
+
+  @TempDir Path directory;
+
+  @BeforeAll
+  static void start() throws Exception {
+    cluster =
+        new ServedCluster(
+            1,
+            "memdi.limits.value = 1KiB\nmemdi.keyspaces = [{name = default}, {name = other, shards = 1}]");
+    memdi = cluster.resp;
+  }
+
+  @AfterAll
+  static void stop() {
+    cluster.close();
+  }
+
+  @BeforeEach
+  void empty() {
+    assertThat(
+            List.of(
+                memdi.call("SELECT", "0"), memdi.call("FLUSHALL"), memdi.call("FUNCTION", "FLUSH")))
+        .containsOnly("+OK");
+  }
+
+  private static String encoded(String commands) {
+    StringBuilder text = new StringBuilder();
+    for (String line : commands.split("[;\n]\\s*", 0)) {
+      String[] words = line.split(" ", -1);
+      text.append("*" + words.length + "\r\n");
+      Stream.of(words).forEach(word -> text.append("$" + word.length() + "\r\n" + word + "\r\n"));
+    }
+    return text.toString();
+  }
+
+  private Path aof(String commands) throws IOException {
+    return Files.writeString(directory.resolve("appendonly.aof"), encoded(commands));
+  }
+
+  private static Ended imported(Object... arguments) {
+    Ended ended = cluster.run(new ImportCommand(), arguments);
+    assertThat(ended.code()).as(ended.err()).isZero();
+    return ended;
+  }
+
+  private static String refused(Object... arguments) {
+    Ended ended = cluster.run(new ImportCommand(), arguments);
+    assertThat(ended.code()).as(ended.err()).isOne();
+    return ended.err();
+  }
+
+  @Test
+  void keysExpireOnlyAfterTheLastCommand() throws IOException {
+    imported(
+        aof(
+            """
+            SET renewed v PXAT 1000; PEXPIREAT renewed %d
+            SET counter 1 PXAT 1000; INCR counter
+            SET moved v PXAT 1000; RENAME moved kept; PERSIST kept
+            HSETEX h PXAT 1000 FIELDS 3 a 1 b 2 c 3; HPERSIST h FIELDS 1 a; HPEXPIREAT h %<d FIELDS 1 b
+            HSETEX h KEEPTTL FIELDS 1 b 5\
+            """
+                .formatted(LATER)));
+
+    assertThat(ServerContents.of(memdi).values().keySet())
+        .containsExactly("0/h", "0/kept", "0/renewed");
+    assertThat(memdi.call("HMGET", "h", "a", "b")).contains("1", "5");
+    ServerContents contents = ServerContents.of(memdi);
+    contents.assertSameAs(
+        new ServerContents(contents.values(), Map.of("0/renewed", LATER, "0/h/b", LATER)));
+    assertThat(memdi.call("HLEN", "h")).isEqualTo(":2");
+  }
+
+  @Test
+  void manifestIsReplayedInOrderWithoutItsTornTransaction() throws IOException {
+    assertThat(memdi.call("RPUSH", "list", "base")).isEqualTo(":1");
+    assertThat(cluster.run(new ExportCommand(), directory.resolve("a b.rdb")).code()).isZero();
+    Files.writeString(
+        directory.resolve("1.aof"),
+        "#TS:1\r\n"
+            + encoded(
+                """
+                SELECT 3; SET gone v; FLUSHDB; SET list other; SELECT 0
+                MULTI; RPUSH list one; LMOVE list b LEFT LEFT; MSET x 1 y 2; EXEC
+                XADD s KEEPREF MAXLEN = 5 1 acked v; XADD s 2-0 f v; XDELEX s KEEPREF IDS 1 2-0
+                EVAL return(redis.call('incr','x')) 0\
+                """));
+    Files.writeString(
+        directory.resolve("2.aof"), encoded("RPUSH list two; MULTI; DEL list") + "*1\r\n$4\r\nEX");
+    Files.writeString(
+        directory.resolve("a.manifest"),
+        """
+        file old.aof seq 1 type h
+        file 1.aof seq 1 type i
+        file 2.aof seq 2 type i
+        file "a b.rdb" seq 2 type b
+        """);
+
+    assertThat(imported("--replace", directory).err()).contains("2.aof ends in the middle");
+
+    assertThat(ServerContents.of(memdi).values().keySet())
+        .containsExactly("0/b", "0/list", "0/s", "0/x", "0/y", "3/list");
+    assertThat(memdi.call("LRANGE", "list", "0", "-1"))
+        .matches(".*one.*two.*")
+        .doesNotContain("base");
+    assertThat(List.of(memdi.call("INCR", "x"), memdi.call("XLEN", "s")))
+        .containsExactly(":3", ":1");
+  }
+
+  @Test
+  void failedImportIsRunAgainUnlessOthersHaveWritten() throws IOException {
+    String start = "INCR n; SELECT 2; SETRANGE big 1000 x";
+    Path file = aof(start + "; APPEND big " + "x".repeat(100));
+    assertThat(refused(file)).contains("APPEND of key 'big' in database 2", "over the limit");
+
+    assertThat(imported(aof(start)).err()).contains("of an unfinished import");
+    assertThat(memdi.call("INCR", "n")).isEqualTo(":2");
+    assertThat(refused(file)).contains("has 2 keys already");
+
+    assertThat(refused("--replace", aof("SET a v; INCR a"))).contains("INCR of key 'a'");
+    assertThat(memdi.call("SET", "mine", "v")).isEqualTo("+OK");
+    assertThat(refused(file)).contains("--replace");
+    assertThat(memdi.call("EXISTS", "mine")).isEqualTo(":1");
+  }
+
+  @Test
+  void writeWhoseAnswerIsLostIsAppliedOnce() throws IOException {
+    AtomicInteger posts = new AtomicInteger();
+    HttpServer proxy = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    proxy.createContext(
+        "/",
+        exchange -> {
+          byte[] body = exchange.getRequestBody().readAllBytes();
+          var node =
+              URI.create(cluster.urls.getFirst() + exchange.getRequestURI())
+                  .toURL()
+                  .openConnection();
+          node.setRequestProperty("Memdi-Databases", "all");
+          if (body.length > 0) {
+            node.setDoOutput(true);
+            node.getOutputStream().write(body);
+          }
+          byte[] answer = node.getInputStream().readAllBytes();
+          if (!Bytes.wrap(body).utf8().contains("INCR") || posts.incrementAndGet() % 2 == 0) {
+            exchange.sendResponseHeaders(200, answer.length);
+            exchange.getResponseBody().write(answer);
+          }
+          exchange.close();
+        });
+    proxy.start();
+    try {
+      imported(
+          "--at",
+          "http://127.0.0.1:" + proxy.getAddress().getPort(),
+          aof("INCR a; INCR b; FLUSHDB; INCR a; INCR b; RENAME b c"));
+      assertThat(List.of(memdi.call("INCR", "a"), memdi.call("INCR", "c"))).containsOnly(":2");
+      imported(
+          "--replace",
+          "--at",
+          "http://127.0.0.1:" + proxy.getAddress().getPort(),
+          aof("INCR a; INCR b"));
+      assertThat(List.of(memdi.call("INCR", "a"), memdi.call("INCR", "b"))).containsOnly(":2");
+    } finally {
+      proxy.stop(0);
+    }
+    assertThat(posts).hasValue(6);
+  }
+
+  @Test
+  void exportIsAddedToExistingKeysOrToAnotherKeyspace() throws IOException {
+    imported(aof("SET s v PXAT %d; ZADD z -1.5 m; SELECT 9; SADD t m".formatted(LATER)));
+    Path file = directory.resolve("dump.rdb");
+    assertThat(cluster.run(new ExportCommand(), file).out()).contains("3 keys", "for Redis 6");
+    assertThat(cluster.run(new ExportCommand(), file).err()).contains("--overwrite");
+    assertThat(cluster.run(new RestoreCommand(), file).err()).contains("use memdi import");
+    assertThat(memdi.call("SET", "mine", "v")).isEqualTo("+OK");
+    ServerContents before = ServerContents.of(memdi);
+    assertThat(memdi.call("ZADD", "z", "1", "newer")).isEqualTo(":1");
+
+    imported("--into-existing", file);
+    ServerContents.of(memdi).assertSameAs(before);
+
+    imported("--keyspace", "other", file);
+    assertThat(cluster.run(new ExportCommand(), "--keyspace", "other", "--overwrite", file).out())
+        .contains("3 keys");
+    assertThat(refused("--keyspace", "none", file)).contains("there is no keyspace none");
+  }
+
+  @Test
+  void unusableSourceChangesNothing() throws IOException {
+    assertThat(memdi.call("SET", "mine", "v")).isEqualTo("+OK");
+    Path file = directory.resolve("appendonly.aof");
+
+    assertThat(imported("--check", aof("SET a v")).out())
+        .contains("readable; 0 keys and 1 command");
+    assertThat(refused("--into-existing", file)).contains("needs an RDB file");
+    assertThat(refused("--replace", aof("SET a v; JSON.SET doc . 1"))).contains("JSON.SET doc");
+    assertThat(refused("--replace", aof("SELECT 16; SET far v")))
+        .contains("key 'far' is in database 16");
+    assertThat(refused("--replace", aof("SET a"))).contains("lacks arguments");
+    Files.writeString(file, encoded("SET torn value; SET b v").replace("$5", "$3"));
+    assertThat(refused("--replace", file)).contains("damaged after byte 0", "SET of key 'torn'");
+    assertThat(refused("--replace", Files.writeString(file, "text")))
+        .contains("no RDB or append-only file");
+    assertThat(refused("--replace", Files.writeString(file, ""))).contains("is empty");
+    assertThat(refused("--replace", directory.resolve("none"))).contains("no such file");
+
+    assertThat(ServerContents.of(memdi).values()).containsOnlyKeys("0/mine");
+  }
+
+  @Test
+  void importNeedsTheRightsToWriteAndToOperate() throws Exception {
+    FixedAccess users =
+        new FixedAccess()
+            .with("shop", "s", "read,write default/", "status")
+            .with("mover", "s", "read,write default/", "status", "operate");
+    String url = HttpOf.url(cluster.kit.node(0), users);
+    Path file = aof("SET a v EX 7200; FUNCTION FLUSH");
+
+    assertThat(refused("--at", url.replace("//", "//shop:s@"), file)).contains("access denied");
+    assertThat(memdi.call("DBSIZE")).isEqualTo(":0");
+    imported("--at", url.replace("//", "//mover:s@"), file);
+    assertThat(memdi.call("DBSIZE")).isEqualTo(":1");
+  }
+
+  @Test
+  void wrongUrlIsRefusedWithoutShowingItsPassword() {
+    for (String rest :
+        List.of("hunter2@127.0.0.1:99999", "hunter2@127.0.0.1/3", "hunter2%@127.0.0.1")) {
+      Ended ended = cluster.run(new ImportCommand(), "redis://:" + rest);
+      assertThat(ended.code()).isEqualTo(2);
+      assertThat(ended.err()).doesNotContain("hunter2");
+    }
+  }
+}
