@@ -32,6 +32,9 @@ public interface Keys {
     return OptionalLong.empty();
   }
 
+  /** Sets what {@link #use} tells of a key that this command writes, if it is recorded. */
+  default void setUse(Key key, boolean frequency, long amount) {}
+
   /** A copy of the value; null if the key does not exist. */
   @Nullable Bytes string(Key key);
 

@@ -184,6 +184,11 @@ final class CommandKeys implements Keys {
   }
 
   @Override
+  public void setUse(Key key, boolean frequency, long amount) {
+    transaction().setUse(key, frequency, amount);
+  }
+
+  @Override
   public long shardTime() {
     return fieldTime;
   }

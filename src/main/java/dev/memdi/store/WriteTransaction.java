@@ -43,6 +43,7 @@ final class WriteTransaction {
 
   private final KeyAccesses accesses = new KeyAccesses();
   private final Set<Key> used = new LinkedHashSet<>(); // only while accesses are recorded
+  private final List<Runnable> givenUses = new ArrayList<>(); // they override this write's access
   private WriteBounds bounds = WriteBounds.WIDEST;
   private long index;
   private long stamp;
@@ -184,6 +185,14 @@ final class WriteTransaction {
     }
     used.forEach(key -> accesses.touch(key, stamp));
     used.clear();
+    givenUses.forEach(Runnable::run);
+    givenUses.clear();
+  }
+
+  void setUse(Key key, boolean frequency, long amount) {
+    if (accesses.isOn()) {
+      givenUses.add(() -> accesses.setUse(key, frequency, amount, stamp));
+    }
   }
 
   /** Returns the previous value. */

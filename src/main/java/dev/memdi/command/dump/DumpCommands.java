@@ -84,6 +84,7 @@ public final class DumpCommands {
     boolean replaces = false;
     boolean isAbsolute = false;
     String usage = ""; // IDLETIME and FREQ exclude each other
+    long amount = 0;
     for (int at = 4; at < in.size(); at++) {
       String option = in.option(at);
       switch (option) {
@@ -94,7 +95,8 @@ public final class DumpCommands {
             throw CommandException.syntax();
           }
           usage = option;
-          checkUsage(option, in.integer(++at));
+          amount = in.integer(++at);
+          checkUsage(option, amount);
         }
         default -> throw CommandException.syntax();
       }
@@ -116,6 +118,9 @@ public final class DumpCommands {
     if (expires) {
       Step retime = new Step.Retime(key, Optional.of(ttl.left()), Step.When.ALWAYS);
       var _ = keys.run(ttl.exactly(retime, in));
+    }
+    if (!usage.isEmpty() && keys.exists(key)) {
+      keys.setUse(key, usage.equals("FREQ"), amount);
     }
     return ReplyValue.OK;
   }

@@ -33,6 +33,9 @@ public final class KeyAccesses {
   private static final int MOST_COUNT = (1 << COUNT_BITS) - 1;
   private static final int MINUTES = (1 << (Integer.SIZE - COUNT_BITS)) - 1;
 
+  /** Far less than the 248 days after which the time in an entry wraps around. */
+  private static final long MOST_GIVEN_IDLE_SECONDS = 100 * 86_400;
+
   /** The frequency of a new key, as in Redis. So it is not evicted before it can be read. */
   private static final int NEW = 5;
 
@@ -152,6 +155,20 @@ public final class KeyAccesses {
     }
   }
 
+  /** See {@link dev.memdi.command.Keys#setUse}. */
+  public void setUse(Key key, boolean frequency, long amount, long now) {
+    Entries known = entries;
+    if (known != null && known.lfu == frequency) {
+      int use =
+          frequency
+              ? (minute(now) << COUNT_BITS) | countOf((int) amount)
+              : (int) ((now - 1000 * Math.min(amount, MOST_GIVEN_IDLE_SECONDS)) / TICK_MILLIS);
+      int hash = hash(key);
+      known.all.setOpaque(
+          known.place(hash, now), ((long) hash << 32) | Integer.toUnsignedLong(use));
+    }
+  }
+
   /** The key was removed. */
   public void forget(Key key) {
     Entries known = entries;
@@ -192,7 +209,12 @@ public final class KeyAccesses {
     if (idle == 0 || idle == MINUTES) { // a write's stamp may be earlier than the last read
       return count;
     }
-    int steps = frequency(count) - idle - NEW;
+    return countOf(frequency(count) - idle);
+  }
+
+  /** The least count with that frequency. */
+  private static int countOf(int frequency) {
+    int steps = frequency - NEW;
     return steps <= 0 ? Math.max(0, NEW + steps) : NEW + steps * (5 * steps - 4);
   }
 

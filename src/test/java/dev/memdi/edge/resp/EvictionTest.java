@@ -210,6 +210,24 @@ class EvictionTest {
   }
 
   @Test
+  void restoreSetsTheUseOfItsKey() {
+    configure("allkeys-lfu", 0);
+    client.call("SET", "moved", "v");
+    String payload = client.exactly(List.of("DUMP", "moved")).text();
+    checkRestoredUse(payload, "FREQ", "100", ":(99|100)");
+    configure("allkeys-lru", 0);
+    checkRestoredUse(payload, "IDLETIME", "50000", ":500\\d\\d");
+  }
+
+  /** A shard starts to record a little after the policy has changed. */
+  private void checkRestoredUse(String payload, String option, String amount, String reply) {
+    Await.that("it is recorded", () -> client.call("OBJECT", option, "moved").startsWith(":"));
+    assertThat(client.exactly(List.of("RESTORE", "moved", "0", payload, "REPLACE", option, amount)))
+        .hasToString("+OK");
+    assertThat(client.call("OBJECT", option, "moved")).matches(reply);
+  }
+
+  @Test
   void invalidValueChangesNothing() {
     configure("noeviction", 0);
     assertThat(client.call("CONFIG", "SET", "maxmemory", "1mb", "maxmemory-policy", "lru"))
