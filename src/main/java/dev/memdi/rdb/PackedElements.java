@@ -107,7 +107,7 @@ final class PackedElements {
     } else if (first < 0xc0) {
       readText(first & 0x3f);
     } else if (first < 0xe0) {
-      number = (first << Byte.SIZE | in.next()) << 19 >> 19; // 13 bits with a sign
+      number = (((long) first << Byte.SIZE) | in.next()) << 51 >> 51; // 13 bits with a sign
     } else if (first < 0xf0) {
       readText((first & 0x0f) << Byte.SIZE | in.next());
     } else if (first == 0xf0) {

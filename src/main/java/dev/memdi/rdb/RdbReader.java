@@ -139,6 +139,8 @@ public final class RdbReader {
     }
     version = Integer.parseInt(header.substring(HEADER_BYTES - 3));
     for (int code = in.next(); code != Codes.END; code = in.next()) {
+      // A damaged version must not turn the checksum off. No file without one has aux fields.
+      BadData.check(version >= FIRST_WITH_CHECKSUM || code != Codes.AUX, "the version is wrong");
       record(code);
     }
     long actual = checksum.getValue();

@@ -112,7 +112,7 @@ final class StreamWriter {
 
   private void consumer(Piece.Consumer next) throws IOException {
     endPending();
-    if (!next.name().equals(consumer)) {
+    if (!Objects.equals(next.name(), consumer)) {
       consumer = next.name();
       Objects.requireNonNull(consumers).add(1);
       groups.string(next.name());

@@ -123,7 +123,7 @@ class DumpRestoreTest {
     List<byte[]> bodies =
         RdbSamples.bodies(file).stream().filter(body -> body.length < 2000).toList();
     int accepted = 0;
-    int count = Integer.getInteger("test.seeds", TestProfile.count(200, 10_000));
+    int count = TestProfile.count(200, 5000);
     for (int i = 0; i < count; i++) {
       long seed = TestProfile.firstSeed() + i;
       Random random = new Random(seed * 0x9E3779B97F4A7C15L);

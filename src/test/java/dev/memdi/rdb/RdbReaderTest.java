@@ -97,7 +97,7 @@ class RdbReaderTest {
 
           @Override
           public void unsupported(RdbException why) {
-            messages.add(why.getMessage().replaceAll("offset \\d+", "offset N"));
+            messages.add(String.valueOf(why.getMessage()).replaceAll("offset \\d+", "offset N"));
           }
         });
 
@@ -145,6 +145,9 @@ class RdbReaderTest {
     int at = new String(file, StandardCharsets.ISO_8859_1).indexOf("hello");
     assertThatThrownBy(() -> read(Arrays.copyOf(file, at + 2), new Recording()))
         .hasMessageStartingWith("key 'text' of database 0, offset %d: the data ends", at + 2);
+    byte[] unchecked = file.clone();
+    unchecked[7] = '0'; // version 1
+    assertThatThrownBy(() -> read(unchecked, new Recording())).hasMessageContaining("version");
     file[at]++;
     assertThatThrownBy(() -> read(file, new Recording())).hasMessageContaining("checksum is wrong");
     assertThatThrownBy(() -> read(withHeader("VALKEY082", "18 016b"), new Recording()))

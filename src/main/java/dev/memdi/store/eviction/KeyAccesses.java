@@ -43,7 +43,7 @@ public final class KeyAccesses {
   private record Entries(AtomicLongArray all, boolean lfu, long since, int most) {
     /** The entry with that hash; else a free one of its bucket, or the least used. */
     int place(int hash, long now) {
-      int first = (int) (Integer.toUnsignedLong(hash) * (all.length() / BUCKET) >>> 32) * BUCKET;
+      int first = (int) ((Integer.toUnsignedLong(hash) * (all.length() / BUCKET)) >>> 32) * BUCKET;
       for (int at = first; at < first + BUCKET; at++) {
         if (hashOf(all.getOpaque(at)) == hash) {
           return at;
