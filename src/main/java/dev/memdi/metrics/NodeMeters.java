@@ -1,6 +1,6 @@
 package dev.memdi.metrics;
 
-import dev.memdi.admin.NodeStatistics;
+import dev.memdi.statistics.NodeStatistics;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.snapshots.ClassicHistogramBuckets;

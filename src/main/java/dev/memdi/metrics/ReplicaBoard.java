@@ -91,7 +91,9 @@ final class ReplicaBoard implements StoreListener {
   private volatile long bytes;
   private volatile TtlCounts ttls = new TtlCounts();
   private final LongAdder expired; // of the node
-  private long expiredBefore; // in the store, before its latest entry
+  private final LongAdder evicted;
+  private long expiredBefore; // in the store, before its latest entries
+  private long evictedBefore;
   private final DataMemory.Share memory;
   private final LogHealth log;
   private volatile @Nullable KeyspaceUse use;
@@ -99,7 +101,8 @@ final class ReplicaBoard implements StoreListener {
   private final LeaderReports reports;
   private final SnapshotTransfers copies;
 
-  ReplicaBoard(int shard, DataMemory memory, Clock clock, LongAdder expired) {
+  ReplicaBoard(int shard, DataMemory memory, Clock clock, LongAdder expired, LongAdder evicted) {
+    this.evicted = evicted;
     this.expired = expired;
     this.shard = shard;
     this.clock = clock;
@@ -208,6 +211,7 @@ final class ReplicaBoard implements StoreListener {
   @Override
   public void applying(StateMachine state) {
     expiredBefore = state.expired();
+    evictedBefore = state.evictedKeys();
     if (losses.get().asks()) {
       losses.updateAndGet(ledger -> ledger.after(state.appliedIndex(), state::isSettled));
     }
@@ -215,10 +219,10 @@ final class ReplicaBoard implements StoreListener {
 
   @Override
   public void applied(long firstIndex, long lastIndex, StateMachine state) {
-    if (state.expired() > expiredBefore
-        && firstIndex > startedWith
-        && role() == Status.Role.LEADER) {
+    boolean removed = state.expired() > expiredBefore || state.evictedKeys() > evictedBefore;
+    if (removed && firstIndex > startedWith && role() == Status.Role.LEADER) {
       expired.add(state.expired() - expiredBefore);
+      evicted.add(state.evictedKeys() - evictedBefore);
     }
     look(state);
   }

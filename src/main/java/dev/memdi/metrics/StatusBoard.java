@@ -2,7 +2,6 @@ package dev.memdi.metrics;
 
 import dev.memdi.admin.LeaderlessReport;
 import dev.memdi.admin.NodeReport;
-import dev.memdi.admin.NodeStatistics;
 import dev.memdi.admin.Readiness;
 import dev.memdi.api.Clock;
 import dev.memdi.api.ClusterView;
@@ -30,6 +29,7 @@ import dev.memdi.raft.environment.ReplicaListener;
 import dev.memdi.raft.environment.RequestCounter;
 import dev.memdi.routing.ClusterLimits;
 import dev.memdi.routing.Latencies;
+import dev.memdi.statistics.NodeStatistics;
 import dev.memdi.store.StoreListener;
 import dev.memdi.store.capacity.DataMemory;
 import dev.memdi.store.capacity.KeyspaceUse;
@@ -67,6 +67,7 @@ public final class StatusBoard implements ReplicaListener, NodeReport, NodeStati
   private final LoadMeter load;
   private final LongAdder blockedClients = new LongAdder();
   private final LongAdder expired = new LongAdder();
+  private final LongAdder evicted = new LongAdder();
   private volatile @Nullable EngineMeters engines;
   private volatile boolean hasCatalog;
 
@@ -212,7 +213,7 @@ public final class StatusBoard implements ReplicaListener, NodeReport, NodeStati
   }
 
   private Shard shard(int number, Keyspace keyspace) {
-    ReplicaBoard replica = new ReplicaBoard(number, memory, clock, expired);
+    ReplicaBoard replica = new ReplicaBoard(number, memory, clock, expired, evicted);
     return new Shard(keyspace, replica, new ShardMeters(number, keyspace, replica, registry));
   }
 
@@ -241,7 +242,7 @@ public final class StatusBoard implements ReplicaListener, NodeReport, NodeStati
   private ReplicaBoard board(int shard) {
     Shard found = shard(shard);
     return found == null
-        ? new ReplicaBoard(shard, new DataMemory(0), clock, expired)
+        ? new ReplicaBoard(shard, new DataMemory(0), clock, expired, evicted)
         : found.replica();
   }
 
@@ -356,6 +357,11 @@ public final class StatusBoard implements ReplicaListener, NodeReport, NodeStati
   @Override
   public long expired() {
     return expired.sum();
+  }
+
+  @Override
+  public long evicted() {
+    return evicted.sum();
   }
 
   @Override

@@ -34,6 +34,7 @@ record PackageImports(String name, List<String> mayImport) {
           row(
               "edge.http",
               "api",
+              "statistics",
               "json",
               "access",
               "admin",
@@ -45,6 +46,7 @@ record PackageImports(String name, List<String> mayImport) {
           row(
               "edge.resp",
               "api",
+              "statistics",
               "access",
               "admin",
               "client.protocol",
@@ -68,6 +70,7 @@ record PackageImports(String name, List<String> mayImport) {
               "raft.core",
               "leaderless"),
           row("admin", "api", "access", "config", "cluster", "raft", "raft.core", "routing"),
+          row("statistics", "api", "routing"),
           row("pubsub", "api", "cluster"),
           row(
               "raft",
@@ -114,6 +117,7 @@ record PackageImports(String name, List<String> mayImport) {
           row("placement", "api", "catalog", "cluster", "placement.core", "routing"),
           row(
               "metrics",
+              "statistics",
               "admin",
               "api",
               "config",
@@ -147,6 +151,7 @@ record PackageImports(String name, List<String> mayImport) {
               "leaderless.core",
               "link",
               "metrics",
+              "statistics",
               "placement",
               "placement.core",
               "raft",

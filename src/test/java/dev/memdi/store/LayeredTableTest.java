@@ -328,8 +328,12 @@ class LayeredTableTest {
     SortedMap<String, String> rows = goldenRows();
     rows.replaceAll((key, row) -> key.startsWith("02") ? "000076" : row);
     assertThat(engine.image()).isEqualTo(Map.of(GOLDEN_STORE, rows));
-    assertThat(TwinShards.chunks(shard.capture(1000).forDisk()))
-        .isEqualTo(chunks(GOLDEN_CHUNKS.replace("000576  b18c463a", "000076  eca4bf91")));
+    // New snapshots have a fifth counter: the two keys with a TTL in database 0.
+    String written =
+        GOLDEN_CHUNKS
+            .replace("000576  b18c463a", "000076  eca4bf91")
+            .replace("04 06 dc01 04 b001  046baed9", "05 06 dc01 04 b001 04  77bee8a0");
+    assertThat(TwinShards.chunks(shard.capture(1000).forDisk())).isEqualTo(chunks(written));
   }
 
   @Test

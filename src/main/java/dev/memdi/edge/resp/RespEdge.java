@@ -2,7 +2,6 @@ package dev.memdi.edge.resp;
 
 import dev.memdi.access.Access;
 import dev.memdi.admin.EdgeFindings;
-import dev.memdi.admin.NodeStatistics;
 import dev.memdi.api.Clock;
 import dev.memdi.api.NodeId;
 import dev.memdi.config.LiveSettings;
@@ -30,6 +29,7 @@ import dev.memdi.pubsub.Channels;
 import dev.memdi.routing.Administration;
 import dev.memdi.routing.LeaderDirectory;
 import dev.memdi.routing.Routers;
+import dev.memdi.statistics.NodeStatistics;
 import dev.memdi.tls.ClientTls;
 import dev.memdi.tls.Tls;
 import io.micrometer.core.instrument.FunctionCounter;

@@ -1,7 +1,5 @@
 package dev.memdi.edge.resp.dispatch;
 
-import dev.memdi.admin.NodeStatistics;
-import dev.memdi.admin.RequestTally;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Step;
 import dev.memdi.command.StepAnswers;
@@ -10,6 +8,8 @@ import dev.memdi.edge.resp.plan.CommandBatch;
 import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Reply;
 import dev.memdi.edge.resp.protocol.WireRequest;
+import dev.memdi.statistics.NodeStatistics;
+import dev.memdi.statistics.RequestTally;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -75,10 +75,10 @@ public final class BatchRecord {
       longestBytes = bytes;
       longestReply = at;
     }
+    Command command = commands.get(at);
     if (reply == Reply.QUEUED) {
       commands.set(at, null); // EXEC counts it
-    } else if (reply instanceof Reply.Failure(String line)
-        && commands.get(at) instanceof Command command) {
+    } else if (reply instanceof Reply.Failure(String line) && command != null) {
       // a script can return any error, and must not hide from monitors that way
       if (!command.takes(requests.get(at).words().size())
           || (REJECTION.matcher(line).lookingAt() && !command.isIn(Category.SCRIPTING))) {
@@ -100,7 +100,8 @@ public final class BatchRecord {
     if (!monitored && !backend.monitors().isEmpty() && !isOfJavaClient()) {
       List<ShownCommand> shown = new ArrayList<>();
       for (int i = 0; i < commands.size(); i++) {
-        if (commands.get(i) instanceof Command command && !command.has(Command.Flag.ADMIN)) {
+        Command command = commands.get(i);
+        if (command != null && !command.has(Command.Flag.ADMIN)) {
           shown.add(ShownCommand.of(command, requests.get(i).words(), client));
         }
         boolean last =
@@ -120,9 +121,8 @@ public final class BatchRecord {
   }
 
   private boolean isOnly(String name) {
-    return commands.size() == 1
-        && commands.getFirst() instanceof Command one
-        && one.name().equals(name);
+    Command one = commands.size() == 1 ? commands.getFirst() : null;
+    return one != null && one.name().equals(name);
   }
 
   /**
@@ -139,7 +139,8 @@ public final class BatchRecord {
       noteSlow(nanos);
     }
     for (int i = 0; i < count; i++) {
-      if (commands.get(i) instanceof Command command) {
+      Command command = commands.get(i);
+      if (command != null) {
         backend.statistics().of(command).times().add(nanos / count, takeAll(command, i));
       }
     }
@@ -170,7 +171,8 @@ public final class BatchRecord {
             .orElse(-1);
     long share = nanos / Math.max(1, commands.size());
     for (int i = 0; i < commands.size(); i++) {
-      if (commands.get(i) instanceof Command command && !command.has(Command.Flag.SKIP_SLOWLOG)) {
+      Command command = commands.get(i);
+      if (command != null && !command.has(Command.Flag.SKIP_SLOWLOG)) {
         if (slow.isSlow(share) || (i == cause && slow.isSlow(nanos))) {
           ShownCommand shown = ShownCommand.of(command, requests.get(i).words(), client);
           slow.log(second, slow.isSlow(share) ? share : nanos, shown.shortened());
@@ -185,8 +187,7 @@ public final class BatchRecord {
   /** Ranks commands that Redis does not call fast first, and then by the bytes that they move. */
   private long suspicion(int at) {
     long bytes = requests.get(at).weight() + (at == longestReply ? longestBytes : 0);
-    return commands.get(at) instanceof Command command
-        ? bytes + (command.has(Command.Flag.FAST) ? 0 : 1L << 40)
-        : -1;
+    Command command = commands.get(at);
+    return command != null ? bytes + (command.has(Command.Flag.FAST) ? 0 : 1L << 40) : -1;
   }
 }

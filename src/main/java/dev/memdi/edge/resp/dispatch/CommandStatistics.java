@@ -1,7 +1,7 @@
 package dev.memdi.edge.resp.dispatch;
 
-import dev.memdi.admin.NodeStatistics;
 import dev.memdi.routing.Latencies;
+import dev.memdi.statistics.NodeStatistics;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;

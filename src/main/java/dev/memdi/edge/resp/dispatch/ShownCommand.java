@@ -88,7 +88,7 @@ public record ShownCommand(
   private boolean isVisibleTo(User viewer) {
     Prefixes channels = viewer.grants().channels(Verb.SUBSCRIBE);
     if (command.isIn(Category.PUBSUB)) {
-      return command.name().endsWith("publish") && words.size() > 1
+      return (command.name().endsWith("publish") && words.size() > 1)
           ? channels.contains(words.get(1))
           : channels.isAll();
     }
@@ -97,7 +97,7 @@ public record ShownCommand(
     }
     Prefixes readable = viewer.grants().keys(Verb.READ, keyspace);
     // patterns and the arguments of scripts may name any key
-    return keys.isEmpty() || command.isIn(Category.SCRIPTING) || command.name().startsWith("sort")
+    return (keys.isEmpty() || command.isIn(Category.SCRIPTING) || command.name().startsWith("sort"))
         ? readable.isAll()
         : keys.stream().allMatch(at -> readable.contains(words.get(at)));
   }

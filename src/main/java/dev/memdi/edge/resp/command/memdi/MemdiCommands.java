@@ -4,8 +4,6 @@ import static dev.memdi.edge.resp.command.CommandRow.help;
 import static dev.memdi.edge.resp.command.CommandRow.parent;
 import static dev.memdi.edge.resp.command.CommandRow.server;
 
-import dev.memdi.admin.NodeStatistics.Protocol;
-import dev.memdi.admin.RequestTally;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Refusal;
@@ -26,6 +24,8 @@ import dev.memdi.edge.resp.plan.Errors;
 import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Reply;
 import dev.memdi.routing.guard.GuardedRouter;
+import dev.memdi.statistics.NodeStatistics.Protocol;
+import dev.memdi.statistics.RequestTally;
 import java.util.List;
 
 /** {@code MEMDI}: the command of memdi's Java client. See {@code dev.memdi.client.protocol}. */

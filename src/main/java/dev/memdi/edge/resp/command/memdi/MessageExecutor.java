@@ -1,6 +1,5 @@
 package dev.memdi.edge.resp.command.memdi;
 
-import dev.memdi.admin.RequestTally;
 import dev.memdi.api.Changes;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Operation;
@@ -25,6 +24,7 @@ import dev.memdi.edge.resp.dispatch.RespBackend;
 import dev.memdi.routing.FeatureCheck;
 import dev.memdi.routing.QuorumRead;
 import dev.memdi.routing.guard.GuardedRouter;
+import dev.memdi.statistics.RequestTally;
 import java.util.List;
 import java.util.Optional;
 

@@ -3,7 +3,6 @@ package dev.memdi.edge.resp.command.server;
 import static dev.memdi.edge.resp.command.CommandRow.server;
 
 import dev.memdi.access.Need;
-import dev.memdi.admin.NodeStatistics.Snapshot;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.KeyspaceSize;
 import dev.memdi.api.Status;
@@ -20,6 +19,7 @@ import dev.memdi.edge.resp.protocol.Reply;
 import dev.memdi.routing.BlockingCall;
 import dev.memdi.routing.Latencies;
 import dev.memdi.routing.Router;
+import dev.memdi.statistics.NodeStatistics.Snapshot;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,10 +1,10 @@
-package dev.memdi.admin;
+package dev.memdi.statistics;
 
-import dev.memdi.admin.NodeStatistics.Protocol;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
+import dev.memdi.statistics.NodeStatistics.Protocol;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

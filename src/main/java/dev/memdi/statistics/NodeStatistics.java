@@ -1,4 +1,4 @@
-package dev.memdi.admin;
+package dev.memdi.statistics;
 
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Outcome;
