@@ -219,6 +219,7 @@ final class CommandReplay implements RdbListener {
           add(selected, words("PEXPIREAT", in.get(1), deadline(unit(name), in.get(2))));
       case "HEXPIRE", "HPEXPIRE", "HEXPIREAT", "HPEXPIREAT" ->
           expireFields(selected, in, unit(name.substring(1)));
+      case "HGETDEL" -> add(selected, words("HDEL", in.get(1), in.stream().skip(4).toList()));
       case "HSETEX" -> setFields(in);
       case "RESTORE", "RESTORE-ASKING" -> {
         boolean isAbsolute = indexOf("ABSTTL", in, 4) < in.size();

@@ -93,7 +93,7 @@ class ImportFilesTest {
             SET counter 1 PXAT 1000; INCR counter
             SET moved v PXAT 1000; RENAME moved kept; PERSIST kept
             HSETEX h PXAT 1000 FIELDS 3 a 1 b 2 c 3; HPERSIST h FIELDS 1 a; HPEXPIREAT h %<d FIELDS 1 b
-            HSETEX h KEEPTTL FIELDS 1 b 5\
+            HSETEX h KEEPTTL FIELDS 2 b 5 d 6; HGETDEL h FIELDS 1 d\
             """
                 .formatted(LATER)));
 
