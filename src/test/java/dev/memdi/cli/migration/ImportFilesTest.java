@@ -58,7 +58,7 @@ class ImportFilesTest {
         .containsOnly("+OK");
   }
 
-  private static String encoded(String commands) {
+  static String encoded(String commands) {
     StringBuilder text = new StringBuilder();
     for (String line : commands.split("[;\n]\\s*", 0)) {
       String[] words = line.split(" ", -1);
