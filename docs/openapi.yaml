@@ -658,6 +658,12 @@ paths:
           in: query
           description: Only keys after this one; pass `next` of the previous page unchanged
           schema: {type: string}
+        - name: match
+          in: query
+          description: >
+            Only keys that match this glob pattern of Redis. `limit` then counts the examined keys, and
+            is memdi.limits.scan by default. Can not be combined with count.
+          schema: {type: string, maxLength: 256}
         - name: show
           in: query
           description: >
@@ -840,6 +846,33 @@ paths:
         '503': {$ref: '#/components/responses/unavailable'}
         '504': {$ref: '#/components/responses/unknown'}
         '507': {$ref: '#/components/responses/full'}
+
+  /resp:
+    post:
+      operationId: runResp
+      tags: [many]
+      summary: Open one connection of the Redis protocol, as the web console does
+      description: Each command needs the same rights as on the Redis port. End the requests with QUIT.
+      parameters:
+        - $ref: '#/components/parameters/keyspace'
+      requestBody:
+        required: true
+        description: Requests in the Redis protocol, at most 1 MiB
+        content:
+          application/octet-stream:
+            schema: {}
+      responses:
+        '200':
+          description: The replies in the Redis protocol. The stream ends with the connection, or before it would exceed 4 MiB
+          content:
+            application/octet-stream:
+              schema: {}
+        '400': {$ref: '#/components/responses/invalid'}
+        '408': {$ref: '#/components/responses/bodyTimeout'}
+        '409': {$ref: '#/components/responses/impossible'}
+        '413': {$ref: '#/components/responses/tooLarge'}
+        '415': {$ref: '#/components/responses/unsupportedEncoding'}
+        '429': {$ref: '#/components/responses/busy'}
 
   /collections:
     post:
@@ -1033,6 +1066,33 @@ paths:
               schema: {$ref: '#/components/schemas/Load'}
         '400': {$ref: '#/components/responses/invalid'}
         '503': {$ref: '#/components/responses/unavailable'}
+
+  /cluster/history:
+    get:
+      operationId: loadHistory
+      tags: [cluster]
+      summary: Report the load of each node in the last ten minutes
+      parameters:
+        - $ref: '#/components/parameters/timeout'
+      responses:
+        '200':
+          description: A sample for every five seconds since this node started, at most 120, the oldest first
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [samples]
+                properties:
+                  samples:
+                    type: array
+                    items:
+                      allOf:
+                        - $ref: '#/components/schemas/Load'
+                        - type: object
+                          required: [ageMillis]
+                          properties:
+                            ageMillis: {type: integer, format: int64}
+        '400': {$ref: '#/components/responses/invalid'}
 
   /cluster/losses:
     get:
@@ -2209,6 +2269,7 @@ components:
               revision: {type: integer, format: int64}
               revisionText: {$ref: '#/components/schemas/RevisionText'}
               ttlMillis: {type: integer, format: int64}
+        examined: {type: integer, description: 'With match: the keys of this page, also those that do not match'}
         next: {$ref: '#/components/schemas/Next'}
     Members:
       type: object

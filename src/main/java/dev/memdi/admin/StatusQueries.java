@@ -89,10 +89,10 @@ final class StatusQueries {
         });
   }
 
-  /** Collects the memory and disk use of all nodes that answer. */
+  /** Collects the memory and disk use of all nodes that answer. memdi 0.1 can't read the query. */
   void usage(ClusterView view, Consumer<List<NodeUsage>> whenDone) {
     ask(
-        view,
+        new ClusterView(view.nodes().stream().filter(node -> node.level() > 0).toList()),
         (query, _) -> new Administrator.DescribeUsage(query, administrator),
         Administrator.UsageReport.class,
         reports ->

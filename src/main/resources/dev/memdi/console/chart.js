@@ -3,7 +3,7 @@
 import { element, list, say } from './dom.js';
 
 export const SPAN = 10 * 60_000;
-const GAP = 12_000; // a longer silence is not bridged by a line
+export const GAP = 12_000; // a longer silence is not bridged by a line
 const [WIDTH, HEIGHT] = [600, 100];
 
 function drawn(name, attributes) {
@@ -13,11 +13,11 @@ function drawn(name, attributes) {
 }
 
 /** The next of 1, 2, 5, 10, 20, …, or of the powers of two for bytes. */
-function ceiling(number, binary) {
+function ceiling(number, binary, least) {
   if (binary) {
     return 2 ** Math.ceil(Math.log2(Math.max(number, 1024)));
   }
-  const ten = 10 ** Math.floor(Math.log10(Math.max(number, 1)));
+  const ten = 10 ** Math.floor(Math.log10(Math.max(number, least)));
   return [1, 2, 5, 10].map((step) => step * ten).find((limit) => limit >= number);
 }
 
@@ -28,7 +28,7 @@ function ceiling(number, binary) {
  * @param read takes the number from a node's part of a sample; undefined if there is none
  * @param write turns a number into a text with its unit
  */
-export function chart({ title, read, write, binary = false }) {
+export function chart({ title, read, write, binary = false, least = 1 }) {
   const lines = drawn('svg', {
     viewBox: `0 0 ${WIDTH} ${HEIGHT}`,
     preserveAspectRatio: 'none',
@@ -53,8 +53,9 @@ export function chart({ title, read, write, binary = false }) {
     const root = isTime ? time : element('b');
     return {
       root,
-      update({ text, colour }) {
+      update({ node = '', text, colour }) {
         say(root, text);
+        root.title = node;
         root.style.setProperty('--own', `var(--node-${colour})`);
       },
     };
@@ -101,7 +102,7 @@ export function chart({ title, read, write, binary = false }) {
       last = shown;
       const { samples, nodes, now } = shown;
       const numbers = samples.flatMap(({ loads }) => [...loads.values()].map((l) => read(l) ?? 0));
-      const top = ceiling(Math.max(0, ...numbers), binary);
+      const top = ceiling(Math.max(0, ...numbers), binary, least);
       say(limit, write(top));
       const x = (at) => (WIDTH * (1 - (now - at) / SPAN)).toFixed(1);
       const y = (number) => (HEIGHT * (1 - number / top)).toFixed(1);

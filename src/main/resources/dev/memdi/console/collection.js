@@ -13,6 +13,7 @@ import {
   writeElement,
 } from './elements.js';
 import { encode, label } from './names.js';
+import { showJson } from './pretty.js';
 import { mayWrite } from './rights.js';
 import { FORMS, contentOf, newsOf, textOf } from './store.js';
 import { counted, remaining } from './units.js';
@@ -89,6 +90,7 @@ function fill({ field, nameText = '', text = '' } = {}) {
 }
 
 function showInputs() {
+  showJson(byId('element-json'), value.value);
   const inputs = INPUTS[open.type] ?? {};
   const shown = edited && { list: 'Index', stream: 'ID' }[open.type];
   say(byId('element-label'), shown ?? inputs.name ?? '');
@@ -235,6 +237,7 @@ byId('element').addEventListener('submit', (event) => {
   });
 });
 
+value.addEventListener('input', showInputs);
 byId('element-cancel').addEventListener('click', () => {
   fill();
   byId('element').hidden = !mayWrite(open.keyspace, open.key);
@@ -251,6 +254,7 @@ byId('collection-delete').addEventListener('click', async () => {
   if ((await confirmed({ title: 'Delete', text, action: 'Delete' })) && asked === open) {
     change('', async () => {
       await deleteAll(asked);
+      byId('keys').dispatchEvent(new CustomEvent('keygone', { detail: asked.key }));
       if (asked === open) {
         fill();
         location.hash = asked.back;

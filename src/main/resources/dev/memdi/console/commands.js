@@ -30,6 +30,24 @@ export const stop = (node) =>
     path: `cluster/nodes/${encode(node)}/stop`,
   });
 
+export const drain = (node) =>
+  submit({
+    title: `Drain ${node}?`,
+    text: 'Its replicas move to other nodes, if these have room. It goes on serving clients. You can cancel the drain.',
+    action: 'Drain',
+    method: 'POST',
+    path: `cluster/nodes/${encode(node)}/drain?timeout=15s`,
+  });
+
+export const undrain = (node) =>
+  submit({
+    title: `End the drain of ${node}?`,
+    text: 'It keeps the replicas that it still has, and may get others.',
+    action: 'End the drain',
+    method: 'DELETE',
+    path: `cluster/nodes/${encode(node)}/drain?timeout=15s`,
+  });
+
 export const remove = (node) =>
   submit({
     title: `Remove ${node} from the cluster?`,
@@ -56,10 +74,15 @@ async function submit({ method, path, insist, ...question }) {
   }
 }
 
-function report(text, obstacles = []) {
+/** Makes one line of the obstacles that differ only in their shard. */
+export const merged = (obstacles) =>
+  Array.from(Map.groupBy(obstacles, (text) => text.replace(/^shard \d+ keeps its replica /, '')), ([rest, all]) =>
+    all.length > 1 ? `several shards keep their replicas ${rest}` : all[0]);
+
+export function report(text, obstacles = []) {
   byId('answer').hidden = false;
   say(byId('answer-text'), text);
-  showObstacles(obstacles, (obstacle) => obstacle);
+  showObstacles(merged(obstacles), (obstacle) => obstacle);
 }
 
 byId('answer-close').addEventListener('click', () => {

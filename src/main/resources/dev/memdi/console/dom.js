@@ -27,6 +27,12 @@ export function say(target, text) {
   }
 }
 
+/** A part for `list`: a table row with a cell of each class, for items that have `texts`. */
+export function row(...classes) {
+  const cells = classes.map((name, i) => element(i ? 'td' : 'th', { class: name, scope: !i && 'row' }));
+  return { root: element('tr', {}, ...cells), update: ({ texts }) => cells.forEach((cell, i) => say(cell, texts[i])) };
+}
+
 /**
  * Shows one element for each item, in order. An element stays as long as there is an item with its
  * key, so that focus and open menus survive a refresh.

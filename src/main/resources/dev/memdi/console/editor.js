@@ -6,6 +6,7 @@ import { confirmed } from './dialog.js';
 import { byId, say } from './dom.js';
 import { INPUTS, createCollection } from './elements.js';
 import { encode, label } from './names.js';
+import { showJson } from './pretty.js';
 import { mayWrite } from './rights.js';
 import { FORMS, deleteKey, newsOf, readKey, writeKey } from './store.js';
 import { bytes, remaining } from './units.js';
@@ -190,6 +191,7 @@ function showButtons() {
   byId('delete').hidden = !mine || !stored.revision;
   byId('delete').disabled = type.disabled = first.readOnly = isChanging;
   showType();
+  showJson(byId('json'), value.value);
 }
 
 function showType() {
@@ -258,6 +260,7 @@ byId('delete').addEventListener('click', async () => {
   const conflict = 'Somebody else has changed this key. It is not deleted.';
   change({ beginning: 'Deleting…', success: '', conflict }, async ({ keyspace, key, back }) => {
     await deleteKey(keyspace, key, revision);
+    byId('keys').dispatchEvent(new CustomEvent('keygone', { detail: key }));
     return () => leaveFor(back);
   });
 });

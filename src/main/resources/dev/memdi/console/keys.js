@@ -6,11 +6,13 @@ import { checkKey, openEditor } from './editor.js';
 import { readPage } from './folders.js';
 import { SEPARATOR, bytesOf, encode, label } from './names.js';
 import { mayWrite } from './rights.js';
+import { endSearch, forget, search } from './search.js';
 import { bytes, counted, remaining } from './units.js';
 
 const PAUSE = 1000; // between two looks, however fast the keys change
 const REST = 15_000; // between two looks if no change is heard of
 const PREVIEW = 120;
+const PATTERN = '='; // begins a pattern in place of a folder: in a name, it is %3D
 
 let shown; // {keyspace, folder, key}
 let starts = [undefined]; // where each page up to this one begins
@@ -23,6 +25,8 @@ let looks = 0;
 export const linkTo = (keyspace, folder = '', key = '') =>
   `#keys/${keyspace}/${folder}${key ? `/${key}` : ''}`;
 
+const isSearch = () => shown.folder.startsWith(PATTERN);
+
 export function openKeys(place) {
   const isOther = shown?.keyspace !== place.keyspace || shown?.folder !== place.folder;
   shown = place;
@@ -31,12 +35,29 @@ export function openKeys(place) {
   if (isOther) {
     starts = [undefined];
     byId('keys').setAttribute('aria-busy', 'true');
+    startSearch();
   }
   if ((isOther || !watch) && !document.hidden) {
     listen();
     look();
   }
   showMarked();
+}
+
+function startSearch() {
+  endSearch();
+  say(byId('second-column'), isSearch() ? 'Type' : 'Value');
+  if (isSearch()) {
+    byId('beginning').value = label(shown.folder.slice(1));
+    byId('keys').removeAttribute('aria-busy');
+    byId('pages').hidden = true;
+    search(shown.keyspace, byId('beginning').value, (rows) => {
+      showRows(rows, ({ name }) => name);
+      showMarked();
+      say(byId('count'), counted(rows.length, 'key'));
+      byId('empty').hidden = rows.length > 0;
+    });
+  }
 }
 
 export function closeKeys() {
@@ -51,10 +72,13 @@ export function closeKeys() {
 function listen() {
   closeKeys();
   const { keyspace, folder } = shown;
-  const opened = new EventSource(address('watch', { keyspace, prefix: folder }));
-  watch = opened;
   // A watch misses what changes while it starts, and the open key may be outside the folder.
   routine = setInterval(lookSoon, REST);
+  if (isSearch()) {
+    return;
+  }
+  const opened = new EventSource(address('watch', { keyspace, prefix: folder }));
+  watch = opened;
   opened.addEventListener('open', lookSoon);
   opened.addEventListener('change', lookSoon);
   opened.addEventListener('gap', lookSoon);
@@ -86,6 +110,10 @@ async function look() {
   timer = undefined;
   const own = ++looks;
   const { keyspace, folder } = shown;
+  if (isSearch()) { // its matches are not read again
+    await checkKey();
+    return;
+  }
   try {
     const [page, { count }] = await Promise.all([
       readPage(keyspace, folder, starts.at(-1)),
@@ -125,7 +153,7 @@ const showRows = list(byId('rows'), ({ name, folder }) => {
     root: element('tr', { 'data-key': folder ? '' : name }, element('th', {}, link), value, size, ttl),
     update({ entry }) {
       const start = shown.folder.lastIndexOf(SEPARATOR) + SEPARATOR.length;
-      const own = shown.folder.includes(SEPARATOR) ? name.slice(start) : name;
+      const own = shown.folder.includes(SEPARATOR) && !isSearch() ? name.slice(start) : name;
       say(link, label(own || name));
       link.href = folder ? linkTo(shown.keyspace, name) : linkTo(shown.keyspace, shown.folder, name);
       if (folder) {
@@ -135,7 +163,7 @@ const showRows = list(byId('rows'), ({ name, folder }) => {
       }
       const { type, value: text, valueBase64, ttlMillis } = entry;
       say(ttl, ttlMillis === undefined ? '' : remaining(ttlMillis));
-      if (type !== 'string') {
+      if (type !== 'string' || isSearch()) {
         say(value, type);
         value.classList.add('binary');
         say(size, '');
@@ -172,7 +200,10 @@ function showPath() {
   const { keyspace, folder } = shown;
   const steps = [{ text: keyspace, href: linkTo(keyspace) }];
   let end = 0;
-  for (const part of folder.split(SEPARATOR)) {
+  if (isSearch()) {
+    steps.push({ text: label(folder.slice(1)), href: linkTo(keyspace, folder) });
+  }
+  for (const part of isSearch() ? [] : folder.split(SEPARATOR)) {
     const start = end;
     end = Math.min(folder.length, start + part.length + SEPARATOR.length);
     if (end > start) {
@@ -180,11 +211,12 @@ function showPath() {
     }
   }
   showSteps(steps, ({ href }) => href);
-  byId('new-key').href = linkTo(keyspace, folder, '+');
+  byId('new-key').href = linkTo(keyspace, isSearch() ? '' : folder, '+');
   byId('new-key').hidden = !mayWrite(keyspace);
 }
 
 byId('collection').addEventListener('keychange', () => look());
+byId('keys').addEventListener('keygone', ({ detail }) => forget(detail));
 byId('next').addEventListener('click', () => turn(() => starts.push(next)));
 byId('previous').addEventListener('click', () => turn(() => starts.pop()));
 
@@ -196,5 +228,10 @@ function turn(step) {
 
 byId('find').addEventListener('submit', (event) => {
   event.preventDefault();
-  location.hash = linkTo(shown.keyspace, encode(byId('beginning').value));
+  const { value } = byId('beginning');
+  const folder = (/[*?[\\]/.test(value) ? PATTERN : '') + encode(value);
+  if (folder === shown.folder && isSearch()) {
+    startSearch();
+  }
+  location.hash = linkTo(shown.keyspace, folder);
 });

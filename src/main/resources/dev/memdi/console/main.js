@@ -1,10 +1,11 @@
 // The entry point: reads the user's rights, and shows the page that the address names.
 
 import { ask } from './api.js';
-import { byId, element, say } from './dom.js';
+import { byId, element, list, say } from './dom.js';
 import { closeKeys, linkTo, openKeys } from './keys.js';
 import { startOverview } from './overview.js';
 import { may, readRights, readable, rights } from './rights.js';
+import { openTerminal } from './terminal.js';
 
 async function start() {
   for (;;) {
@@ -20,28 +21,52 @@ async function start() {
   say(byId('user'), rights.user ?? '');
   byId('sign-in').hidden = rights.user !== null || may('operate');
   byId('to-cluster').hidden = !may('status');
-  byId('to-keys').hidden = readable().length === 0;
-  byId('keyspace').append(...readable().map((name) => element('option', {}, name)));
+  byId('new-keyspace').hidden = !may('operate');
+  showChoices();
   byId('keyspace').addEventListener('change', ({ target }) => {
     location.hash = linkTo(target.value);
   });
-  window.addEventListener('hashchange', show);
+  window.addEventListener('hashchange', async () => {
+    const isOtherPage = byId(pageOf(location.hash)).hidden;
+    show();
+    if (isOtherPage) {
+      await readRights().then(showChoices, () => {}); // there may be new keyspaces
+    }
+  });
   show();
   if (may('status')) {
     startOverview();
   }
 }
 
+const choices = (id) => list(byId(id), (name) => ({ root: element('option', {}, name), update() {} }));
+const [showReadable, showUsable] = ['keyspace', 'command-keyspace'].map(choices);
+
+function showChoices() {
+  byId('to-keys').hidden = readable().length === 0;
+  showReadable(readable(), String);
+  showUsable(rights.keyspaces.map(({ keyspace }) => keyspace), String);
+}
+
+function pageOf(hash) {
+  if (readable().length > 0 && hash !== '#commands' && (hash.startsWith('#keys') || !may('status'))) {
+    return 'keys';
+  }
+  return hash !== '#commands' && may('status') ? 'cluster' : 'terminal';
+}
+
 function show() {
-  const [page, keyspace, folder = '', key = ''] = location.hash.slice(1).split('/');
-  const isKeys = readable().length > 0 && (page === 'keys' || !may('status'));
-  byId('keys').hidden = !isKeys;
-  byId('cluster').hidden = isKeys || !may('status');
-  byId('notice').hidden = isKeys || may('status');
-  say(byId('notice'), 'You have no right to see the cluster or its keys.');
-  byId('to-keys').setAttribute('aria-current', isKeys ? 'page' : 'false');
-  byId('to-cluster').setAttribute('aria-current', isKeys ? 'false' : 'page');
-  if (isKeys) {
+  const [, keyspace, folder = '', key = ''] = location.hash.slice(1).split('/');
+  const page = pageOf(location.hash);
+  byId('notice').hidden = true;
+  for (const name of ['cluster', 'keys', 'terminal']) {
+    byId(name).hidden = name !== page;
+    byId(`to-${name}`).setAttribute('aria-current', name === page ? 'page' : 'false');
+  }
+  if (page === 'terminal') {
+    openTerminal();
+  }
+  if (page === 'keys') {
     const known = readable().includes(keyspace) ? keyspace : readable()[0];
     byId('keyspace').value = known;
     openKeys({ keyspace: known, folder, key });

@@ -29,7 +29,6 @@ const showRows = list(byId('moves'), () => {
 });
 
 export function showMoves(moves) {
-  byId('moving').hidden = moves.length === 0;
   showRows(moves, ({ shard }) => shard);
 }
 

@@ -1,7 +1,7 @@
 // The table of nodes, with their state and load.
 
 import { byId, element, list, say } from './dom.js';
-import { remove, stop } from './commands.js';
+import { drain, remove, stop } from './commands.js';
 import { may } from './rights.js';
 import { bytes, millis, short } from './units.js';
 
@@ -29,12 +29,13 @@ const show = list(byId('nodes'), ({ node }) => {
   );
   return {
     root,
-    update({ colour, isOwn, address, reachable, state: word, load, leads, holdsData = true }) {
+    update({ colour, isOwn, address, reachable, state: word, drain: drainState, load, leads, holdsData = true }) {
       root.style.setProperty('--own', `var(--node-${colour})`);
       root.className = reachable ? '' : 'away';
       say(note, isOwn ? 'this node' : address);
       note.classList.toggle('roomy', !isOwn);
-      say(state, reachable ? word : 'no answer');
+      say(state, reachable ? (word === 'up' && drainState) || word : 'no answer');
+      root.querySelector('.drain')?.toggleAttribute('disabled', Boolean(drainState) || !holdsData);
       const rates = load?.seconds === undefined ? undefined : load;
       say(cells.requests, rates ? short(rates.requestsPerSecond) : NOTHING);
       const p99 = rates?.latencyMillis.p99;
@@ -52,6 +53,7 @@ const show = list(byId('nodes'), ({ node }) => {
 
 const commands = (node) =>
   [
+    ['Drain', 'drain', drain],
     ['Stop', 'stop', stop],
     ['Remove', 'remove', remove],
   ].map(([text, name, run]) =>

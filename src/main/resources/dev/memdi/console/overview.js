@@ -3,10 +3,12 @@
 import { json, repeat } from './api.js';
 import { byId, element, list, say } from './dom.js';
 import { showEngines } from './engines.js';
-import { showLeaderless } from './leaderless.js';
+import { showKeyspaces } from './keyspaces.js';
 import { showLoad } from './load.js';
 import { showLosses, showMoves } from './moves.js';
 import { showNodes } from './nodes.js';
+import { showDrains, showOperations } from './operations.js';
+import { may } from './rights.js';
 import { showShards } from './shards.js';
 
 const PAUSE = 2000;
@@ -20,11 +22,16 @@ const showProblems = list(byId('problems'), () => {
 
 let nodes = []; // as of the last answer
 let own = '';
+let placement = { nodes: [] };
 
 export function startOverview() {
   repeat(PAUSE, () => refresh().catch(showSilence));
   // without its catalog, the cluster takes long to refuse these
   repeat(PAUSE, () => json('cluster/moves').then(({ moves }) => showMoves(moves), () => {}));
+  repeat(PAUSE, () => json('cluster/placement').then((found) => showDrains((placement = found)), () => {}));
+  if (may('operate')) {
+    repeat(PAUSE, () => json('cluster/operations').then((all) => showOperations(all.operations), () => {}));
+  }
   repeat(LONG_PAUSE, () => json('cluster/losses').then((all) => showLosses(all.nodes), () => {}));
 }
 
@@ -44,6 +51,7 @@ async function refresh() {
     ...member,
     // the membership notices a crash only after many seconds
     reachable: member.reachable && !health.silentNodes.includes(member.node),
+    drain: drainOf(placement.nodes.find(({ node: name }) => name === member.node)),
     colour: i % COLOURS,
     isOwn: member.node === own,
     load: load.nodes.find(({ node: name }) => name === member.node),
@@ -52,11 +60,14 @@ async function refresh() {
   showHealth(health, [...(health.warnings ?? []), ...(cluster.warnings ?? [])]);
   showNodes(nodes);
   showShards(cluster.shards, nodes);
-  showLeaderless(keyspaces);
+  const sizes = new Map(load.nodes.flatMap(({ leads }) => leads.map((size) => [size.shard, size])));
+  showKeyspaces(keyspaces, cluster.shards.map(({ shard, keyspace }) => ({ keyspace, ...sizes.get(shard) })));
   showEngines(health.engines);
-  showLoad(nodes);
+  await showLoad(nodes);
   byId('cluster').removeAttribute('aria-busy');
 }
+
+const drainOf = ({ state, drained } = {}) => state === 'draining' && (drained ? 'drained' : state);
 
 function showHealth({ well, summary, problems }, warnings) {
   mood(well ? 'well' : 'ill', summary);

@@ -20,6 +20,8 @@ export function mayWrite(keyspace, key) {
   return beginnings.some((beginning) => key === undefined || key.startsWith(encode(beginning)));
 }
 
+export const readablePrefixes = (keyspace) => of(keyspace)?.read ?? [];
+
 /** The keyspaces of which the user may read something. */
 export const readable = () =>
   rights.keyspaces.filter(({ read }) => read.length).map(({ keyspace }) => keyspace);

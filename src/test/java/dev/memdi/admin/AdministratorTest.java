@@ -305,7 +305,12 @@ class AdministratorTest {
 
   @Test
   void itCollectsWhatTheDataOfAllNodesTakes() throws Exception {
-    see(view("a", "b"));
+    ClusterView.Node b = there("b", true, false);
+    var recent =
+        new ClusterView.Node(
+            b.id(), b.address(), b.http(), b.resp(), true, false, b.memory(), false, 1);
+    // c is of memdi 0.1, and is not asked
+    see(new ClusterView(List.of(there("a", true, false), recent, there("c", true, false))));
     CompletionStage<List<NodeUsage>> stage = client.usage();
     Administrator.DescribeUsage asked =
         colleague("b").expectMessageClass(Administrator.DescribeUsage.class);

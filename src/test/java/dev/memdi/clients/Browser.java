@@ -136,6 +136,11 @@ final class Browser implements AutoCloseable {
         });
   }
 
+  /** Presses keys in the element that has the focus. */
+  void press(CharSequence... keys) {
+    driver.switchTo().activeElement().sendKeys(keys);
+  }
+
   /** Whether an element comes to match within that time. */
   boolean appears(String selector, Duration time) {
     try {

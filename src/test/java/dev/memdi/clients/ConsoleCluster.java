@@ -47,7 +47,7 @@ final class ConsoleCluster implements AutoCloseable {
             ConfigFactory.parseString(
                 """
                 memdi {
-                  node { name = node-%d, http.port = %d }
+                  node { name = node-%d, http.port = %d, resp { enabled = on, port = 0 } }
                   cluster { host = "127.0.0.1", port = 0, seeds = [ %s ], expect = 3, shards = 4 }
                 }
                 """

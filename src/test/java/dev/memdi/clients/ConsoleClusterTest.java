@@ -3,6 +3,7 @@ package dev.memdi.clients;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.Texts;
+import dev.memdi.testing.Await;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.openqa.selenium.Keys;
 
 /** People see in the web console how the cluster is, and send commands. */
 @Tag("console")
@@ -42,6 +44,12 @@ class ConsoleClusterTest {
       }
       const card = row.closest('.card');
       return card.scrollWidth - card.clientWidth;
+      """;
+
+  private static final String HAS_OLD_SAMPLE =
+      """
+      return fetch('/cluster/history').then((response) => response.json()).then(({ samples }) =>
+        samples.some(({ ageMillis, nodes }) => ageMillis > 2000 && nodes.length === 3));
       """;
 
   private static Browser browser;
@@ -97,7 +105,9 @@ class ConsoleClusterTest {
   void sizeOfALeaderlessKeyspaceIsShownAndNodesFitThePage() {
     Texts presence = cluster.node(0).keyspace("presence").texts();
     presence.set("alice", "online");
-    browser.text("#leaderless-rows tr", "presence 1 11 B"::equals);
+    browser.text(
+        "#keyspace-rows tr:last-child",
+        "presence leaderless memory memory noeviction 1 11 B"::equals);
     assertThat(browser.run(OVERFLOW_WITH_LONG_TEXTS)).as("pixels to scroll").isEqualTo(0L);
   }
 
@@ -147,6 +157,73 @@ class ConsoleClusterTest {
     browser.run("document.getElementById('answer').hidden = true"); // that of an earlier command
     browser.click("#dialog-yes");
     return browser.text("#answer-text", text -> !text.isEmpty() && !text.equals("…"));
+  }
+
+  @Test
+  void newPageHasChartsFromBeforeItWasOpened() {
+    browser.closeTabs();
+    browser.open(cluster.console(1, "/icon.svg")); // a page that takes no samples
+    Await.that(
+        "a sample that is two seconds old", () -> Boolean.TRUE.equals(browser.run(HAS_OLD_SAMPLE)));
+    cluster.kill(2);
+    browser.openTab(cluster.console(1, ""));
+    browser.text("#nodes tr:last-child .state", "no answer"::equals);
+    assertThat(browser.appears(".chart:last-child path:nth-child(3)[d^=M]", Duration.ofSeconds(60)))
+        .as("the line of a node that this page has never seen alive")
+        .isTrue();
+    assertThat(browser.all("#load").getFirst().getRect().y)
+        .isLessThan(browser.all("#nodes").getFirst().getRect().y);
+  }
+
+  @Test
+  void keyspaceIsCreatedAfterAMistakeAndRecorded() {
+    browser.click("#new-keyspace");
+    browser.type("#keyspace-form [name=name]", "carts");
+    browser.type("#keyspace-form [name=shards]", "2");
+    browser.type("#keyspace-form [name=bytes]", "<b>lots");
+    browser.press(Keys.ENTER);
+    browser.text("#keyspace-news", "Quota: '<b>lots' is not a size such as 1GiB"::equals);
+    browser.type("#keyspace-form [name=bytes]", "8MiB");
+    browser.click("#keyspace-form [name=eviction] option:nth-child(3)");
+    browser.click("#keyspace-create");
+    browser.text("#answer-text", text -> text.contains("carts"));
+    browser.text(
+        "#keyspace-rows",
+        text -> text.contains("carts leader memory memory allkeys-lru 0 0 B of 8 MiB"));
+    browser.text("#shards", text -> text.contains("carts, 2 shards"));
+    browser.text("#operation-rows", text -> text.contains("create-keyspace carts"));
+    browser.click("#to-keys");
+    browser.text("#keyspace", text -> text.contains("carts"));
+  }
+
+  @Test
+  void nodeIsDrainedAndUsedAgain() throws Exception {
+    browser.closeTabs();
+    cluster.close();
+    cluster =
+        new ConsoleCluster(
+            """
+            memdi.cluster { replicas = 2, expect = 2 }
+            memdi.placement.report-interval = 1s
+            memdi.node.resp.redirect = on
+            """);
+    browser.openTab(cluster.console(0, ""));
+    browser.text("#operation-rows", text -> text.contains("join node-2"));
+    browser.click("#nodes button[aria-label='Drain node-1']");
+    browser.text("#dialog-title", "Drain node-1?"::equals);
+    assertThat(confirm()).doesNotContain("done:");
+    browser.text("#drains li", text -> text.startsWith("node-1 is drained"));
+    browser.awaitValue("#drains progress", "1");
+    browser.text("#nodes tr:nth-child(2) .state", "drained"::equals);
+    browser.text("#operation-rows", text -> text.contains("drain-node node-1"));
+
+    browser.click("#drains button");
+    assertThat(confirm()).startsWith("node-1 keeps its replicas");
+    browser.text("#nodes tr:nth-child(2) .state", "up"::equals);
+
+    browser.click("#to-terminal"); // the console is not redirected, as other clients are here
+    browser.type("#command", "MSET a 1 b 2 c 3" + Keys.ENTER);
+    assertThat(browser.text("#replies pre", _ -> true)).isEqualTo("OK");
   }
 
   @Test

@@ -8,8 +8,10 @@ import dev.memdi.Texts;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
 import dev.memdi.api.ReplyValue;
+import dev.memdi.testing.Await;
 import dev.memdi.testing.SharedClusters;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -17,6 +19,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.openqa.selenium.Keys;
 import org.openqa.selenium.WebElement;
 
 /** People read and change keys in the web console. */
@@ -25,6 +28,13 @@ import org.openqa.selenium.WebElement;
 @Tag("cluster")
 @Tag("long")
 class ConsoleKeysTest {
+  /** Clicks Stop before the first page of the search can have arrived. */
+  private static final String SEARCH_AND_STOP =
+      """
+      addEventListener('hashchange', () => document.getElementById('search-toggle').click(), { once: true });
+      location.hash = arguments[0];
+      """;
+
   private static Browser browser;
   private static ConsoleCluster cluster;
   private static Texts store;
@@ -75,6 +85,141 @@ class ConsoleKeysTest {
         .orElseThrow()
         .value()
         .array();
+  }
+
+  @Test
+  void searchPausesAndFindsAllMatches() {
+    KeyValues values = cluster.node(0).keyValues();
+    IntStream.range(0, 1200)
+        .mapToObj(i ->
+            values
+                .set(Key.utf8("found:%04d:name".formatted(i)), Bytes.utf8("x"))
+                .toCompletableFuture())
+        .toList()
+        .forEach(CompletableFuture::join);
+    browser.openTab(keys(""));
+    browser.type("#beginning", "found:*[05]:n?me" + Keys.ENTER);
+    browser.text("#search-state", text -> text.startsWith("Paused: "));
+    browser.click("#search-toggle");
+    browser.text("#search-state", "Done: 1,200 keys examined"::equals);
+    browser.text("#count", "240 keys"::equals);
+
+    browser.click("#rows a");
+    browser.text("#key-name", "found:0000:name"::equals);
+    browser.click("#delete");
+    browser.click("#dialog-yes");
+    browser.text("#rows a", "found:0005:name"::equals);
+
+    browser.run(SEARCH_AND_STOP, "#keys/default/=found%3A*%3Cb%3E");
+    browser.text("#search-state", text -> text.startsWith("Paused: 0 "));
+    browser.click("#search-toggle");
+    browser.text("#empty", "No key matches this pattern."::equals);
+    browser.text("#path li:last-child", "found:*<b>"::equals);
+  }
+
+  @Test
+  void jsonIsFormattedWithAllDigitsAndStaysAsItIs() {
+    String json = "{\"id\":12345678901234567890,\"a\":[1.10,{ },\"<b>\\\",:\"],\"id\":null}";
+    store.set("json", json);
+    browser.openTab(keys("/json"));
+    browser.text(
+        "#json pre",
+        """
+        {
+          "id": 12345678901234567890,
+          "a": [
+            1.10,
+            { },
+            "<b>\\",:"
+          ],
+          "id": null
+        }\
+        """
+            ::equals);
+    browser.type("#ttl", "2h");
+    browser.click("#save");
+    browser.text("#news", "Saved."::equals);
+    assertThat(store.get("json")).contains(json);
+    browser.type("#value", "{no JSON}");
+    assertThat(browser.isShown("#json")).isFalse();
+  }
+
+  /** Types the lines as one input. */
+  private static void enter(String... lines) {
+    browser.click("#clear");
+    browser.press(String.join(Keys.chord(Keys.SHIFT, Keys.ENTER), lines) + Keys.ENTER);
+  }
+
+  private static String replies(String... lines) {
+    enter(lines);
+    browser.text("#replies[aria-busy=false] pre", _ -> true);
+    return (String)
+        browser.run(
+            "return Array.from(document.querySelectorAll('#replies pre'), (one) => one.textContent).join('\\n')");
+  }
+
+  @Test
+  void commandsAreQuotedAndAnsweredAsInRedisCli() {
+    browser.openTab(cluster.console(0, "#commands"));
+    assertThat(replies("set 'cli:it\\'s' \"<b>\\xff\\n\\\"\"", "get \"cli:it's\"", "get cli:none"))
+        .isEqualTo("OK\n\"<b>\\xff\\n\\\"\"\n(nil)");
+    assertThat(stored("cli:it's")).containsExactly('<', 'b', '>', -1, '\n', '"');
+    assertThat(replies("incrby cli:n 9007199254740993")).isEqualTo("(integer) 9007199254740993");
+    assertThat(replies("eval \"local a = {1, {'x', {}}}", "return a\" 0"))
+        .isEqualTo("1) (integer) 1\n2) 1) \"x\"\n   2) (empty array)");
+    assertThat(replies("hset cli:h f v", "hello 3", "hgetall cli:h"))
+        .endsWith("\n1# \"f\" => \"v\"");
+    assertThat(replies("info server")).startsWith("# Server\n");
+    assertThat(replies("llen cli:n")).startsWith("(error) WRONGTYPE");
+    assertThat(replies("select 3")).isEqualTo("OK");
+    assertThat(replies("exists cli:n")).isEqualTo("(integer) 0");
+    browser.text("#prompt", "default[3]>"::equals);
+
+    browser.press(Keys.ARROW_UP, Keys.ARROW_UP, Keys.ARROW_UP, Keys.ARROW_DOWN);
+    browser.awaitValue("#command", "select 3");
+    browser.type("#command", "get \"open" + Keys.ENTER);
+    browser.text("#command-news", text -> text.startsWith("Invalid argument(s)"));
+  }
+
+  @Test
+  void transactionWaitsForExecAndSecretsAreNotKept() {
+    browser.openTab(cluster.console(0, "#commands"));
+    assertThat(replies("multi" + Keys.ENTER + "incr cli:t" + Keys.ENTER + "exec"))
+        .isEqualTo("OK\nQUEUED\n1) (integer) 1");
+    replies("auth hunter2");
+    assertThat(browser.run("return document.body.textContent + sessionStorage.commands"))
+        .asString()
+        .contains("incr cli:t")
+        .doesNotContain("hunter2");
+  }
+
+  @Test
+  void subscriptionShowsMessagesUntilItIsStopped() {
+    String subscriber = browser.openTab(cluster.console(0, "#commands"));
+    enter("subscribe news");
+    browser.text("#replies pre", text -> text.startsWith("1) \"subscribe\""));
+    String publisher = browser.openTab(cluster.console(0, "#commands"));
+    assertThat(replies("publish news hello")).isEqualTo("(integer) 1");
+    browser.turnTo(subscriber);
+    browser.text("#replies pre:last-child", text -> text.endsWith("3) \"hello\""));
+    browser.type("#command", Keys.ESCAPE.toString());
+    browser.text("#replies pre:last-child", "Stopped."::equals);
+    browser.turnTo(publisher);
+    Await.that(
+        "the subscription has ended", () -> replies("pubsub numsub news").endsWith("(integer) 0"));
+  }
+
+  @Test
+  void commandsUseTheChosenKeyspaceAndLongRepliesAreRefused() {
+    browser.openTab(cluster.console(0, "#commands"));
+    assertThat(replies("eval \"return string.rep('x', 5000000)\" 0")).contains("exceed 4 MiB");
+    browser.click("#command-keyspace option:last-child");
+    assertThat(replies("set cli:where here")).isEqualTo("OK");
+    assertThat(cluster.node(0).keyspace("lists").texts().get("cli:where")).contains("here");
+    enter("flushall");
+    browser.text("#dialog-title", "Delete all keys?"::equals);
+    browser.click("#dialog-no");
+    browser.awaitValue("#command", "flushall");
   }
 
   @Test

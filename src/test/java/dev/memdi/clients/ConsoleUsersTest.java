@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.openqa.selenium.Keys;
 
 /** The web console, over TLS, offers what its user may do. */
 @Tag("console")
@@ -51,6 +52,14 @@ class ConsoleUsersTest {
       browser.text("#rows a", "by the shop"::equals);
       assertThat(browser.isShown("#to-cluster")).isFalse();
       assertThat(browser.isShown("#cluster")).isFalse();
+
+      browser.click("#to-terminal");
+      browser.type("#command", "GET 'by the shop'" + Keys.ENTER);
+      browser.text("#replies[aria-busy=false] pre", "\"hello\""::equals);
+      browser.type("#command", "ACL WHOAMI" + Keys.ENTER);
+      browser.text("#replies[aria-busy=false] div:nth-child(2) pre", "\"shop\""::equals);
+      browser.type("#command", "CLIENT KILL ID 1" + Keys.ENTER);
+      browser.text("#replies div:nth-child(3) pre", text -> text.startsWith("(error) NOPERM"));
     }
   }
 
@@ -62,6 +71,7 @@ class ConsoleUsersTest {
       browser.text("#user", SecureCluster.ADA::equals);
       assertThat(browser.all("#nodes tr")).hasSize(3);
       assertThat(browser.all("#nodes button, #shards button")).isEmpty();
+      assertThat(browser.isShown("#new-keyspace, #operations")).isFalse();
     }
   }
 }

@@ -16,6 +16,7 @@ import dev.memdi.edge.http.admin.AccessRoute;
 import dev.memdi.edge.http.admin.ClusterRoutes;
 import dev.memdi.edge.http.admin.ConsoleRoutes;
 import dev.memdi.edge.http.admin.KeyspaceRoutes;
+import dev.memdi.edge.http.admin.LoadHistory;
 import dev.memdi.edge.http.admin.ProbeRoutes;
 import dev.memdi.edge.http.admin.RegistryRoutes;
 import dev.memdi.edge.http.admin.SettingRoutes;
@@ -26,6 +27,7 @@ import dev.memdi.edge.http.data.CommandRoute;
 import dev.memdi.edge.http.data.ImportRoute;
 import dev.memdi.edge.http.data.KeyRoutes;
 import dev.memdi.edge.http.data.PlainTextRoutes;
+import dev.memdi.edge.http.data.RespRoute;
 import dev.memdi.edge.http.data.ScanRoutes;
 import dev.memdi.edge.http.route.HttpBackend;
 import dev.memdi.edge.http.route.Responses;
@@ -92,8 +94,10 @@ public final class HttpEdge {
       Access access,
       PrometheusMeterRegistry meters) {
     UnguardedServices node = services(routers, administration, access, settings);
-    return serve(
-        system, threads, settings, node, routes(administration, meters, HEARTBEAT), meters);
+    LoadHistory history = new LoadHistory();
+    history.start(system, administration);
+    RouteTable routes = routes(administration, meters, HEARTBEAT, history);
+    return serve(system, threads, settings, node, routes, meters);
   }
 
   /** Starts a server that is a registry of nodes and nothing else. Otherwise as {@link #serve}. */
@@ -218,14 +222,24 @@ public final class HttpEdge {
   /** Creates the table of all routes. */
   public static RouteTable routes(
       Administration administration, PrometheusMeterRegistry meters, Duration heartbeat) {
+    return routes(administration, meters, heartbeat, new LoadHistory());
+  }
+
+  private static RouteTable routes(
+      Administration administration,
+      PrometheusMeterRegistry meters,
+      Duration heartbeat,
+      LoadHistory history) {
     List<Route> routes = new ArrayList<>();
     routes.addAll(KeyRoutes.routes());
     routes.addAll(CollectionRoutes.routes());
     routes.addAll(ScanRoutes.routes());
     routes.addAll(BatchRoutes.routes());
     routes.add(CommandRoute.route());
+    routes.add(RespRoute.route());
     routes.addAll(new WatchRoute(heartbeat, meters).routes());
     routes.addAll(ClusterRoutes.routes());
+    routes.add(history.route());
     routes.addAll(SettingRoutes.routes());
     routes.addAll(KeyspaceRoutes.routes());
     routes.addAll(RegistryRoutes.routes());

@@ -17,6 +17,7 @@ import dev.memdi.edge.resp.protocol.ReplyWriter;
 import dev.memdi.edge.resp.protocol.RequestQueue;
 import dev.memdi.tls.ClientTls;
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -25,6 +26,7 @@ import io.netty.channel.socket.DuplexChannel;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,7 +41,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
   private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
 
   private final RespBackend backend;
-  private final UnguardedNode node;
+  private final Function<Channel, GuardedNode> node;
+  private final String keyspace;
   private final RequestQueue inbox;
   private long stalls; // how often the output buffer was full
   private @Nullable Client client;
@@ -47,6 +50,16 @@ final class Connection extends ChannelInboundHandlerAdapter {
   private @Nullable GracefulClose gracefulClose;
 
   Connection(RespBackend backend, UnguardedNode node) {
+    this(
+        backend,
+        channel ->
+            GuardedNode.anonymous(node, origin(channel.remoteAddress()), ClientTls.userOf(channel)),
+        backend.settings().node().resp().keyspace());
+  }
+
+  /** A connection that starts with the rights that {@code node} gives it, in this keyspace. */
+  Connection(RespBackend backend, Function<Channel, GuardedNode> node, String keyspace) {
+    this.keyspace = keyspace;
     this.backend = backend;
     this.node = node;
     this.inbox =
@@ -66,11 +79,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
             text(context.channel().localAddress()),
             new ClientStats(
                 new ConnectionActivity(context.channel(), inbox), backend.clock().epochMillis()),
-            GuardedNode.anonymous(
-                node,
-                origin(context.channel().remoteAddress()),
-                ClientTls.userOf(context.channel())),
-            backend.settings().node().resp().keyspace(),
+            node.apply(context.channel()),
+            keyspace,
             backend.live(),
             push -> onThread(context, () -> push(context, push)),
             new PushedAnswers(
@@ -89,6 +99,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
   @Override
   public void channelInactive(ChannelHandlerContext context) throws Exception {
     inbox.close();
+    if (client == null) {
+      return;
+    }
     client().cancelBlocking();
     client().channels().close();
     backend.subscriptions().unsubscribeAll(client());
@@ -225,7 +238,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-    if (cause instanceof IOException) {
+    if (client == null) {
+      LOG.warn("a connection to the keyspace {} could not be opened", keyspace, cause);
+    } else if (cause instanceof IOException) {
       LOG.debug("the connection of client {} broke", client().id(), cause);
     } else {
       LOG.error("the connection of client {} failed", client().id(), cause);

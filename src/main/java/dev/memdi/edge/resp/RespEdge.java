@@ -2,6 +2,7 @@ package dev.memdi.edge.resp;
 
 import dev.memdi.access.Access;
 import dev.memdi.admin.EdgeFindings;
+import dev.memdi.admin.RedisGateway;
 import dev.memdi.api.Clock;
 import dev.memdi.api.NodeId;
 import dev.memdi.config.LiveSettings;
@@ -9,6 +10,7 @@ import dev.memdi.config.NodeSettings;
 import dev.memdi.config.OpenFiles;
 import dev.memdi.config.Settings;
 import dev.memdi.edge.resp.client.Clients;
+import dev.memdi.edge.resp.client.GuardedNode;
 import dev.memdi.edge.resp.client.SessionNumbers;
 import dev.memdi.edge.resp.client.Tracking;
 import dev.memdi.edge.resp.client.UnguardedNode;
@@ -161,6 +163,11 @@ public final class RespEdge {
         .watchClients(
             () -> edge.rejecting && edge.isFull(),
             "new Redis clients are rejected; raise memdi.node.resp.max-clients or ulimit -n");
+    LocalConnections local =
+        new LocalConnections((caller, keyspace) ->
+            new Connection(backend, _ -> GuardedNode.signedIn(node, caller), keyspace));
+    RedisGateway.of(system).register(local);
+    var _ = system.getWhenTerminated().thenRun(local::stop);
     return edge.bind()
         .thenApply(listening -> {
           edge.stopInOrder(listening, system);

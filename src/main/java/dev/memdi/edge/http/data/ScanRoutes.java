@@ -7,6 +7,7 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Result;
+import dev.memdi.command.scan.Glob;
 import dev.memdi.edge.http.route.Json;
 import dev.memdi.edge.http.route.PercentCoding;
 import dev.memdi.edge.http.route.Rejection;
@@ -34,6 +35,9 @@ public final class ScanRoutes {
     ALL
   }
 
+  /** A pattern is short, since a match may take the product of its length and the key's. */
+  private static final int LONGEST_PATTERN = 256;
+
   private ScanRoutes() {}
 
   public static List<Route> routes() {
@@ -46,12 +50,19 @@ public final class ScanRoutes {
             "limit",
             "after",
             "count",
+            "match",
             "show"));
   }
 
   private static CompletionStage<HttpResponse> scanOrCount(RequestContext context) {
     Bytes prefix = context.bytes("prefix").orElse(Bytes.EMPTY);
-    return isCount(context) ? count(context, prefix) : scan(context, prefix);
+    Optional<Bytes> pattern = context.bytes("match");
+    if (pattern.isPresent() && (isCount(context) || pattern.get().length() > LONGEST_PATTERN)) {
+      throw Rejection.invalid(
+          "match takes at most %d bytes, and can't be combined with count=true"
+              .formatted(LONGEST_PATTERN));
+    }
+    return isCount(context) ? count(context, prefix) : scan(context, prefix, pattern.map(Glob::of));
   }
 
   private static CompletionStage<HttpResponse> count(RequestContext context, Bytes prefix) {
@@ -97,8 +108,12 @@ public final class ScanRoutes {
     return (int) limit;
   }
 
-  private static CompletionStage<HttpResponse> scan(RequestContext context, Bytes prefix) {
-    int limit = limit(context);
+  private static CompletionStage<HttpResponse> scan(
+      RequestContext context, Bytes prefix, Optional<Glob> match) {
+    int limit =
+        match.isPresent() && context.bytes("limit").isEmpty()
+            ? context.limits().scan()
+            : limit(context);
     Show show = context.choice("show", Show.VALUES);
     Optional<Key> after = context.bytes("after").map(Key::new);
     RequestContext.Sending sending = context.sending();
@@ -107,7 +122,8 @@ public final class ScanRoutes {
     if (show == Show.VALUES || !sending.router().allowsCollections()) {
       return sending
           .submit(values)
-          .thenApplyAsync(done -> answer(KeyPage.of(page(done), true), show, done), executor);
+          .thenApplyAsync(
+              done -> answer(KeyPage.of(page(done), true), show, match, done), executor);
     }
     return sending
         .submit(new Operation.Names(prefix, after, limit))
@@ -117,12 +133,13 @@ public final class ScanRoutes {
               if (show == Show.NAMES
                   || names.entries().stream().noneMatch(name -> name.value().isEmpty())) {
                 return CompletableFuture.completedFuture(
-                    answer(KeyPage.of(names, false), show, named));
+                    answer(KeyPage.of(names, false), show, match, named));
               }
               return sending
                   .submit(values)
                   .thenApplyAsync(
-                      done -> answer(KeyPage.join(names, page(done), limit), show, done), executor);
+                      done -> answer(KeyPage.join(names, page(done), limit), show, match, done),
+                      executor);
             },
             executor);
   }
@@ -131,14 +148,19 @@ public final class ScanRoutes {
     return Responses.result(done, Result.Page.class);
   }
 
-  private static HttpResponse answer(KeyPage page, Show show, Outcome.Done done) {
-    return Responses.object(done.assurance(), json -> write(json, page, show));
+  private static HttpResponse answer(
+      KeyPage page, Show show, Optional<Glob> match, Outcome.Done done) {
+    return Responses.object(done.assurance(), json -> write(json, page, show, match));
   }
 
-  private static void write(JsonGenerator json, KeyPage page, Show show) throws IOException {
+  private static void write(JsonGenerator json, KeyPage page, Show show, Optional<Glob> match)
+      throws IOException {
     json.writeArrayFieldStart("entries");
     for (KeyPage.Row row : page.rows()) {
       Result.Entry entry = row.entry();
+      if (match.isPresent() && !match.get().matches(entry.key().bytes())) {
+        continue;
+      }
       json.writeStartObject();
       Json.writeBytes(json, "key", entry.key().bytes());
       if (show != Show.VALUES) {
@@ -154,6 +176,9 @@ public final class ScanRoutes {
       json.writeEndObject();
     }
     json.writeEndArray();
+    if (match.isPresent()) {
+      json.writeNumberField("examined", page.rows().size());
+    }
     if (page.next().isPresent()) {
       writeNext(json, page.next().get().bytes());
     }

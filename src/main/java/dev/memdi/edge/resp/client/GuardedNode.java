@@ -105,6 +105,11 @@ public final class GuardedNode {
         node, node.access().callerOf(origin, certifiedUser), node.access().audit());
   }
 
+  /** Creates the access of a client that has signed in at another edge. */
+  public static GuardedNode signedIn(UnguardedNode node, Caller caller) {
+    return new GuardedNode(node, caller, node.access().audit());
+  }
+
   /** Returns the access of another caller to this node. */
   GuardedNode of(Caller other) {
     return new GuardedNode(node, other, audit);

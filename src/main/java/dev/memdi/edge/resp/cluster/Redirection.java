@@ -44,7 +44,8 @@ public final class Redirection {
    * @param reads whether the command only reads, so that a replica may serve it
    */
   public void check(List<Bytes> keys, Client client, boolean reads) {
-    if (!on || keys.isEmpty()) {
+    // the web console can't follow a redirection
+    if (!on || keys.isEmpty() || client.node().caller().origin().protocol().equals("http")) {
       return;
     }
     int slot = HashSlot.of(new Key(keys.getFirst()));

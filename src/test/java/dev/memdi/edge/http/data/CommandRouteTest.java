@@ -157,4 +157,9 @@ class CommandRouteTest extends HttpEdgeFixture {
     run("", "RPUSH gone a").is(200);
     run("", "LLEN gone").isJson(200, "{\"reply\":1}");
   }
+
+  @Test
+  void respRouteNamesTheSettingIfThereIsNoRedisServer() {
+    post("/resp", "PING\r\n").isProblem(409, "impossible", "refused", "resp.enabled = on");
+  }
 }

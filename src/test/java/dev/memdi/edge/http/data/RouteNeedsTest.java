@@ -6,6 +6,7 @@ import dev.memdi.access.Access;
 import dev.memdi.access.FixedAccess;
 import dev.memdi.access.Need;
 import dev.memdi.access.Verb;
+import dev.memdi.admin.RedisGateway;
 import dev.memdi.api.Ack;
 import dev.memdi.api.Assurance;
 import dev.memdi.api.CollectionType;
@@ -65,6 +66,7 @@ class RouteNeedsTest extends HttpEdgeFixture {
               "POST /batch",
               new Example("/batch", "{\"operations\":[{\"op\":\"delete\",\"key\":\"a\"}]}")),
           Map.entry("POST /command", new Example("/command", "{\"words\":[\"LLEN\",\"l\"]}")),
+          Map.entry("POST /resp", new Example("/resp", "QUIT\r\n")),
           Map.entry("POST /collections", new Example("/collections", "")),
           Map.entry("POST /import", new Example("/import", "")),
           Map.entry("POST /revisions", new Example("/revisions?above=7", "")),
@@ -76,6 +78,7 @@ class RouteNeedsTest extends HttpEdgeFixture {
           Map.entry("GET /cluster", new Example("/cluster")),
           Map.entry("GET /cluster/health", new Example("/cluster/health")),
           Map.entry("GET /cluster/load", new Example("/cluster/load")),
+          Map.entry("GET /cluster/history", new Example("/cluster/history")),
           Map.entry("GET /cluster/losses", new Example("/cluster/losses")),
           Map.entry("GET /cluster/operations", new Example("/cluster/operations")),
           Map.entry("GET /cluster/placement", new Example("/cluster/placement")),
@@ -154,6 +157,11 @@ class RouteNeedsTest extends HttpEdgeFixture {
     router.collections.add("s", CollectionType.SET, "m");
     router.collections.add("h", CollectionType.HASH, "f");
     router.requests.clear();
+    RedisGateway.of(system())
+        .register((_, _, _, _, closed) -> {
+          closed.run();
+          return () -> {};
+        });
   }
 
   Stream<Route> routes() {

@@ -105,4 +105,18 @@ class ScanRoutesTest extends HttpEdgeFixture {
         .isProblem(400, "invalid", "refused", "unknown query parameters [ack, pattern]");
     get("/kv?limit=1&limit=2").isProblem(400, "invalid", "refused", "'limit' is given twice");
   }
+
+  @Test
+  void matchFiltersEachPageAndCountsWhatItExamined() {
+    for (int i = 1; i <= 7; i++) {
+      router.set("m" + i, "");
+    }
+    assertThat(get("/kv?prefix=m&match=%3F%5B67%5D").is(200).text().strip())
+        .isEqualTo("{\"entries\":[],\"examined\":5,\"next\":\"m5\"}");
+    assertThat(get("/kv?prefix=m&match=*7&after=m5").is(200).text())
+        .contains("\"m7\"", "\"examined\":2")
+        .doesNotContain("m6", "next");
+    get("/kv?match=*&count=true").is(400);
+    assertThat(get("/kv?match=" + "*".repeat(257)).is(400).text()).contains("at most 256 bytes");
+  }
 }

@@ -1,0 +1,89 @@
+package dev.memdi.edge.resp;
+
+import dev.memdi.access.Caller;
+import dev.memdi.admin.RedisGateway;
+import dev.memdi.api.Bytes;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.channel.local.LocalAddress;
+import io.netty.channel.local.LocalChannel;
+import io.netty.channel.local.LocalIoHandler;
+import io.netty.channel.local.LocalServerChannel;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+import java.util.function.Predicate;
+
+/** Connects to the Redis server without a socket. Its one thread starts with the first use. */
+final class LocalConnections implements RedisGateway.Server {
+  private final EventLoopGroup thread =
+      new MultiThreadIoEventLoopGroup(
+          1, new DefaultThreadFactory("memdi-resp-local", true), LocalIoHandler.newFactory());
+  private final BiFunction<Caller, String, Connection> connections;
+
+  LocalConnections(BiFunction<Caller, String, Connection> connections) {
+    this.connections = connections;
+  }
+
+  @Override
+  public Runnable connect(
+      Caller caller, String keyspace, Bytes requests, Predicate<byte[]> replies, Runnable closed) {
+    Channel client = new LocalChannel();
+    client.pipeline().addLast(new Reader(requests, replies));
+    var _ = thread.register(client);
+    ChannelFuture bound =
+        new ServerBootstrap()
+            .group(thread)
+            .channel(LocalServerChannel.class)
+            .childHandler(connections.apply(caller, keyspace))
+            .bind(LocalAddress.ANY);
+    bound.addListener(_ ->
+        client
+            .connect(bound.isSuccess() ? bound.channel().localAddress() : LocalAddress.ANY)
+            .addListener(ChannelFutureListener.CLOSE_ON_FAILURE));
+    client
+        .closeFuture()
+        .addListener(_ -> {
+          var _ = bound.channel().close();
+          closed.run();
+        });
+    return () -> {
+      var _ = client.close();
+    };
+  }
+
+  void stop() {
+    var _ = thread.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+  }
+
+  private static final class Reader extends SimpleChannelInboundHandler<ByteBuf> {
+    private final Bytes requests;
+    private final Predicate<byte[]> replies;
+
+    Reader(Bytes requests, Predicate<byte[]> replies) {
+      this.requests = requests;
+      this.replies = replies;
+    }
+
+    @Override
+    public void channelActive(ChannelHandlerContext context) {
+      var _ = context.writeAndFlush(Unpooled.wrappedBuffer(requests.array()));
+    }
+
+    @Override
+    protected void channelRead0(ChannelHandlerContext context, ByteBuf bytes) {
+      if (!replies.test(ByteBufUtil.getBytes(bytes))) {
+        var _ = context.close();
+      }
+    }
+  }
+}
