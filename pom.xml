@@ -470,6 +470,19 @@
       <version>${hamcrest.version}</version>
       <scope>test</scope>
     </dependency>
+    <!-- the contract of ConcurrentMap; its Guava and JUnit 4 come with other dependencies -->
+    <dependency>
+      <groupId>com.google.guava</groupId>
+      <artifactId>guava-testlib</artifactId>
+      <version>${guava.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <!-- a real user of JCache -->
     <dependency>
       <groupId>org.hibernate.orm</groupId>

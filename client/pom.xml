@@ -139,12 +139,14 @@
             <include>dev/memdi/api/**</include>
             <include>dev/memdi/client/**</include>
             <include>dev/memdi/jcache/**</include>
+            <include>dev/memdi/Codec.java</include>
             <include>dev/memdi/CommandAccess.java</include>
             <include>dev/memdi/Hashes.java</include>
             <include>dev/memdi/KeyValues.java</include>
             <include>dev/memdi/Lists.java</include>
             <include>dev/memdi/Lock.java</include>
             <include>dev/memdi/MemdiClient.java</include>
+            <include>dev/memdi/NearCache.java</include>
             <include>dev/memdi/QuorumGet.java</include>
             <include>dev/memdi/RefusedException.java</include>
             <include>dev/memdi/Sets.java</include>
@@ -153,6 +155,7 @@
             <include>dev/memdi/TextHashes.java</include>
             <include>dev/memdi/TextSets.java</include>
             <include>dev/memdi/Texts.java</include>
+            <include>dev/memdi/TypedMap.java</include>
             <include>dev/memdi/UnknownOutcomeException.java</include>
             <include>dev/memdi/Wait.java</include>
             <include>dev/memdi/Watch.java</include>

@@ -90,6 +90,24 @@ public final class KeyValues {
     return new Texts(this);
   }
 
+  /** Returns the keys that start with {@code prefix} as a map of objects. */
+  public <V> TypedMap<V> map(String prefix, Codec<V> codec) {
+    return new TypedMap<>(this, prefix, codec);
+  }
+
+  /**
+   * Returns a map like {@link #map} that keeps up to {@code capacity} keys in this JVM, until it is
+   * closed. Waits until it watches them, and throws like {@link Texts}.
+   */
+  public <V> NearCache<V> nearCache(String prefix, Codec<V> codec, int capacity) {
+    return new NearCache<>(this, prefix, codec, capacity, System::nanoTime);
+  }
+
+  /** Returns a view whose writes are committed when they return, so that later reads see them. */
+  KeyValues committing() {
+    return request(new Operation.Count(Bytes.EMPTY)).ack() == Ack.LEADER ? with(Ack.QUORUM) : this;
+  }
+
   /** Returns a view of this store for keys that hold a set. */
   public Sets sets() {
     return new Sets(this);

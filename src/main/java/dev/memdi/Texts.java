@@ -176,13 +176,17 @@ public final class Texts {
    * has begun: every later change is reported.
    */
   public Watch watch(String prefix, Consumer<Change> change, Consumer<Changes.Gap> gap) {
-    CompletionStage<Watch> watch =
+    return begun(
         store.watch(
             Bytes.utf8(prefix),
             event ->
                 change.accept(
                     new Change(event.key().bytes().utf8(), event.value().map(Bytes::utf8))),
-            gap);
+            gap));
+  }
+
+  /** Waits until a watch has begun. */
+  static Watch begun(CompletionStage<Watch> watch) {
     try {
       return await(watch);
     } catch (UnknownOutcomeException e) { // interrupted: nobody else could close it
@@ -222,7 +226,7 @@ public final class Texts {
     }
   }
 
-  private static boolean holds(CompletionStage<?> conditional) {
+  static boolean holds(CompletionStage<?> conditional) {
     try {
       await(conditional);
       return true;

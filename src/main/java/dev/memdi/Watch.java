@@ -160,6 +160,10 @@ public final class Watch implements AutoCloseable {
     return ended.minimalCompletionStage();
   }
 
+  boolean hasEnded() {
+    return closed;
+  }
+
   /** Ends the watch. A callback that is running goes on, and is the last one. */
   @Override
   public void close() {

@@ -1,7 +1,9 @@
 package dev.memdi.example;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.memdi.KeyValues;
 import dev.memdi.SortedSets;
 import dev.memdi.Texts;
 import dev.memdi.api.Ack;
@@ -18,6 +20,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -48,6 +52,34 @@ class ClientExamplesTest {
       Await.value("the new price", () -> prices.of("tea"), Optional.of("3")::equals);
       there.delete("price:tea");
       Await.value("no price", () -> prices.of("tea"), Optional::isEmpty);
+    }
+  }
+
+  @Test
+  void customerIsRegisteredOnceAndStoredAsJson() {
+    Customers there = new Customers(cluster.keyValues(1));
+    assertThat(new Customers(cluster.keyValues(0)).register("ada", "ada@example.org")).isTrue();
+    assertThat(there.register("ada", "other@example.org")).isFalse();
+    there.reward("ada", 5);
+
+    assertThat(cluster.keyValues(2).texts().get("customer:ada"))
+        .contains("{\"email\":\"ada@example.org\",\"points\":5}");
+  }
+
+  @Test
+  void leaderlessKeyspaceHasNoNearCache() {
+    KeyValues leaderless = cluster.node(0).keyspace("carts");
+    assertThatThrownBy(() -> new Prices(leaderless).close())
+        .hasMessageContaining("needs a keyspace with leaders");
+  }
+
+  @Test
+  @Timeout(60)
+  void changeOfAnOrderIsLogged() throws InterruptedException {
+    BlockingQueue<String> log = new LinkedBlockingQueue<>();
+    try (var _ = OrderLog.follow(cluster.keyValues(0), log::add)) {
+      cluster.keyValues(1).texts().set("order:1", "paid");
+      assertThat(log.take()).isEqualTo("order:1 is paid");
     }
   }
 
