@@ -12,7 +12,7 @@ It takes 30 seconds for each policy. Needs redis-server.
 import argparse, itertools, json, random, socket, statistics, sys, tempfile, time
 
 from cluster import ROOT
-from systems import VALUE, OneMemdi, Redis, end, post
+from systems import VALUE, OneMemdi, Redis, await_ports, end, post
 
 KEYS, HELD, EXPONENT, BATCH = 100_000, 10_000, 0.99, 50
 TARGET = 0.95  # the part of its quota that memdi keeps
@@ -104,6 +104,7 @@ def main():
             running.append(Redis(folder, append_only=False))
             for system in running:
                 system.await_ready()
+                await_ports(system, [system.resp])
             systems = {system.name: Connection(system.resp) for system in running}
             rows = {policy: compare(policy, node, systems, args.seconds, args.rate) for policy in args.policies.split(",")}
         finally:

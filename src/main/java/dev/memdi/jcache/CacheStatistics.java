@@ -108,7 +108,7 @@ final class CacheStatistics implements CacheStatisticsMXBean {
     return removals.count.sum();
   }
 
-  /** memdi refuses writes when it is full, and evicts nothing. */
+  /** Evictions are counted for a node, and not for each cache. */
   @Override
   public long getCacheEvictions() {
     return 0;

@@ -42,7 +42,7 @@ final class WriteTransaction {
   private final ElementChanges elements;
 
   private final KeyAccesses accesses = new KeyAccesses();
-  private final Set<Key> used = new LinkedHashSet<>(); // only while accesses are recorded
+  private Set<Key> used = new LinkedHashSet<>(); // only while accesses are recorded
   private final List<Runnable> givenUses = new ArrayList<>(); // they override this write's access
   private WriteBounds bounds = WriteBounds.WIDEST;
   private long index;
@@ -184,7 +184,7 @@ final class WriteTransaction {
       }
     }
     used.forEach(key -> accesses.touch(key, stamp));
-    used.clear();
+    used = new LinkedHashSet<>(); // clear() would stay slow after one large write
     givenUses.forEach(Runnable::run);
     givenUses.clear();
   }

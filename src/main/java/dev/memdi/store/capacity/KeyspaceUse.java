@@ -73,6 +73,10 @@ public final class KeyspaceUse {
     return evicted.get();
   }
 
+  Quota quota() {
+    return quota;
+  }
+
   int shards() {
     return shards;
   }

@@ -1,6 +1,7 @@
 package dev.memdi.store.capacity;
 
 import dev.memdi.api.EvictionPolicy;
+import dev.memdi.api.Quota;
 import dev.memdi.store.eviction.Evictor;
 import java.time.Duration;
 
@@ -30,6 +31,7 @@ public final class ShardPressure implements Evictor.Demand {
   private final int shard;
   private final DataMemory memory;
   private final KeyspaceUse use;
+  private Quota quota = Quota.NONE;
   private boolean full;
   private double lastAccepted; // the fill when it got full, or when writes last passed since
   private long evicted;
@@ -64,6 +66,8 @@ public final class ShardPressure implements Evictor.Demand {
       full = false;
       return canEvict ? Admission.ACCEPT : Admission.CHECK_ROOM;
     }
+    full &= quota.equals(use.quota()); // the fill by another quota can't be compared
+    quota = use.quota();
     if (!full || use.evicted() != evicted) {
       lastAccepted = full ? lastAccepted : fill;
       full = true;

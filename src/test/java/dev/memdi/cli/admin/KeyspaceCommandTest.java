@@ -87,10 +87,13 @@ class KeyspaceCommandTest {
   @Test
   void keyspaceIsCreatedWithAnEvictionPolicy() {
     create("pages", "--shards", "1", "--eviction", "volatile-lfu");
-    Await.that(
-        "it is listed",
+    Await.value(
+        "the cluster has the policy",
         () ->
-            outputOf(new KeyspaceCommand.ListAll()).matches("(?s).*pages [^\n]* volatile-lfu .*"));
+            cluster.node(1).administration().settings().toCompletableFuture().join().stream()
+                .map(setting -> setting.key() + " " + setting.value())
+                .toList(),
+        settings -> settings.contains("memdi.keyspaces.pages.eviction volatile-lfu"));
     drop("pages");
   }
 

@@ -2,10 +2,17 @@ package dev.memdi.edge.resp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.KeyValues;
+import dev.memdi.MemdiClient;
+import dev.memdi.Watch;
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Cause;
 import dev.memdi.testing.Await;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -178,6 +185,38 @@ class EvictionTest {
     Await.that("the keys fit", () -> keys() < 1000);
     assertThat(keys()).isGreaterThan(700);
     client.call("CONFIG", "SET", "notify-keyspace-events", "");
+  }
+
+  @Test
+  void watchesSeeTheCauseAndNodesCountTheKey() {
+    configure("noeviction", 0);
+    client.call("SET", "watched", VALUE);
+    long before = evictedKeys();
+    List<List<Cause>> seen = new CopyOnWriteArrayList<>();
+    try (MemdiClient remote = MemdiClient.connect("memdi://127.0.0.1:" + nodes.port(2));
+        Watch _ = watch(remote.keyValues(), seen);
+        Watch _ = watch(nodes.cluster().keyValues(1), seen)) {
+      configure("allkeys-lru", 10);
+      Await.that("both see it", () -> Collections.frequency(seen, List.of(Cause.EVICTED)) == 2);
+    }
+    Await.that("its leader counts it", () -> evictedKeys() > before);
+  }
+
+  private static Watch watch(KeyValues store, List<List<Cause>> seen) {
+    return store
+        .watch(Bytes.utf8("watched"), event -> seen.add(event.causes()), _ -> {})
+        .toCompletableFuture()
+        .join();
+  }
+
+  private static long evictedKeys() {
+    long sum = 0;
+    for (int node = 0; node < 3; node++) {
+      try (RawRespClient each = nodes.raw(node)) {
+        sum += info(each, "evicted_keys");
+      }
+    }
+    return sum;
   }
 
   @Test

@@ -36,6 +36,15 @@ class ShardPressureTest {
   }
 
   @Test
+  void writesPassWhenTheQuotaShrinksUnderOverload() {
+    use.evictBy(() -> EvictionPolicy.ALLKEYS_LRU);
+    assertThat(with(101, 0, 0)).isEqualTo(Admission.WAIT);
+    use.limit(new Quota(0, 10, 0));
+    assertThat(with(100, 2, 2)).isEqualTo(Admission.WAIT);
+    assertThat(with(90, 100, 100)).isEqualTo(Admission.ACCEPT);
+  }
+
+  @Test
   void noWriteWaitsIfNoKeyHasATtl() {
     use.evictBy(() -> EvictionPolicy.VOLATILE_LRU);
     assertThat(with(100, 0, 0)).isEqualTo(Admission.CHECK_ROOM);
