@@ -24,6 +24,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -160,7 +161,7 @@ class NearCacheTest {
 
   @Test
   void leastRecentlyUsedKeyMakesRoom() {
-    List.of("a", "b", "a", "c", "a").forEach(cache::get);
+    assertThat(Stream.of("a", "b", "a", "c", "a").map(cache::get)).containsOnly("old");
     assertThat(keyspace.reads).isEqualTo(3);
     assertThat(cache.get("b")).isEqualTo("old");
     assertThat(keyspace.reads).isEqualTo(4);

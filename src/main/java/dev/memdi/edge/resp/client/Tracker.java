@@ -59,7 +59,6 @@ public final class Tracker {
   private volatile boolean broken;
   private boolean caching; // CLIENT CACHING applies to the next command
   private boolean busy; // replies are outstanding
-  private boolean flushing; // one of them is that of a flush
 
   Tracker(Client client, Clients clients, TrackingTable table) {
     this.client = client;
@@ -123,7 +122,6 @@ public final class Tracker {
     boolean wanted = has(Option.OPTIN) ? caching : !(has(Option.OPTOUT) && caching);
     caching &= client.transaction().isPresent() || command.startsWith("client|");
     busy = true;
-    flushing |= command.startsWith("flush");
     if (!(plan instanceof Plan.Keyed keyed) || keyed.steps().isEmpty()) {
       return plan;
     }
@@ -242,10 +240,6 @@ public final class Tracker {
   public @Nullable Reply afterBatch() {
     busy = false;
     synchronized (table) {
-      if (flushing && sendsAll) {
-        unsent.clear(); // as in Redis, the client of a flush gets only the null
-      }
-      flushing = false;
       return hasUnsent() ? out -> send(out, true) : null;
     }
   }
