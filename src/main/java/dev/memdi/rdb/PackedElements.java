@@ -18,6 +18,10 @@ final class PackedElements {
   private static final int FOUR_BYTES_FOLLOW = 0xfe;
   private static final int UNCOUNTED = -1;
 
+  /** An element of two bytes takes as long to decode as a string of this size. */
+  private static final int ELEMENT_COST = 32;
+
+  private final RdbInput outer;
   private final RdbInput in;
   private final Format format;
   private final long announced;
@@ -29,6 +33,7 @@ final class PackedElements {
 
   /** Opens the next string of the input. It must be read until {@link #hasNext} is false. */
   PackedElements(RdbInput outer, Format format) throws IOException {
+    this.outer = outer;
     this.in = outer.openString();
     this.format = format;
     long size = in.left();
@@ -69,6 +74,7 @@ final class PackedElements {
         decodeZipmap(first);
       }
     }
+    outer.countDecompressed(ELEMENT_COST);
     count++;
     isAhead = true;
     return true;

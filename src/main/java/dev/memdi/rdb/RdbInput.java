@@ -33,6 +33,13 @@ final class RdbInput {
     mayDecompress = bytes;
   }
 
+  void countDecompressed(long bytes) throws BadData {
+    if (bytes > mayDecompress) {
+      throw new BadData("the value is too large when it is decompressed");
+    }
+    mayDecompress -= bytes;
+  }
+
   long left() {
     return left;
   }
@@ -131,10 +138,7 @@ final class RdbInput {
     long stored = length();
     long size = length();
     BadData.check(size > 0, "a compressed string is empty");
-    if (size > mayDecompress) {
-      throw new BadData("the value is too large when it is decompressed");
-    }
-    mayDecompress -= size;
+    countDecompressed(size);
     return new RdbInput(new LzfStream(slice(stored), size), size);
   }
 

@@ -58,7 +58,6 @@ public final class RdbWriter implements RdbListener, Closeable {
   /** Redis refuses a file that has a key twice. */
   @Override
   public void key(RdbKey next) {
-    dropKey();
     key = next;
   }
 
@@ -84,11 +83,6 @@ public final class RdbWriter implements RdbListener, Closeable {
       value.writeTo(out);
       version = Math.max(version, value.version());
     }
-    dropKey();
-  }
-
-  /** Leaves out the key whose pieces are being added. */
-  public void dropKey() {
     key = null;
     value = new ValueWriter(body, groups, forValkey);
   }

@@ -96,6 +96,18 @@ class DumpRestoreTest {
   }
 
   @Test
+  void elementsThatAreNotStoredAreBoundedToo() {
+    // A compressed listpack of 8 MB with four million elements, for a key that has expired
+    int runs = 30_000;
+    int size = 9 + 264 * runs;
+    String packed =
+        "07 %08x ffff 0101 %s 00ff".formatted(Integer.reverseBytes(size), "e0ff01".repeat(runs));
+    Bytes set = payload("14 c3 80%08x 80%08x %s".formatted(11 + 3 * runs, size, packed));
+    assertThat(shard.run("RESTORE", "k", 1, set, "ABSTTL"))
+        .endsWith("too large when it is decompressed");
+  }
+
+  @Test
   void xrestoreKeepsAStreamConsistent() {
     assertThat(shard.run("XADD", "k", "5-0", "a", "b")).isEqualTo("5-0");
     assertThat(shard.run("XRESTORE", "k", "COUNTERS", "4-0", 1, "0-0")).contains("do not fit");

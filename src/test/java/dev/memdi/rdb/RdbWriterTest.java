@@ -47,7 +47,7 @@ class RdbWriterTest {
   }
 
   @Test
-  void keysThatExceedTheBufferAreWrittenAndDroppedOnesAreNot() throws IOException {
+  void keysThatExceedTheBufferAreWritten() throws IOException {
     Bytes large = Bytes.wrap(new byte[200_000]);
     List<Object> events = new ArrayList<>(List.of(new RdbKey(3, NAME, "hash", 5)));
     for (int i = 0; i < 12; i++) {
@@ -68,9 +68,6 @@ class RdbWriterTest {
 
     Path path = directory.resolve("large.rdb");
     try (RdbWriter writer = new RdbWriter(path, false)) {
-      writer.key(new RdbKey(1, NAME, "list", RdbKey.NEVER));
-      writer.piece(new Piece.Items(List.of(large, large, large, large, large, large)));
-      writer.dropKey();
       for (Object event : events) {
         if (event instanceof RdbKey key) {
           writer.endOfKey();
