@@ -293,7 +293,8 @@ final class CommandReplay implements RdbListener {
         case "DELREF", "ACKED" -> throw unsupported(in, "memdi has no option " + rest.get(at));
         case "KEEPREF" -> rest.remove(at);
         case "NOMKSTREAM" -> at++;
-        case "MAXLEN", "MINID", "LIMIT" -> at += "=~".contains(upper(rest.get(at + 1))) ? 3 : 2;
+        case "LIMIT" -> rest.subList(at, at + 2).clear(); // Redis has made the trimming exact
+        case "MAXLEN", "MINID" -> at += "=~".contains(upper(rest.get(at + 1))) ? 3 : 2;
         default -> isOption = false;
       }
     }

@@ -62,6 +62,7 @@ public final class ExportCommand implements Callable<Integer> {
 
   private long keys;
   private int version;
+  private boolean isReading; // else an error is one of the file
 
   @Override
   public Integer call() {
@@ -108,15 +109,25 @@ public final class ExportCommand implements Callable<Integer> {
   private void write(RemoteKeyspace source, Path partial, ProgressPrinter progress)
       throws IOException {
     keys = 0;
+    isReading = false;
     try (RdbWriter out = new RdbWriter(partial, valkey)) {
       CopyTranslator translator = new CopyTranslator(out);
+      isReading = true;
       source.read((_, millis, entry, part) -> {
+        isReading = false;
         if (translator.add(millis, entry, part) && ++keys % 1024 == 0) {
           progress.update("exporting: " + ProgressPrinter.keys(keys));
         }
+        isReading = true;
       });
+      isReading = false;
       translator.endKey();
       version = out.finish();
+    } catch (IOException e) {
+      if (isReading) {
+        throw e;
+      }
+      throw new ImportException("cannot write %s: %s".formatted(file, e.getMessage()));
     }
   }
 }

@@ -83,6 +83,11 @@ public final class ImportCommand implements Callable<Integer> {
   private boolean intoExisting;
 
   @Option(
+      names = "--start-ttls",
+      description = "Without SOURCE: keep the keys of an unfinished import, and let them expire.")
+  private boolean startTtls;
+
+  @Option(
       names = "--until-idle",
       paramLabel = "SECONDS",
       description = "End without Ctrl-C, when Redis has had no write for that many seconds.")
@@ -105,6 +110,7 @@ public final class ImportCommand implements Callable<Integer> {
 
   @Parameters(
       paramLabel = "SOURCE",
+      arity = "0..1",
       converter = NotEmpty.class,
       description =
           "An RDB file, an append-only file or directory, or redis://[USER[:PASSWORD]@]HOST[:PORT]; rediss:// for TLS.")
@@ -115,9 +121,10 @@ public final class ImportCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     boolean isServer = source.contains("://");
+    require(source.isEmpty() == startTtls, "give either a SOURCE or --start-ttls");
     require(
-        Stream.of(check, replace, intoExisting).filter(it -> it).count() < 2,
-        "give only one of --check, --replace and --into-existing");
+        Stream.of(check, replace, intoExisting, startTtls).filter(it -> it).count() < 2,
+        "give only one of --check, --replace, --into-existing and --start-ttls");
     require(
         !isServer || !intoExisting,
         "--into-existing needs an RDB file, which redis-cli --rdb fetches");
@@ -131,7 +138,12 @@ public final class ImportCommand implements Callable<Integer> {
     ProgressPrinter progress =
         new ProgressPrinter(TerminalText.guarded(spec.commandLine().getErr()));
     try {
-      if (isServer) {
+      if (startTtls) {
+        ImportTarget target = target("", progress);
+        target.end(); // stops an import that still runs
+        target.startExpiry();
+        print("the keys of keyspace %s have their real TTLs".formatted(keyspace));
+      } else if (isServer) {
         importServer(server(), progress);
       } else {
         importFiles(Path.of(source), progress);
@@ -175,7 +187,10 @@ public final class ImportCommand implements Callable<Integer> {
     ImportTarget target = target(server.toString(), progress);
     try {
       try (RedisConnection first = RedisConnection.open(server)) {
-        if ("1".equals(first.info("cluster").get("cluster_enabled"))) {
+        if (first.info("server").containsKey("memdi_version")) { // it may be the target itself
+          throw new ImportException(
+              server + " is a node of memdi: copy its keys with memdi backup and memdi restore");
+        } else if ("1".equals(first.info("cluster").get("cluster_enabled"))) {
           progress.print(
               "memdi: warning: this is one node of a Redis Cluster, with a part of its keys");
         }

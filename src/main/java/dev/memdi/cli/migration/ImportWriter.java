@@ -28,13 +28,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Applies steps in order and exactly once, in batches. One batch is sent while the next one fills.
@@ -59,7 +60,6 @@ final class ImportWriter {
   private UnaryOperator<Bytes> nextValue = UnaryOperator.identity();
   private List<Step> batch = new ArrayList<>();
   private long bytes;
-  private long writes;
   private CompletableFuture<?> sent = CompletableFuture.completedFuture(null);
 
   ImportWriter(RemoteKeyspace keyspace, String markerName, Consumer<String> warnings) {
@@ -75,8 +75,26 @@ final class ImportWriter {
 
   /** Sets the markers. From now on each write gives them a new value that starts so. */
   void mark(String start) {
-    String run = start + UUID.randomUUID();
-    changeMarkers(_ -> Bytes.utf8(run + HexFormat.of().toHexDigits(writes++)));
+    changeMarkers(_ -> Bytes.utf8(start + random()));
+  }
+
+  /**
+   * From now on each write changes the markers that exist, so that their import stops. They keep
+   * their start and their size, so this needs no room.
+   */
+  void takeOver() {
+    flush();
+    nextValue =
+        old -> old.isEmpty() ? old : Bytes.utf8(old.utf8().replaceFirst(".{16}$", random()));
+  }
+
+  private static String random() {
+    return HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextLong());
+  }
+
+  /** Whether an import has begun and not ended. */
+  boolean hasMarkers() {
+    return Stream.of(values).anyMatch(value -> !value.isEmpty());
   }
 
   void unmark() {

@@ -49,7 +49,8 @@ final class ImportedKeyspace implements ImportTarget {
     boolean deletes =
         existing == Existing.DELETED || (existing == Existing.REFUSED && hasLeftovers());
     if (deletes) {
-      clear(ALL_DATABASES); // before the markers, which need room
+      writer.takeOver();
+      clear(ALL_DATABASES); // before new markers, which need room
       writer.add(CommandReplay.step(0, CommandReplay.words("FUNCTION", "FLUSH")));
       existing = Existing.REFUSED;
     }
@@ -74,8 +75,13 @@ final class ImportedKeyspace implements ImportTarget {
     });
     if (IntStream.range(0, marked.length).anyMatch(shard -> written[shard] > marked[shard])) {
       throw new ImportException(
-          "keyspace %s has %s already. --replace deletes them first, and --into-existing adds an RDB file to them"
-              .formatted(keyspace.entry().keyspace(), ProgressPrinter.keys(keys)));
+          "keyspace %s has %s already. --replace deletes them first, and --into-existing adds an RDB file to them%s"
+              .formatted(
+                  keyspace.entry().keyspace(),
+                  ProgressPrinter.keys(keys),
+                  writer.hasMarkers()
+                      ? ". An import has not ended there: to keep its keys, run memdi import --start-ttls"
+                      : ""));
     }
     if (keys > 0) {
       progress.print("deleting %s of an unfinished import".formatted(ProgressPrinter.keys(keys)));

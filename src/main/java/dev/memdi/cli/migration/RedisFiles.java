@@ -97,7 +97,8 @@ record RedisFiles(List<Path> files) {
           throw new ImportException("%s is cut short, but later files follow".formatted(file));
         }
         return Optional.of(
-            file + " ends in the middle of a command or transaction, which is left out");
+            "%s ends in the middle of a command or transaction, which is left out. The last complete command ends after byte %d of %d"
+                .formatted(file, complete, size));
       }
     }
     return Optional.empty();

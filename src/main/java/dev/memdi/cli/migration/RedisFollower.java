@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Acts as a replica of a Redis server: it loads a snapshot, and then replays the writes. It works
@@ -35,6 +36,7 @@ final class RedisFollower {
   private final Optional<Duration> untilIdle;
   private final ProgressPrinter progress;
   private CommandReplay replay;
+  private @Nullable RedisConnection control;
   private String id = ""; // of the server's history
   private int copies;
   private boolean hasCopy;
@@ -72,11 +74,10 @@ final class RedisFollower {
   /** Follows until the end. Returns whether the server's clients had stopped writing by then. */
   boolean run() throws IOException, InterruptedException {
     while (true) {
-      try (RedisConnection link = RedisConnection.open(server);
-          RedisConnection control = RedisConnection.open(server)) {
+      try (RedisConnection link = RedisConnection.open(server)) {
         synchronize(link);
         Thread.startVirtualThread(() -> acknowledge(link));
-        return follow(link.in(), control);
+        return follow(link.in());
       } catch (IOException | ImportException e) {
         boolean mayPass = e instanceof IOException && !(e instanceof RdbException) && copies > 0;
         if (!mayPass || isAskedToEnd || since(lastRound).compareTo(PATIENCE) > 0) {
@@ -87,6 +88,8 @@ final class RedisFollower {
         }
         progress.update("memdi: the link to Redis is broken, connecting again: " + e.getMessage());
         Thread.sleep(PAUSE);
+      } finally {
+        closeControl();
       }
     }
   }
@@ -159,7 +162,8 @@ final class RedisFollower {
     hasCopy = true;
     lastWrite = lastRound;
     progress.print(
-        "copied %s; following the writes".formatted(ProgressPrinter.keys(replay.keys())));
+        "copied %s; following the writes. No key expires in memdi until this command ends"
+            .formatted(ProgressPrinter.keys(replay.keys())));
   }
 
   /** Redis sends no writes before the first acknowledgement, and drops a silent replica. */
@@ -174,11 +178,10 @@ final class RedisFollower {
     }
   }
 
-  private boolean follow(RespInput in, RedisConnection control)
-      throws IOException, InterruptedException {
+  private boolean follow(RespInput in) throws IOException, InterruptedException {
     while (!isEnding) {
       boolean isLast = isAskedToEnd;
-      Duration lag = round(in, control);
+      Duration lag = round(in);
       if (!hasCaughtUp && lag.compareTo(CAUGHT_UP) < 0) {
         hasCaughtUp = true;
         progress.print(
@@ -199,16 +202,18 @@ final class RedisFollower {
     }
     replay.startExpiry();
     Thread.sleep(PAUSE); // a client that still writes shows now
-    var _ = round(in, control);
+    var _ = round(in);
     return replay.writes() - replay.deletions() == writesAtEnd;
   }
 
   /** Applies all writes that the server has now, and returns how long that took. */
-  private Duration round(RespInput in, RedisConnection control) throws IOException {
+  private Duration round(RespInput in) throws IOException {
     long begun = System.nanoTime();
-    Map<String, String> info = control.info("replication");
+    Map<String, String> info = replicationInfo();
     if (!id.equals(info.get("master_replid"))) {
       throw new IOException("Redis has another replication ID");
+    } else if ("down".equals(info.get("master_link_status"))) {
+      throw new IOException("this replica has lost its primary, and may lack writes");
     }
     long goal = Long.parseLong(info.getOrDefault("master_repl_offset", ""));
     long writes = replay.writes() - replay.deletions();
@@ -228,6 +233,26 @@ final class RedisFollower {
     lastRound = System.nanoTime();
     lastWrite = replay.writes() - replay.deletions() == writes ? lastWrite : lastRound;
     return since(begun);
+  }
+
+  /** Redis' {@code timeout} closes the second connection while it is idle, as in a long round. */
+  private Map<String, String> replicationInfo() throws IOException {
+    if (control != null) {
+      try {
+        return control.info("replication");
+      } catch (IOException e) {
+        closeControl();
+      }
+    }
+    control = RedisConnection.open(server);
+    return control.info("replication");
+  }
+
+  private void closeControl() throws IOException {
+    if (control != null) {
+      control.close();
+      control = null;
+    }
   }
 
   private static Duration since(long nanos) {

@@ -1,6 +1,7 @@
 package dev.memdi.cli.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
 import dev.memdi.access.FixedAccess;
@@ -8,8 +9,13 @@ import dev.memdi.api.Bytes;
 import dev.memdi.cli.admin.Ended;
 import dev.memdi.cli.admin.HttpOf;
 import dev.memdi.cli.backup.RestoreCommand;
+import dev.memdi.cli.client.NodesOption;
+import dev.memdi.cli.migration.ImportedKeyspace.Existing;
+import dev.memdi.cli.terminal.ProgressPrinter;
 import dev.memdi.edge.resp.RawRespClient;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.Writer;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Files;
@@ -25,6 +31,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
 
 @Timeout(120)
 @Tag("cluster")
@@ -118,6 +125,7 @@ class ImportFilesTest {
                 SELECT 3; SET gone v; FLUSHDB; SET list other; SELECT 0
                 MULTI; RPUSH list one; LMOVE list b LEFT LEFT; MSET x 1 y 2; EXEC
                 XADD s KEEPREF MAXLEN = 5 1 acked v; XADD s 2-0 f v; XDELEX s KEEPREF IDS 1 2-0
+                XADD s MINID = 1-0 LIMIT 9 3-0 f v; XTRIM s MAXLEN = 1 LIMIT 9
                 EVAL return(redis.call('incr','x')) 0\
                 """));
     Files.writeString(
@@ -131,7 +139,8 @@ class ImportFilesTest {
         file "a b.rdb" seq 2 type b
         """);
 
-    assertThat(imported("--replace", directory).err()).contains("2.aof ends in the middle");
+    assertThat(imported("--replace", directory).err())
+        .contains("2.aof ends in the middle", "after byte 72 of 82");
 
     assertThat(ServerContents.of(memdi).values().keySet())
         .containsExactly("0/b", "0/list", "0/s", "0/x", "0/y", "3/list");
@@ -155,6 +164,65 @@ class ImportFilesTest {
     assertThat(refused("--replace", aof("SET a v; INCR a"))).contains("INCR of key 'a'");
     assertThat(memdi.call("SET", "mine", "v")).isEqualTo("+OK");
     assertThat(refused(file)).contains("--replace");
+    assertThat(memdi.call("EXISTS", "mine")).isEqualTo(":1");
+  }
+
+  private static final class WithNodes {
+    @CommandLine.Mixin NodesOption at = new NodesOption();
+  }
+
+  private static ImportedKeyspace replacing() throws IOException {
+    NodesOption at =
+        CommandLine.populateCommand(new WithNodes(), "--at", cluster.urls.getFirst()).at;
+    return new ImportedKeyspace(
+        RemoteKeyspace.find(at.nodes().client(), "default"),
+        "source",
+        Existing.DELETED,
+        new ProgressPrinter(new PrintWriter(Writer.nullWriter())));
+  }
+
+  @Test
+  void importFailsIfAnotherOneHasDeletedItsKeysAndThenFailed() throws IOException {
+    ImportedKeyspace first = replacing();
+    first.begin();
+    for (int i = 0; i < 17_000; i++) { // more than one batch
+      first.add(CommandReplay.step(0, CommandReplay.words("SET", "k" + i, "v")));
+    }
+    first.flush();
+    ImportedKeyspace second = replacing();
+    first.add(CommandReplay.step(0, CommandReplay.words("SET", "k0", "in one shard")));
+    first.flush();
+
+    assertThatThrownBy(second::begin).hasMessageContaining("another import");
+
+    assertThat(memdi.call("DBSIZE")).isNotEqualTo(":17000");
+    assertThatThrownBy(first::end).hasMessageContaining("another import");
+  }
+
+  @Test
+  void ttlsOfAnUnfinishedImportAreStartedWithoutItsSource() throws IOException {
+    String held = "SET old v PXAT 1000; SET new v PXAT %d; HSETEX h PXAT %<d FIELDS 1 f v";
+    assertThat(refused(aof(held.formatted(LATER) + "; RENAME none other"))).contains("no such key");
+    assertThat(memdi.call("SET", "mine", "v", "PXAT", "" + (LATER + 1))).isEqualTo("+OK");
+    assertThat(refused(aof("SET a v"))).contains("--start-ttls");
+
+    imported("--start-ttls");
+
+    ServerContents contents = ServerContents.of(memdi);
+    assertThat(contents.values()).containsOnlyKeys("0/new", "0/h", "0/mine");
+    contents.assertSameAs(
+        new ServerContents(
+            contents.values(), Map.of("0/new", LATER, "0/h/f", LATER, "0/mine", LATER + 1)));
+    assertThat(refused(aof("SET a v"))).doesNotContain("--start-ttls");
+    assertThat(cluster.run(new ImportCommand()).code()).isEqualTo(2);
+    assertThat(cluster.run(new ImportCommand(), "--start-ttls", "dump.rdb").code()).isEqualTo(2);
+  }
+
+  @Test
+  void addressThatLeadsToMemdiIsNoSource() throws Exception {
+    assertThat(memdi.call("SET", "mine", "v")).isEqualTo("+OK");
+    assertThat(refused("--replace", "redis://127.0.0.1:" + cluster.respPort))
+        .contains("is a node of memdi");
     assertThat(memdi.call("EXISTS", "mine")).isEqualTo(":1");
   }
 

@@ -11,6 +11,8 @@ import dev.memdi.edge.resp.dispatch.RedisServer;
 import dev.memdi.testing.Await;
 import dev.memdi.tls.TestCertificates;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -47,7 +49,7 @@ class MovingFromRedisTest {
       RPUSH l# # #|RPUSH l# #|LPOP l#|RPOPLPUSH l# l#|SADD t# # m#|SPOP t#|SUNIONSTORE t# t# t#|SETBIT b# # 1
       HSET h# f# #|HINCRBY h# f# 1|HINCRBYFLOAT h# f# 0.5|HEXPIRE h# @ FIELDS 2 f# f#|HSETEX h# EX @ FIELDS 1 f# 1
       ZADD z# #.5 m#|ZINCRBY z# 2 m#|ZPOPMIN z#|XADD x# MAXLEN ~ 5 * f# v|XADD x# * a # b #|XGROUP CREATE x# g# 0
-      XREADGROUP GROUP g# c# COUNT 2 STREAMS x# >|XTRIM x# MAXLEN 9|SELECT 0|SELECT 1|SELECT 15|PUBLISH c m
+      XREADGROUP GROUP g# c# COUNT 2 STREAMS x# >|XTRIM x# MAXLEN 9|XTRIM x# MINID ~ 1 LIMIT 9|SELECT 0|SELECT 1|SELECT 15|PUBLISH c m
       MSETEX 2 s# a s# b EX @|HGETEX h# EX @ FIELDS 1 f#|HGETDEL h# FIELDS 1 f#|SORT l# STORE l#
       MULTI;INCR n#;LPUSH l# #;EXEC|EVAL return(redis.call('incr',KEYS[1])) 1 n#\
       """
@@ -115,14 +117,15 @@ class MovingFromRedisTest {
   /** A command of the page, in a process of its own. */
   private Process started(String command, RedisServer redis, ServedCluster memdi)
       throws IOException {
+    return started(command.replace("6379", "" + redis.port()), memdi);
+  }
+
+  private Process started(String command, ServedCluster memdi) throws IOException {
     String java =
         "'%s/bin/java' -XX:TieredStopAtLevel=1 dev.memdi.Main"
             .formatted(System.getProperty("java.home"));
     ProcessBuilder builder =
-        new ProcessBuilder(
-            "sh",
-            "-c",
-            "exec " + command.replace("6379", "" + redis.port()).replace("./memdi", java));
+        new ProcessBuilder("sh", "-c", "exec " + command.replace("./memdi", java));
     builder.environment().put("CLASSPATH", System.getProperty("java.class.path"));
     builder.environment().put("MEMDI_URL", String.join(",", memdi.urls));
     return builder
@@ -239,6 +242,54 @@ class MovingFromRedisTest {
       assertThat(underWrites(redis, again).err()).contains("another import is writing");
       assertThat(shared.resp.call("DBSIZE")).isEqualTo(":0");
     }
+  }
+
+  @Test
+  void clientsMayNotSwitchIfTheSourceHasLostItsPrimary() throws Exception {
+    try (RedisServer server = RedisServer.start(directory, PROMPT);
+        RawRespClient redis = server.raw();
+        ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      Process importing =
+          started("./memdi import --replace redis://127.0.0.1:6379", server, shared);
+      try {
+        Await.that("the copy", () -> output().contains("memdi has caught up"));
+        assertThat(redis.call("REPLICAOF", "127.0.0.1", "" + silent.getLocalPort()))
+            .isEqualTo("+OK");
+        importing.toHandle().destroy();
+        assertThat(importing.waitFor()).as(this::output).isOne();
+      } finally {
+        importing.destroyForcibly();
+      }
+      assertThat(output()).contains("primary").doesNotContain("Clients can switch");
+    }
+  }
+
+  /** Redis' {@code timeout} closes that connection during a long copy. */
+  @Test
+  void lossOfTheIdleConnectionKeepsTheLink() throws Exception {
+    try (RedisServer server = RedisServer.start(directory, PROMPT);
+        RawRespClient redis = server.raw()) {
+      Process importing =
+          started("./memdi import --replace redis://127.0.0.1:6379", server, shared);
+      try {
+        Await.that("the copy", () -> output().contains("memdi has caught up"));
+        assertThat(redis.call("CLIENT", "KILL", "TYPE", "normal")).isEqualTo(":1");
+        importing.toHandle().destroy();
+        succeeds(importing);
+      } finally {
+        importing.destroyForcibly();
+      }
+      assertThat(output()).doesNotContain("the link to Redis");
+    }
+  }
+
+  @Test
+  void exportThatCannotWriteNamesTheFileAndLeavesNothing() throws Exception {
+    assertThat(shared.resp.call("SET", "large", "x".repeat(1 << 20))).isEqualTo("+OK");
+    String command = "sh -c \"ulimit -f 200; exec ./memdi export out.rdb\"";
+    assertThat(started(command, shared).waitFor()).as(this::output).isOne();
+    assertThat(output()).contains("cannot write out.rdb");
+    assertThat(directory).isDirectoryNotContaining(it -> !it.endsWith("output"));
   }
 
   private static CompletableFuture<Ended> importing(Object... arguments) {

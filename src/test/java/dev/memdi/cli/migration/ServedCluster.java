@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 final class ServedCluster implements AutoCloseable {
   final MemdiTestKit kit;
   final List<String> urls = new ArrayList<>();
+  final int respPort;
   final RawRespClient resp;
 
   ServedCluster(int nodes, String settings) throws Exception {
@@ -30,7 +31,8 @@ final class ServedCluster implements AutoCloseable {
     for (int i = 0; i < nodes; i++) {
       urls.add(HttpOf.url(kit.node(i)));
     }
-    resp = new RawRespClient(kit.node(nodes - 1).serveResp().orElseThrow().getPort());
+    respPort = kit.node(nodes - 1).serveResp().orElseThrow().getPort();
+    resp = new RawRespClient(respPort);
   }
 
   Ended run(Object command, Object... arguments) {
