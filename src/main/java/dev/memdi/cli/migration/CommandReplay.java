@@ -218,9 +218,9 @@ final class CommandReplay implements RdbListener {
       case "EXPIRE", "PEXPIRE", "EXPIREAT", "PEXPIREAT" ->
           add(selected, words("PEXPIREAT", in.get(1), deadline(unit(name), in.get(2))));
       case "HEXPIRE", "HPEXPIRE", "HEXPIREAT", "HPEXPIREAT" ->
-          expireFields(selected, in, unit(name.substring(1)));
+          expireFields(selected, optionsFirst(in, "FIELDS", 3, 1), unit(name.substring(1)));
       case "HGETDEL" -> add(selected, words("HDEL", in.get(1), in.stream().skip(4).toList()));
-      case "HSETEX" -> setFields(in);
+      case "HSETEX" -> setFields(optionsFirst(in, "FIELDS", 2, 2));
       case "RESTORE", "RESTORE-ASKING" -> {
         boolean isAbsolute = indexOf("ABSTTL", in, 4) < in.size();
         long ttl = number(in.get(2));
@@ -230,9 +230,19 @@ final class CommandReplay implements RdbListener {
             ttl == 0 ? RdbKey.NEVER : ttl + (isAbsolute ? 0 : System.currentTimeMillis()),
             in.get(3));
       }
-      case "XADD", "XTRIM", "XDELEX", "XACKDEL" -> changeStream(name, in);
+      case "XADD", "XTRIM" -> changeStream(name, in);
+      case "XDELEX" -> changeStream(name, optionsFirst(in, "IDS", 2, 1));
+      case "XACKDEL" -> changeStream(name, optionsFirst(in, "IDS", 3, 1));
       default -> add(selected, in);
     }
+  }
+
+  /** Redis 8 also takes options behind a counted list, whose items have {@code width} words. */
+  private static List<Bytes> optionsFirst(List<Bytes> in, String list, int from, int width) {
+    int start = indexOf(list, in, from);
+    int end = start + 2 + width * Math.clamp(number(in.get(start + 1)), 0, in.size());
+    var _ = in.get(end - 1); // throws if items are missing
+    return words(in.subList(0, start), in.subList(end, in.size()), in.subList(start, end));
   }
 
   private void setAll(List<Bytes> pairs, List<?> ttl) {
@@ -261,7 +271,6 @@ final class CommandReplay implements RdbListener {
   /** {@code HSETEX} of Redis 8 and Valkey 9. */
   private void setFields(List<Bytes> in) {
     int at = indexOf("FIELDS", in, 2);
-    var _ = in.get(at + 1); // the number of fields
     List<Bytes> pairs = in.subList(at + 2, in.size());
     List<?> ttl = ttlOption(in.subList(2, at));
     add(
@@ -293,7 +302,9 @@ final class CommandReplay implements RdbListener {
         case "DELREF", "ACKED" -> throw unsupported(in, "memdi has no option " + rest.get(at));
         case "KEEPREF" -> rest.remove(at);
         case "NOMKSTREAM" -> at++;
-        case "LIMIT" -> rest.subList(at, at + 2).clear(); // Redis has made the trimming exact
+        // Redis has made the trimming exact, and has found that the entry is no duplicate.
+        case "LIMIT", "IDMPAUTO" -> rest.subList(at, at + 2).clear();
+        case "IDMP" -> rest.subList(at, at + 3).clear();
         case "MAXLEN", "MINID" -> at += "=~".contains(upper(rest.get(at + 1))) ? 3 : 2;
         default -> isOption = false;
       }

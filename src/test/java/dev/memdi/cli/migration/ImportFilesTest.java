@@ -114,6 +114,29 @@ class ImportFilesTest {
   }
 
   @Test
+  void optionsOfRedis8MayFollowTheFieldsOrIds() throws IOException {
+    imported(aof("HSETEX h FIELDS 2 a 1 b 2 PXAT %d".formatted(LATER)));
+    assertThat(memdi.call("HLEN", "h")).isEqualTo(":2");
+
+    imported(
+        "--replace",
+        aof(
+            """
+            HSETEX h FIELDS 2 a 1 b 2 PXAT %d; HSETEX h FIELDS 1 a 3 KEEPTTL FXX
+            HPEXPIREAT h %d FIELDS 1 b GT
+            XADD s IDMP p i 1-0 f v; XADD s IDMPAUTO p 2-0 f v; XADD s 3-0 f v; XGROUP CREATE s g 0
+            XDELEX s IDS 1 1-0 KEEPREF; XACKDEL s g IDS 1 2-0 KEEPREF\
+            """
+                .formatted(LATER, LATER + 1)));
+
+    ServerContents contents = ServerContents.of(memdi);
+    contents.assertSameAs(
+        new ServerContents(contents.values(), Map.of("0/h/a", LATER, "0/h/b", LATER + 1)));
+    assertThat(memdi.call("XLEN", "s")).isEqualTo(":1");
+    assertThat(refused("--check", aof("XDELEX s IDS 1 3-0 DELREF"))).contains("no option DELREF");
+  }
+
+  @Test
   void manifestIsReplayedInOrderWithoutItsTornTransaction() throws IOException {
     assertThat(memdi.call("RPUSH", "list", "base")).isEqualTo(":1");
     assertThat(cluster.run(new ExportCommand(), directory.resolve("a b.rdb")).code()).isZero();
