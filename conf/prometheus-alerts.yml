@@ -54,7 +54,7 @@ groups:
         annotations:
           summary: "Shard {{ $labels.shard }} has elected a leader that may lack acknowledged writes"
       - alert: MemdiMemoryNearlyFull
-        expr: (memdi_memory_used_bytes / memdi_memory_limit_bytes unless rate(memdi_evicted_keys_total[10m]) > 0) > 0.8
+        expr: (memdi_memory_used_bytes / memdi_memory_limit_bytes unless increase(memdi_evicted_keys_total[1h]) > 0) > 0.8
         for: 10m
         labels: { severity: warning }
         annotations:
