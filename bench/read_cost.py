@@ -1,41 +1,68 @@
 #!/usr/bin/env python3
 """The CPU time of a pipelined GET, beside another build.
 
-    bench/read_cost.py --other FOLDER [--pairs 3] [--rounds 40]
+    bench/read_cost.py --other FOLDER [--pairs 3] [--rounds 200]
 
 Each build runs as a single node, which answers from its own table. That is the cheapest request, so added work shows
 most. The builds take short turns, and a ratio is the median of those within a round. No two JVMs compile alike, so the
 script starts several pairs. CPU time is that of the node without its compilers.
 
-It takes about a minute for each pair. Needs redis-tools (Debian's name).
+It takes about a minute for each pair.
 """
-import argparse, os, statistics, tempfile
+import argparse, os, random, socket, statistics, tempfile
 
-from cluster import ROOT
-from loads import redis_benchmark
-from peers import GET, SET
-from systems import OneMemdi, end
+from cluster import ROOT, wait
+from systems import VALUE, OneMemdi, end
 from write_cost import Costs
 
-REQUESTS = 160000
+KEYS, CONNECTIONS, SWEEPS = 10000, 50, 20
+FOUND = b"$%d\r\n%s\r\n" % (len(VALUE), VALUE.encode())
 
 
-def cpu_us(node, pipeline):
-    used = Costs([node.process.pid])
-    redis_benchmark(node.resp, GET, 50, pipeline, 0, requests=REQUESTS)
-    return used.since(REQUESTS)[0]["cpu_us"]
+def command(*words):
+    return b"*%d\r\n" % len(words) + b"".join(b"$%d\r\n%s\r\n" % (len(word), word.encode()) for word in words)
+
+
+def sweep(connections, requests, answer):
+    """Sends one pipeline on each connection, and checks all answers."""
+    for connection, request in zip(connections, requests):
+        connection.sendall(request)
+    for connection in connections:
+        if connection.recv(len(answer), socket.MSG_WAITALL) != answer:
+            raise SystemExit("a wrong answer")
+
+
+def listens(port):
+    with socket.socket() as probe:
+        return probe.connect_ex(("127.0.0.1", port)) == 0
+
+
+def prepared(node, pipeline):
+    """Fills the node, and returns a function that gives it one turn."""
+    node.await_ready()
+    wait("the Redis port", lambda: listens(node.resp), 60)  # it opens after that of HTTP
+    connections = [socket.create_connection(("127.0.0.1", node.resp)) for _ in range(CONNECTIONS)]
+    keys, chosen = ["key:%012d" % number for number in range(KEYS)], random.Random(1)
+    sweep(connections, [b"".join(command("SET", key, VALUE) for key in keys[i::CONNECTIONS]) for i in range(CONNECTIONS)],
+          b"+OK\r\n" * (KEYS // CONNECTIONS))
+    sweeps = [[b"".join(command("GET", key) for key in chosen.sample(keys, pipeline)) for _ in connections]
+              for _ in range(SWEEPS)]
+
+    def turn():
+        used = Costs([node.process.pid])
+        for requests in sweeps:
+            sweep(connections, requests, FOUND * pipeline)
+        return used.since(SWEEPS * CONNECTIONS * pipeline)[0]["cpu_us"]
+    return turn
 
 
 def pair(folder, args):
     nodes = [OneMemdi(folder, number=number, root=root) for number, root in enumerate((args.this, args.other))]
     try:
-        for node in nodes:
-            node.await_ready()
-            redis_benchmark(node.resp, SET, 50, 16, 0, requests=100000)
-        rounds = []
+        turns, rounds = [prepared(node, args.pipeline) for node in nodes], []
         for number in range(args.warm + args.rounds):
-            found = {node: cpu_us(node, args.pipeline) for node in (reversed(nodes) if number % 2 else nodes)}
-            rounds.append([found[node] for node in nodes])
+            found = {turn: turn() for turn in (reversed(turns) if number % 2 else turns)}
+            rounds.append([found[turn] for turn in turns])
         return rounds[args.warm:]
     finally:
         for node in nodes:
@@ -55,8 +82,8 @@ def main():
     parser.add_argument("--this", default=ROOT, help="the folder of the build to judge")
     parser.add_argument("--pipeline", type=int, default=16)
     parser.add_argument("--pairs", type=int, default=3)
-    parser.add_argument("--rounds", type=int, default=40)
-    parser.add_argument("--warm", type=int, default=25, help="rounds that do not count")
+    parser.add_argument("--rounds", type=int, default=200)
+    parser.add_argument("--warm", type=int, default=150, help="rounds that do not count")
     args = parser.parse_args()
     rounds = []
     with tempfile.TemporaryDirectory(prefix="read-cost-") as folder:
