@@ -54,10 +54,14 @@ public final class RequestTally {
   }
 
   private void read(Result result) {
-    if (result instanceof Result.Found) { // most reads, and faster than the switch
+    if (result instanceof Result.Found) { // most reads; the switch is too large to be inlined
       hits++;
-      return;
+    } else {
+      readOther(result);
     }
+  }
+
+  private void readOther(Result result) {
     switch (result) {
       case Result.Missing _, Result.Replied(ReplyValue.Null _) -> misses++;
       case Result.Many many -> many.results().forEach(this::read);

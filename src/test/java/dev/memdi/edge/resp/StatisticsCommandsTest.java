@@ -171,6 +171,7 @@ class StatisticsCommandsTest {
   @Test
   void slowLogShowsArgumentsOnlyToThoseThatMayReadThem() {
     try (RawRespClient shop = node.user("shop", "status", "read default/s:", "subscribe s:")) {
+      run(admin, "CONFIG SET slowlog-log-slower-than -1", "SLOWLOG RESET"); // AUTH may be in it
       run(
           admin,
           "CONFIG SET slowlog-log-slower-than 0",

@@ -11,6 +11,7 @@ import dev.memdi.edge.resp.protocol.WireRequest;
 import dev.memdi.statistics.NodeStatistics;
 import dev.memdi.statistics.RequestTally;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.IntUnaryOperator;
@@ -27,11 +28,15 @@ public final class BatchRecord {
   /** The errors of commands that were refused before they began. */
   private static final Pattern REJECTION = Pattern.compile("(NOAUTH|NOPERM|OOM|MOVED|CROSSSLOT) ");
 
+  private static final WireRequest[] NO_REQUESTS = {};
+
   private final RespBackend backend;
   private final Client client;
   private final RequestTally tally;
-  private final List<@Nullable Command> commands; // null for one that was not executed
-  private final List<WireRequest> requests;
+  private WireRequest[] requests;
+  private int count;
+  private @Nullable Command first;
+  private @Nullable Command @Nullable [] commands; // null while all are the first
   private int replied;
   private int longestReply; // its position
   private int longestBytes;
@@ -42,13 +47,39 @@ public final class BatchRecord {
     this.backend = backend;
     this.client = client;
     this.tally = new RequestTally(backend.statistics().node(), NodeStatistics.Protocol.REDIS);
-    this.commands = new ArrayList<>(expected);
-    this.requests = new ArrayList<>(expected);
+    this.requests = new WireRequest[expected];
   }
 
+  /** Adds a request; {@code command} is null if it is unknown. */
+  @SuppressWarnings("ReferenceEquality") // rows of one table
   public void add(@Nullable Command command, WireRequest request) {
-    commands.add(command);
-    requests.add(request);
+    if (count == requests.length) {
+      grow();
+    }
+    if (count == 0) {
+      first = command;
+    } else if (command != first || commands != null) {
+      set(count, command);
+    }
+    requests[count++] = request;
+  }
+
+  private void grow() {
+    requests = Arrays.copyOf(requests, 2 * count + 1);
+    commands = commands == null ? null : Arrays.copyOf(commands, requests.length);
+  }
+
+  /** Null for a command that was not executed. */
+  private @Nullable Command command(int at) {
+    return commands == null ? first : commands[at];
+  }
+
+  private void set(int at, @Nullable Command command) {
+    if (commands == null) {
+      commands = new Command[requests.length];
+      Arrays.fill(commands, first);
+    }
+    commands[at] = command;
   }
 
   /** Counts the hits and misses of a read. */
@@ -75,15 +106,21 @@ public final class BatchRecord {
       longestBytes = bytes;
       longestReply = at;
     }
-    Command command = commands.get(at);
     if (reply == Reply.QUEUED) {
-      commands.set(at, null); // EXEC counts it
-    } else if (reply instanceof Reply.Failure(String line) && command != null) {
+      set(at, null); // EXEC counts it
+    } else if (reply instanceof Reply.Failure failure) {
+      failed(at, failure.line());
+    }
+  }
+
+  private void failed(int at, String line) {
+    Command command = command(at);
+    if (command != null) {
       // a script can return any error, and must not hide from monitors that way
-      if (!command.takes(requests.get(at).words().size())
+      if (!command.takes(requests[at].words().size())
           || (REJECTION.matcher(line).lookingAt() && !command.isIn(Category.SCRIPTING))) {
         backend.statistics().of(command).rejected().increment();
-        commands.set(at, null);
+        set(at, null);
       } else {
         backend.statistics().of(command).failed().increment();
       }
@@ -99,13 +136,12 @@ public final class BatchRecord {
   public void monitor(IntUnaryOperator databaseAt) {
     if (!monitored && !backend.monitors().isEmpty() && !isOfJavaClient()) {
       List<ShownCommand> shown = new ArrayList<>();
-      for (int i = 0; i < commands.size(); i++) {
-        Command command = commands.get(i);
+      for (int i = 0; i < count; i++) {
+        Command command = command(i);
         if (command != null && !command.has(Command.Flag.ADMIN)) {
-          shown.add(ShownCommand.of(command, requests.get(i).words(), client));
+          shown.add(ShownCommand.of(command, requests[i].words(), client));
         }
-        boolean last =
-            i + 1 == commands.size() || databaseAt.applyAsInt(i + 1) != databaseAt.applyAsInt(i);
+        boolean last = i + 1 == count || databaseAt.applyAsInt(i + 1) != databaseAt.applyAsInt(i);
         if (last && !shown.isEmpty()) {
           backend.monitors().feed(List.copyOf(shown), databaseAt.applyAsInt(i), backend);
           shown.clear();
@@ -121,7 +157,7 @@ public final class BatchRecord {
   }
 
   private boolean isOnly(String name) {
-    Command one = commands.size() == 1 ? commands.getFirst() : null;
+    Command one = count == 1 ? command(0) : null;
     return one != null && one.name().equals(name);
   }
 
@@ -131,29 +167,31 @@ public final class BatchRecord {
    * @param areRequests false for commands that were queued, and counted as requests then
    */
   public void finish(boolean areRequests) {
-    int count = commands.size();
     long nanos =
         isOnly("wait") || isOnly("waitaof") ? 0 : untilWait < 0 ? tally.elapsedNanos() : untilWait;
     tally.close(areRequests && !isOfJavaClient() ? count : 0, nanos);
     if ((backend.slow().isSlow(nanos) || backend.slow().isSpike(nanos)) && !isOfJavaClient()) {
       noteSlow(nanos);
     }
-    for (int i = 0; i < count; i++) {
-      Command command = commands.get(i);
+    for (int i = 0; i < (commands == null ? Math.min(count, 1) : count); i++) {
+      Command command = command(i);
       if (command != null) {
         backend.statistics().of(command).times().add(nanos / count, takeAll(command, i));
       }
     }
-    requests.clear();
+    requests = NO_REQUESTS; // an idle connection must not hold them
   }
 
   /** Removes all calls of a command, and returns their number. */
   @SuppressWarnings("ReferenceEquality") // rows of one table
   private int takeAll(Command command, int from) {
+    if (commands == null) {
+      return count;
+    }
     int calls = 0;
-    for (int i = from; i < commands.size(); i++) {
-      if (commands.get(i) == command) {
-        commands.set(i, null);
+    for (int i = from; i < count; i++) {
+      if (command(i) == command) {
+        set(i, null);
         calls++;
       }
     }
@@ -165,16 +203,13 @@ public final class BatchRecord {
     SlowCommands slow = backend.slow();
     long second = backend.clock().epochMillis() / 1000;
     int cause =
-        IntStream.range(0, commands.size())
-            .boxed()
-            .max(Comparator.comparingLong(this::suspicion))
-            .orElse(-1);
-    long share = nanos / Math.max(1, commands.size());
-    for (int i = 0; i < commands.size(); i++) {
-      Command command = commands.get(i);
+        IntStream.range(0, count).boxed().max(Comparator.comparingLong(this::suspicion)).orElse(-1);
+    long share = nanos / Math.max(1, count);
+    for (int i = 0; i < count; i++) {
+      Command command = command(i);
       if (command != null && !command.has(Command.Flag.SKIP_SLOWLOG)) {
         if (slow.isSlow(share) || (i == cause && slow.isSlow(nanos))) {
-          ShownCommand shown = ShownCommand.of(command, requests.get(i).words(), client);
+          ShownCommand shown = ShownCommand.of(command, requests[i].words(), client);
           slow.log(second, slow.isSlow(share) ? share : nanos, shown.shortened());
         }
         if (i == cause && slow.isSpike(nanos)) {
@@ -186,8 +221,8 @@ public final class BatchRecord {
 
   /** Ranks commands that Redis does not call fast first, and then by the bytes that they move. */
   private long suspicion(int at) {
-    long bytes = requests.get(at).weight() + (at == longestReply ? longestBytes : 0);
-    Command command = commands.get(at);
+    long bytes = requests[at].weight() + (at == longestReply ? longestBytes : 0);
+    Command command = command(at);
     return command != null ? bytes + (command.has(Command.Flag.FAST) ? 0 : 1L << 40) : -1;
   }
 }
