@@ -72,14 +72,17 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
   @Override
   public void channelActive(ChannelHandlerContext context) {
+    GuardedNode access = node.apply(context.channel());
     Client opened =
         new Client(
             backend.clients().nextId(),
-            text(context.channel().remoteAddress()),
+            context.channel().remoteAddress() instanceof InetSocketAddress remote
+                ? text(remote)
+                : access.caller().origin().address() + ":0", // of an HTTP request
             text(context.channel().localAddress()),
             new ClientStats(
                 new ConnectionActivity(context.channel(), inbox), backend.clock().epochMillis()),
-            node.apply(context.channel()),
+            access,
             keyspace,
             backend.live(),
             push -> onThread(context, () -> push(context, push)),

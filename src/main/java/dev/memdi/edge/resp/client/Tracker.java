@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The tracking of one client. A key is registered when its reply is made. If a change of it was
- * reported since the read began, the reply may be older, so an invalidation follows it at once.
+ * reported since its batch began, the reply may be older, so an invalidation follows it at once.
  * Public methods run on the connection's thread; the others need the lock of the table.
  */
 public final class Tracker {
@@ -59,6 +59,7 @@ public final class Tracker {
   private volatile boolean broken;
   private boolean caching; // CLIENT CACHING applies to the next command
   private boolean busy; // replies are outstanding
+  private long batchBegan; // the table's clock at the first of their commands
 
   Tracker(Client client, Clients clients, TrackingTable table) {
     this.client = client;
@@ -121,11 +122,13 @@ public final class Tracker {
   public Plan track(Plan plan, String command, boolean readOnly, boolean mayBlock) {
     boolean wanted = has(Option.OPTIN) ? caching : !(has(Option.OPTOUT) && caching);
     caching &= client.transaction().isPresent() || command.startsWith("client|");
+    // direct reads see a shard as it was at the first read of their batch
+    long since = busy ? batchBegan : table.clock();
+    batchBegan = since;
     busy = true;
     if (!(plan instanceof Plan.Keyed keyed) || keyed.steps().isEmpty()) {
       return plan;
     }
-    long since = table.clock();
     if (keyed.steps().getFirst() instanceof Step.Script script) {
       return wanted ? track(script, since) : plan;
     }

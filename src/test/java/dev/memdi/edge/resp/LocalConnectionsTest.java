@@ -1,0 +1,109 @@
+package dev.memdi.edge.resp;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.memdi.Memdi;
+import dev.memdi.access.FixedAccess;
+import dev.memdi.access.Origin;
+import dev.memdi.admin.RedisGateway;
+import dev.memdi.api.Assurance;
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Consistency;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Result;
+import dev.memdi.routing.ForwardingRouter;
+import dev.memdi.routing.Router;
+import dev.memdi.testing.Await;
+import dev.memdi.testing.SharedClusters;
+import dev.memdi.testing.SharesClusters;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The connections of {@code POST /resp}. They have their own thread, which a test may pause. */
+@Tag("cluster")
+@SharesClusters
+class LocalConnectionsTest {
+  /** A direct read sees a table without keys, as it was before any write. */
+  private final class EmptyTable extends ForwardingRouter {
+    private final Router router;
+
+    EmptyTable(Router router) {
+      this.router = router;
+    }
+
+    @Override
+    protected Router delegate() {
+      return router;
+    }
+
+    @Override
+    public Glance glance(int shard, Consistency consistency) {
+      return _ -> {
+        duringRead.getAndSet(() -> {}).run();
+        return new Outcome.Done(new Result.Missing(), new Assurance.Linearizable());
+      };
+    }
+  }
+
+  private final Memdi node = SharedClusters.oneNode().node(0);
+  private final AtomicReference<Runnable> duringRead = new AtomicReference<>(() -> {});
+  private final int port =
+      RespNode.serve(node, "", node.routers().with(EmptyTable::new), FixedAccess.OPEN);
+  private final RawRespClient other = new RawRespClient(port);
+  private final AtomicReference<String> replies = new AtomicReference<>("");
+  private final CompletableFuture<Void> closed = new CompletableFuture<>();
+
+  @AfterEach
+  void close() {
+    other.close();
+  }
+
+  private Runnable connect(String requests) {
+    return RedisGateway.of(node.system())
+        .server()
+        .orElseThrow()
+        .connect(
+            FixedAccess.OPEN.anonymous(new Origin("http", "192.0.2.7")),
+            "default",
+            Bytes.utf8(requests),
+            bytes -> !replies.accumulateAndGet(Bytes.wrap(bytes).utf8(), String::concat).isEmpty(),
+            () -> closed.complete(null));
+  }
+
+  private String repliesTo(String requests) {
+    var _ = connect(requests + "QUIT\r\n");
+    closed.orTimeout(60, TimeUnit.SECONDS).join();
+    return replies.get();
+  }
+
+  @Test
+  void clientHasTheAddressOfItsHttpRequest() {
+    assertThat(repliesTo("CLIENT INFO\r\n")).contains(" addr=192.0.2.7:0 ");
+  }
+
+  @Test
+  void waitingCommandEndsWithItsConnection() {
+    Runnable close = connect("BLPOP list 0\r\n");
+    Await.value("a wait", () -> other.call("INFO"), info -> info.contains("blocked_clients:1"));
+    close.run();
+    Await.value("its end", () -> other.call("INFO"), info -> info.contains("connected_clients:1"));
+  }
+
+  /** All reads of a batch see the table as it was at the first one. */
+  @Test
+  void trackedKeyThatChangesBetweenTwoReadsOfABatchIsInvalidated() {
+    other.call("HELLO", "3");
+    assertThat(other.call("CLIENT", "TRACKING", "ON", "BCAST")).isEqualTo("+OK");
+    duringRead.set(() -> {
+      other.call("SET", "{t}b", "new");
+      assertThat(other.read()).isEqualTo("[invalidate, [{t}b]]");
+    });
+
+    assertThat(repliesTo("HELLO 3\r\nCLIENT TRACKING ON\r\nGET {t}a\r\nGET {t}b\r\n"))
+        .contains("_\r\n_\r\n>2\r\n$10\r\ninvalidate\r\n*1\r\n$4\r\n{t}b\r\n");
+  }
+}
