@@ -169,6 +169,13 @@ class StatisticsCommandsTest {
   }
 
   @Test
+  void slowLogCutsLongClientNames() {
+    run(admin, "CLIENT SETNAME " + "n".repeat(1000), "CONFIG SET slowlog-log-slower-than 0");
+    assertThat(admin.call("SLOWLOG", "GET", "1"))
+        .endsWith(", " + "n".repeat(128) + "... (872 more bytes)]]");
+  }
+
+  @Test
   void slowLogShowsArgumentsOnlyToThoseThatMayReadThem() {
     try (RawRespClient shop = node.user("shop", "status", "read default/s:", "subscribe s:")) {
       run(admin, "CONFIG SET slowlog-log-slower-than -1", "SLOWLOG RESET"); // AUTH may be in it

@@ -68,7 +68,8 @@ public record ShownCommand(
       few.add(Bytes.utf8("... (" + (words.size() - kept) + " more arguments)"));
     }
     List<Integer> left = keys.stream().filter(at -> at < kept).toList();
-    return new ShownCommand(command, few, left, keyspace, address, clientName);
+    return new ShownCommand(
+        command, few, left, keyspace, address, cut(Bytes.utf8(clientName)).utf8());
   }
 
   private static Bytes cut(Bytes word) {
