@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  * A watch removes those that change. A read sees all writes through this object that have returned,
  * and other writes a moment later. Callers share the cached values, so these should be immutable.
  *
- * <p>Atomic methods, iterators and {@link #size} always ask the cluster.
+ * <p>Atomic methods, iterators and {@link #size} always ask the cluster, except that {@link
+ * #computeIfAbsent} returns a cached value.
  */
 public final class NearCache<V> extends TypedMap<V> implements AutoCloseable {
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
