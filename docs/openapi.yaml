@@ -2834,7 +2834,7 @@ components:
             properties:
               node: {type: string}
               seconds: {type: number, description: How long ago the last question was. Earlier versions report neither this nor the rates}
-              requestsPerSecond: {type: number, description: Requests of HTTP and Redis clients}
+              requestsPerSecond: {type: number, description: Requests with any protocol}
               latencyMillis:
                 type: object
                 description: How long requests took for which the node had to ask a shard's leader

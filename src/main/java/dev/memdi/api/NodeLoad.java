@@ -6,7 +6,8 @@ import java.time.Duration;
  * The recent load of a node, as the node itself reports it.
  *
  * @param window the length of the measured period
- * @param requests the requests of its clients in that period, over HTTP and the Redis protocol
+ * @param requests the requests of its clients in that period, over HTTP, gRPC and the Redis
+ *     protocol
  * @param median half of the answers for which this node had to ask a shard's leader came within
  *     this time; zero if there were none
  * @param p99 99 % of them came within this time

@@ -66,13 +66,15 @@ final class LoadMeter {
   }
 
   private long requests() {
-    long overHttp =
-        registry.find("memdi.http.requests").timers().stream().mapToLong(Timer::count).sum();
     double overResp =
         registry.find("memdi.resp.requests").functionCounters().stream()
             .mapToDouble(FunctionCounter::count)
             .sum();
-    return overHttp + (long) overResp;
+    return timed("memdi.http.requests") + timed("memdi.grpc.requests") + (long) overResp;
+  }
+
+  private long timed(String name) {
+    return registry.find(name).timers().stream().mapToLong(Timer::count).sum();
   }
 
   private static NodeLoad between(Reading before, Reading after) {

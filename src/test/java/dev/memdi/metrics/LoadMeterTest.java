@@ -58,6 +58,14 @@ class LoadMeterTest {
   }
 
   @Test
+  void callsOfGrpcAreRequestsToo() {
+    Timer.builder("memdi.grpc.requests").register(registry).record(Duration.ofMillis(1));
+    passes(Duration.ofSeconds(2));
+
+    assertThat(meter.look().requests()).isEqualTo(1);
+  }
+
+  @Test
   void questionsThatFollowAtOnceGetTheSameAnswer() {
     passes(Duration.ofSeconds(2));
     NodeLoad first = meter.look();
