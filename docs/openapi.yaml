@@ -2611,7 +2611,7 @@ components:
               bytes: {type: integer, format: int64, description: The size of these keys and their values}
               durability: {type: string, enum: [memory, async, sync]}
               engine: {type: string, description: The storage engine on this node; missing for memory}
-              eviction: {type: string, description: "The eviction policy, such as allkeys-lru; missing for noeviction"}
+              eviction: {type: string, description: "The eviction policy, such as allkeys-lru; missing for noeviction, unless that was set at run time"}
               onMajorityLoss: {type: string, enum: [wait, continue]}
               ack: {type: string, enum: [one, leader, quorum, disk, all], description: The default for requests}
               read: {type: string, enum: [linearizable, local, one, quorum, all], description: The default for requests}

@@ -2,6 +2,7 @@ package dev.memdi.catalog;
 
 import dev.memdi.api.Key;
 import dev.memdi.api.Keyspace;
+import dev.memdi.api.NodeId;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.catalog.entry.CatalogEntry;
@@ -44,6 +45,7 @@ public final class SettingsFollower extends AbstractBehavior<SettingsFollower.Co
   private final LiveSettings settings;
   private final Consumer<LiveSettings> readers;
   private final Router router;
+  private final NodeId node;
   private final Key own;
   private ClusterCatalog catalog = ClusterCatalog.NONE;
   private boolean isWriting;
@@ -54,22 +56,22 @@ public final class SettingsFollower extends AbstractBehavior<SettingsFollower.Co
       LiveSettings settings,
       Consumer<LiveSettings> readers,
       Router router,
-      String node) {
+      NodeId node) {
     super(context);
     this.timers = timers;
     this.settings = settings;
     this.readers = readers;
     this.router = router;
-    this.own = SettingEntries.keyOfNode(node);
+    this.node = node;
+    this.own = SettingEntries.keyOfNode(node.name());
   }
 
   /**
    * @param readers are called after each change, on this actor's thread
    * @param router of the catalog's keyspace
-   * @param node the name of this node
    */
   public static Behavior<Command> create(
-      LiveSettings settings, Consumer<LiveSettings> readers, Router router, String node) {
+      LiveSettings settings, Consumer<LiveSettings> readers, Router router, NodeId node) {
     return Behaviors.withTimers(timers ->
         Behaviors.setup(
             context -> new SettingsFollower(context, timers, settings, readers, router, node)));
@@ -92,6 +94,9 @@ public final class SettingsFollower extends AbstractBehavior<SettingsFollower.Co
         for (String problem :
             settings.follow(SettingEntries.values(catalog), created, catalog.quotas())) {
           getContext().getLog().warn("this node can't use a setting of the cluster: {}", problem);
+        }
+        if (catalog.has(node)) {
+          settings.caughtUp();
         }
         readers.accept(settings);
       }

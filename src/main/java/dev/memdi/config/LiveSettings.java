@@ -16,6 +16,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -26,6 +27,7 @@ import java.util.stream.Stream;
 public final class LiveSettings implements Supplier<Settings> {
   private final Optional<Config> own;
   private volatile InForce inForce;
+  private volatile boolean caughtUp;
 
   /**
    * The catalog's part: the cluster-wide settings, the keyspaces created at run time, and the
@@ -54,6 +56,7 @@ public final class LiveSettings implements Supplier<Settings> {
       Map<String, Keyspace> keyspaces,
       Map<String, RequestDefaults> requests,
       Map<String, EvictionPolicy> evictions,
+      Map<String, Keyspace> created,
       Agreed agreed,
       SortedMap<String, String> differing) {
     static InForce of(
@@ -77,8 +80,21 @@ public final class LiveSettings implements Supplier<Settings> {
           keyspaces,
           requests,
           whole.store().evictions(),
+          agreed.created.stream().collect(Collectors.toMap(Keyspace::name, it -> it, (a, _) -> a)),
           agreed,
           Collections.unmodifiableSortedMap(new TreeMap<>(differing)));
+    }
+
+    /** Another keyspace may have had the same name, but never the same shards. */
+    EvictionPolicy eviction(Keyspace keyspace) {
+      EvictionPolicy policy = evictions.getOrDefault(keyspace.name(), EvictionPolicy.NOEVICTION);
+      if (!policy.evicts() || !keyspace.isCreated()) {
+        return policy;
+      }
+      Keyspace named = created.get(keyspace.name());
+      return named != null && named.first() == keyspace.first()
+          ? policy
+          : EvictionPolicy.NOEVICTION;
     }
   }
 
@@ -150,7 +166,27 @@ public final class LiveSettings implements Supplier<Settings> {
 
   /** The eviction policy of that keyspace. Internal and leaderless ones evict nothing. */
   public EvictionPolicy eviction(Keyspace keyspace) {
-    return inForce.evictions.getOrDefault(keyspace.name(), EvictionPolicy.NOEVICTION);
+    return inForce.eviction(keyspace);
+  }
+
+  /**
+   * Whether the cluster has given the keyspace that policy and that quota at the same time. False
+   * until {@link #caughtUp}: the node's configuration and its cached catalog may be outdated.
+   */
+  public boolean confirms(Keyspace keyspace, EvictionPolicy policy, Quota quota) {
+    if (!caughtUp) {
+      return own.isEmpty();
+    }
+    InForce present = inForce;
+    Keyspace created = keyspace.isCreated() ? present.created.get(keyspace.name()) : null;
+    Quota agreed = created == null ? present.agreed.quotas.get(keyspace.name()) : created.quota();
+    return present.eviction(keyspace) == policy
+        && quota.equals(agreed == null ? Quota.NONE : agreed);
+  }
+
+  /** The node follows a catalog that was written after its start. */
+  public void caughtUp() {
+    caughtUp = own.isPresent();
   }
 
   /** The name of the setting that has a keyspace's eviction policy. */

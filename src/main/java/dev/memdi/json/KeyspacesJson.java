@@ -1,7 +1,6 @@
 package dev.memdi.json;
 
 import dev.memdi.api.EngineNames;
-import dev.memdi.api.EvictionPolicy;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.KeyspaceSize;
 import dev.memdi.api.LeaderlessKeyspace;
@@ -46,7 +45,7 @@ public record KeyspacesJson(List<Entry> keyspaces, @OmitIfEmpty List<Unused> unu
         Optional<LeaderlessKeyspace> leaderless,
         Optional<KeyspaceSize> size,
         String engine,
-        EvictionPolicy eviction) {
+        String eviction) {
       var siblings = leaderless.map(LeaderlessKeyspace::siblings);
       return new Entry(
           keyspace.name(),
@@ -67,7 +66,7 @@ public record KeyspacesJson(List<Entry> keyspaces, @OmitIfEmpty List<Unused> unu
           size.map(KeyspaceSize::bytes),
           Optional.of(keyspace.quota()).filter(quota -> !quota.equals(Quota.NONE)).map(Limits::of),
           engine.equals(EngineNames.MEMORY) ? "" : engine,
-          eviction.evicts() ? eviction.text() : "");
+          eviction);
     }
 
     public boolean isLeaderless() {

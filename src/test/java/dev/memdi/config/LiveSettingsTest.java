@@ -61,6 +61,52 @@ class LiveSettingsTest {
     assertEquals(EvictionPolicy.NOEVICTION, settings.eviction(all.system()));
   }
 
+  private static Keyspace created(String name, int number) {
+    return new Keyspace(
+        name,
+        Keyspaces.FIRST_CREATED + number,
+        1,
+        Durability.MEMORY,
+        OnMajorityLoss.WAIT,
+        Ack.QUORUM,
+        Consistency.LINEARIZABLE);
+  }
+
+  @Test
+  void keyspaceDoesNotGetThePolicyOfAnotherWithItsName() {
+    LiveSettings settings = of("");
+    Map<String, String> lru = Map.of("memdi.keyspaces.pages.eviction", "allkeys-lru");
+    follow(settings, lru, created("pages", 0));
+    assertEquals(EvictionPolicy.ALLKEYS_LRU, settings.eviction(created("pages", 0)));
+    assertEquals(
+        EvictionPolicy.NOEVICTION, settings.eviction(created("pages", 1)), "created again");
+
+    follow(settings, lru, created("renamed", 0), created("pages", 1));
+    assertEquals(
+        EvictionPolicy.NOEVICTION,
+        settings.eviction(created("pages", 0)),
+        "renamed by a rebuilt catalog");
+  }
+
+  @Test
+  void evictionIsConfirmedOnlyByACurrentCatalogWithThatPolicyAndQuota() {
+    LiveSettings settings = of(KEYSPACES + ", memdi.cluster.eviction = allkeys-lru");
+    EvictionPolicy lru = EvictionPolicy.ALLKEYS_LRU;
+    Quota small = new Quota(1, 0, 0);
+    Keyspace pages = created("pages", 0).with(small);
+    follow(settings, Map.of(), pages);
+    assertFalse(settings.confirms(cache(settings), lru, Quota.NONE));
+
+    settings.caughtUp();
+    assertTrue(settings.confirms(cache(settings), lru, Quota.NONE));
+    assertFalse(settings.confirms(cache(settings), lru, small), "the quota has arrived first");
+    assertTrue(settings.confirms(pages, lru, small));
+    assertFalse(settings.confirms(pages, lru, Quota.NONE));
+
+    follow(settings, Map.of("memdi.keyspaces.pages.eviction", "noeviction"), pages);
+    assertFalse(settings.confirms(pages, lru, small));
+  }
+
   @Test
   void leaderlessKeyspaceRefusesEviction() {
     LiveSettings settings =

@@ -9,7 +9,6 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.ClusterPlacement;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Durability;
-import dev.memdi.api.EvictionPolicy;
 import dev.memdi.api.Key;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.KeyspaceSize;
@@ -163,12 +162,7 @@ class RecordJsonTest {
 
     assertThat(
             written(
-                KeyspacesJson.Entry.of(
-                    orders,
-                    Optional.empty(),
-                    Optional.empty(),
-                    "memory",
-                    EvictionPolicy.NOEVICTION)))
+                KeyspacesJson.Entry.of(orders, Optional.empty(), Optional.empty(), "memory", "")))
         .isEqualTo(
             """
             {"keyspace":"orders","firstShard":8,"shards":4,"durability":"sync",\
@@ -176,9 +170,7 @@ class RecordJsonTest {
             """);
     var size = Optional.of(new KeyspaceSize(1, 2));
     assertThat(
-            written(
-                KeyspacesJson.Entry.of(
-                    carts.view(), Optional.of(carts), size, "memory", EvictionPolicy.NOEVICTION)))
+            written(KeyspacesJson.Entry.of(carts.view(), Optional.of(carts), size, "memory", "")))
         .startsWith("{\"keyspace\":\"carts\",\"mode\":\"leaderless\",\"firstShard\":")
         .endsWith("\"read\":\"quorum\",\"copies\":2,\"merge\":\"last\",\"keys\":1,\"bytes\":2}");
   }

@@ -155,20 +155,24 @@ public final class CatalogAdministration implements CommandExecutor {
             "look at the moves before you try again");
   }
 
-  /** A repeated command finds its keyspace, and sets the policy that it may still lack. */
+  /** It never changes the policy of a keyspace that exists. */
   private CompletionStage<Verdict> createEvicting(
       Keyspace wanted, String engine, EvictionPolicy policy) {
     if (policy.evicts() && parts.level().getAsInt() < ClusterView.Node.EVICTION) {
       return impossible(CANNOT_EVICT);
     }
-    String key = LiveSettings.evictionKey(wanted.name());
-    return keyspaces()
-        .create(wanted, engine)
-        .thenCompose(created ->
-            created instanceof Verdict.Accepted
-                ? writeUnchecked(key, Optional.of(policy.text()))
-                    .thenApply(set -> set instanceof Verdict.Accepted ? created : set)
-                : answer(created));
+    ClusterCatalog cached = parts.cache().get();
+    String set = SettingEntries.values(cached).get(LiveSettings.evictionKey(wanted.name()));
+    return cached
+        .keyspaces()
+        .named(wanted.name())
+        .map(there -> set == null ? parts.live().eviction(there.keyspace()).text() : set)
+        .filter(present -> !present.equals(policy.text()))
+        .map(present ->
+            impossible(
+                "keyspace %s exists already with the policy %s: change it with memdi set"
+                    .formatted(wanted.name(), present)))
+        .orElseGet(() -> keyspaces().create(wanted, engine, Optional.of(policy)));
   }
 
   /** This node checks the value. All nodes then follow the catalog. */
@@ -178,12 +182,9 @@ public final class CatalogAdministration implements CommandExecutor {
       return impossible(problem.get());
     }
     boolean evicts = value.flatMap(EvictionPolicy::of).filter(EvictionPolicy::evicts).isPresent();
-    return evicts && parts.level().getAsInt() < ClusterView.Node.EVICTION
-        ? impossible(CANNOT_EVICT)
-        : writeUnchecked(key, value);
-  }
-
-  private CompletionStage<Verdict> writeUnchecked(String key, Optional<String> value) {
+    if (evicts && parts.level().getAsInt() < ClusterView.Node.EVICTION) {
+      return impossible(CANNOT_EVICT);
+    }
     Key entry = SettingEntries.keyOf(key);
     Verdict done =
         new Verdict.Accepted(

@@ -6,6 +6,7 @@ import static dev.memdi.catalog.command.CatalogClient.impossible;
 import dev.memdi.api.CatalogState;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.EngineNames;
+import dev.memdi.api.EvictionPolicy;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.LeaderlessKeyspace;
 import dev.memdi.api.Quota;
@@ -57,13 +58,18 @@ record KeyspaceChanges(
 
   /** See {@link Administration#createKeyspace}. */
   CompletionStage<Verdict> create(Keyspace wanted, String engine) {
+    return create(wanted, engine, Optional.empty());
+  }
+
+  CompletionStage<Verdict> create(Keyspace wanted, String engine, Optional<EvictionPolicy> policy) {
     return whyNot(wanted, engine)
         .map(CatalogClient::impossible)
         .orElseGet(() ->
             create(
                 wanted,
                 engine,
-                (plan, cluster) -> plan.create(wanted, engine, cluster, settings.expect())));
+                (plan, cluster) ->
+                    plan.create(wanted, engine, policy, cluster, settings.expect())));
   }
 
   /** Rejects settings that only the Java API can ask for. */

@@ -2,6 +2,7 @@ package dev.memdi.catalog.command;
 
 import dev.memdi.api.Condition;
 import dev.memdi.api.EngineNames;
+import dev.memdi.api.EvictionPolicy;
 import dev.memdi.api.Expiry;
 import dev.memdi.api.Key;
 import dev.memdi.api.Keyspace;
@@ -57,7 +58,12 @@ final class KeyspacePlan {
    * @param expect the number of initial voters of its shards. A majority of them is enough: the
    *     shards add the others when these return.
    */
-  Plan create(Keyspace wanted, String engine, Status.Cluster cluster, int expect) {
+  Plan create(
+      Keyspace wanted,
+      String engine,
+      Optional<EvictionPolicy> policy,
+      Status.Cluster cluster,
+      int expect) {
     String name = wanted.name();
     Optional<Plan> same =
         same(
@@ -86,7 +92,7 @@ final class KeyspacePlan {
               .formatted(least, initialVoters.size()));
     }
     return created(
-        new CreatedKeyspace(wanted.from(present.next()), initialVoters).withEngine(engine));
+        new CreatedKeyspace(wanted.from(present.next()), initialVoters).withEngine(engine), policy);
   }
 
   /** The answer if a keyspace of that name exists. */
@@ -114,7 +120,7 @@ final class KeyspacePlan {
             .formatted(name));
   }
 
-  private Plan created(CreatedKeyspace created) {
+  private Plan created(CreatedKeyspace created, Optional<EvictionPolicy> policy) {
     String name = created.name();
     CreatedKeyspaces after =
         new CreatedKeyspaces(
@@ -125,6 +131,11 @@ final class KeyspacePlan {
             present.inOrder(),
             present.unsure());
     List<Operation.Change> changes = new ArrayList<>(withoutSettings(name));
+    if (policy.isPresent()) {
+      Key key = SettingEntries.keyOf(LiveSettings.evictionKey(name));
+      changes.remove(new Operation.Delete(key, Condition.ALWAYS));
+      changes.add(Operation.Set.of(key, SettingEntries.entry(policy.get().text()).toBytes()));
+    }
     changes.add(
         new Operation.Set(
             ClusterCatalog.keyOfKeyspace(name),
@@ -161,7 +172,8 @@ final class KeyspacePlan {
     return initialVoters.isEmpty()
         ? Plan.impossible("no node answers")
         : created(
-            new CreatedKeyspace(wanted.from(present.next()), initialVoters).withEngine(engine));
+            new CreatedKeyspace(wanted.from(present.next()), initialVoters).withEngine(engine),
+            Optional.empty());
   }
 
   /** A keyspace that is created again must not find settings of the one before. */

@@ -102,8 +102,7 @@ public record CatalogActors(
         context.spawn(RemovalStarter.create(parts.clock(), administration::removeNode), "removals");
     ActorRef<SettingsFollower.Command> settings =
         context.spawn(
-            SettingsFollower.create(
-                parts.live(), LogLevels.ofProcess(), router, parts.self().id().name()),
+            SettingsFollower.create(parts.live(), LogLevels.ofProcess(), router, parts.self().id()),
             "settings");
     // not the assignments: replicas may have moved since, and would be moved back
     stored.ifPresent(catalog -> {

@@ -165,6 +165,7 @@ public final class CreatedShards {
       present.created = changed;
       present.use.limit(changed.keyspace().quota());
       if (isRenamed) {
+        spawner.followPolicy(changed.keyspace(), present.use);
         hide(present); // until it is shown with that name
         announce(changed.keyspace());
       }

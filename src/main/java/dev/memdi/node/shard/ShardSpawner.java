@@ -100,7 +100,7 @@ public final class ShardSpawner {
       Optional<ShardBootstrap.InitialVoters> initialVoters,
       KeyspaceUse use,
       Consumer<LeaderChange> leaders) {
-    use.evictBy(() -> parts.live().eviction(keyspace));
+    followPolicy(keyspace, use);
     List<NodeSession> sessions =
         IntStream.range(keyspace.first(), keyspace.end()).mapToObj(this::session).toList();
     CoordinatorActor.Setup setup = coordinators(keyspace, sessions);
@@ -129,6 +129,12 @@ public final class ShardSpawner {
       spawned.add(new ShardActors(shard, replica, session.actor(), session.reads(), coordinator));
     }
     return spawned;
+  }
+
+  /** Makes a keyspace evict by the settings for its present name. */
+  void followPolicy(Keyspace keyspace, KeyspaceUse use) {
+    use.evictOnlyIf((policy, quota) -> parts.live().confirms(keyspace, policy, quota));
+    use.evictBy(() -> parts.live().eviction(keyspace));
   }
 
   private CoordinatorActor.Setup coordinators(Keyspace keyspace, List<NodeSession> sessions) {

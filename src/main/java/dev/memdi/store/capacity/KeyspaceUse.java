@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 
 /**
@@ -33,6 +34,7 @@ public final class KeyspaceUse {
   private final Set<Integer> withDeadlines = ConcurrentHashMap.newKeySet();
   private final AtomicLong evicted = new AtomicLong();
   private volatile Supplier<EvictionPolicy> policy = () -> EvictionPolicy.NOEVICTION;
+  private volatile BiPredicate<EvictionPolicy, Quota> confirmed = (_, _) -> true;
   private double writesLeft = Double.MAX_VALUE; // negative after a burst that was too large
   private long filledAt;
 
@@ -56,6 +58,15 @@ public final class KeyspaceUse {
   /** Names the source of the eviction policy, which must be thread-safe. */
   public void evictBy(Supplier<EvictionPolicy> current) {
     policy = current;
+  }
+
+  /** Names a thread-safe test. A policy and a quota reach this object at different times. */
+  public void evictOnlyIf(BiPredicate<EvictionPolicy, Quota> belongTogether) {
+    confirmed = belongTogether;
+  }
+
+  boolean allows(EvictionPolicy used) {
+    return confirmed.test(used, quota);
   }
 
   public EvictionPolicy policy() {

@@ -49,6 +49,11 @@ public final class ShardPressure implements Evictor.Demand {
   }
 
   @Override
+  public boolean allows(EvictionPolicy policy) {
+    return use.allows(policy);
+  }
+
+  @Override
   public double fill() {
     return Math.max(use.fill(), memory.fill(shard) / OF_MEMORY);
   }

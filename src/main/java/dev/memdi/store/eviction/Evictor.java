@@ -37,6 +37,9 @@ public final class Evictor {
   public interface Demand {
     EvictionPolicy policy();
 
+    /** Whether that policy and the present quota are known to be the cluster's. */
+    boolean allows(EvictionPolicy policy);
+
     /** The use of the tightest limit. Writes wait from 1 on. */
     double fill();
 
@@ -125,7 +128,7 @@ public final class Evictor {
       return;
     }
     EvictionPolicy policy = wanted.policy();
-    double fill = wanted.fill();
+    double fill = wanted.allows(policy) ? wanted.fill() : 0;
     boolean isEmpty =
         policy.isVolatile() ? table.nextDeadline() == Long.MAX_VALUE : table.count() == 0;
     if (fill <= TARGET || isEmpty || !policy.evicts()) {
@@ -135,7 +138,7 @@ public final class Evictor {
         Math.max(GAIN * table.count() * (1 - TARGET / fill), fill >= 1 ? LEAST_WHEN_FULL : 0);
     int count = (int) Math.min(MOST_KEYS, share + random.nextDouble());
     Map<Key, Long> chosen = count == 0 ? Map.of() : victims.choose(policy, count, shardTime());
-    if (!chosen.isEmpty()) {
+    if (!chosen.isEmpty() && wanted.allows(policy)) { // both may have changed meanwhile
       lostAt = shardTime() + LOST_AFTER_MILLIS;
       proposer.accept(BurstEncoder.evict(chosen));
     } else if (count == 0 && fill >= 1) {

@@ -94,7 +94,20 @@ class KeyspaceCommandTest {
                 .map(setting -> setting.key() + " " + setting.value())
                 .toList(),
         settings -> settings.contains("memdi.keyspaces.pages.eviction volatile-lfu"));
+    assertThat(
+            outputOf(
+                new KeyspaceCommand.Create(), "pages", "--shards=1", "--eviction=volatile-lfu"))
+        .contains("exists already");
     drop("pages");
+  }
+
+  @Test
+  void creationDoesNotTurnAnExistingKeyspaceIntoACache() {
+    create("bills", "--shards", "1");
+    Ended again =
+        run(new KeyspaceCommand.Create(), "bills", "--shards=1", "--eviction=allkeys-lru");
+    drop("bills");
+    assertThat(again.err()).contains("keyspace bills exists already with the policy noeviction");
   }
 
   @Test

@@ -7,10 +7,12 @@ import dev.memdi.MemdiClient;
 import dev.memdi.Watch;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Cause;
+import dev.memdi.routing.Administration;
 import dev.memdi.testing.Await;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
@@ -264,6 +266,33 @@ class EvictionTest {
     assertThat(client.exactly(List.of("RESTORE", "moved", "0", payload, "REPLACE", option, amount)))
         .hasToString("+OK");
     assertThat(client.call("OBJECT", option, "moved")).matches(reply);
+  }
+
+  @Test
+  void noKeyIsEvictedBetweenTheTwoChangesOfOneCommand() {
+    configure("allkeys-lru", 0);
+    send(client, 200, i -> "SET kept%d %s".formatted(i, VALUE));
+    for (int round = 0; round < 5; round++) {
+      assertThat(client.call("CONFIG", "SET", "maxmemory", "10", "maxmemory-policy", "noeviction"))
+          .isEqualTo("+OK");
+      configure("allkeys-lru", 0);
+    }
+    assertThat(keys()).isEqualTo(200);
+  }
+
+  /** The node may not know yet that the cluster has another one. */
+  @Test
+  void policyIsStoredEvenIfTheNodeHasItAlready() {
+    String key = "memdi.keyspaces.default.eviction";
+    Administration administration = nodes.cluster().node(0).administration();
+    configure("volatile-ttl", 0);
+    administration.changeSetting(key, Optional.empty()).toCompletableFuture().join();
+    Await.that(
+        "it has the default", () -> client.call("CONFIG", "GET", "max*").contains("noeviction"));
+
+    assertThat(client.call("CONFIG", "SET", "maxmemory-policy", "noeviction")).isEqualTo("+OK");
+    assertThat(administration.settings().toCompletableFuture().join())
+        .anyMatch(setting -> setting.key().equals(key) && setting.value().equals("noeviction"));
   }
 
   @Test

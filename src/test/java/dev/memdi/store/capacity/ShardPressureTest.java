@@ -2,12 +2,36 @@ package dev.memdi.store.capacity;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.api.Burst;
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Clock;
 import dev.memdi.api.EvictionPolicy;
 import dev.memdi.api.Quota;
 import dev.memdi.store.capacity.ShardPressure.Admission;
+import dev.memdi.store.eviction.Evictor;
+import dev.memdi.store.eviction.KeyAccesses;
+import dev.memdi.table.MemoryTable;
+import dev.memdi.table.StoredValue;
+import dev.memdi.table.Table;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class ShardPressureTest {
+  private static final Clock CLOCK =
+      new Clock() {
+        @Override
+        public long nanos() {
+          return 0;
+        }
+
+        @Override
+        public long epochMillis() {
+          return 0;
+        }
+      };
+
   private final KeyspaceUse use = new KeyspaceUse(1, new Quota(0, 100, 0));
   private final ShardPressure pressure = new ShardPressure(0, new DataMemory(Long.MAX_VALUE), use);
 
@@ -42,6 +66,27 @@ class ShardPressureTest {
     use.limit(new Quota(0, 10, 0));
     assertThat(with(100, 2, 2)).isEqualTo(Admission.WAIT);
     assertThat(with(90, 100, 100)).isEqualTo(Admission.ACCEPT);
+  }
+
+  @Test
+  void leaderEvictsNothingUntilThePolicyIsConfirmed() {
+    Table table = new MemoryTable();
+    Bytes key = Bytes.utf8("k");
+    var _ = table.put(key.array(), StoredValue.of(key, key, 1, StoredValue.NO_DEADLINE));
+    use.holds(0, 1000, 1000);
+    use.evictBy(() -> EvictionPolicy.ALLKEYS_LRU);
+    List<Burst> proposed = new ArrayList<>();
+    Evictor evictor =
+        new Evictor(table, new KeyAccesses(), () -> pressure, proposed::add, () -> {}, CLOCK);
+    evictor.lead(0);
+
+    use.evictOnlyIf((_, _) -> false);
+    IntStream.range(0, 200).forEach(_ -> evictor.review());
+    assertThat(proposed).isEmpty();
+
+    use.evictOnlyIf((_, _) -> true);
+    IntStream.range(0, 200).forEach(_ -> evictor.review());
+    assertThat(proposed).hasSize(1);
   }
 
   @Test

@@ -19,6 +19,7 @@ import dev.memdi.api.LeaderlessKeyspace;
 import dev.memdi.api.Quota;
 import dev.memdi.api.admin.AdminCommand;
 import dev.memdi.config.InvalidConfigException;
+import dev.memdi.config.LiveSettings;
 import dev.memdi.edge.http.route.Rejection;
 import dev.memdi.edge.http.route.RequestContext;
 import dev.memdi.edge.http.route.Route;
@@ -87,7 +88,7 @@ public final class KeyspaceRoutes {
               router.leaderless(),
               router.size(),
               engine,
-              context.backend().settings().eviction(keyspace)));
+              listedEviction(context.backend().settings(), keyspace)));
     }
     return new KeyspacesJson(
         keyspaces,
@@ -100,6 +101,13 @@ public final class KeyspaceRoutes {
     return context.choice("mode", Mode.LEADER) == Mode.LEADERLESS
         ? new AdminCommand.CreateLeaderlessKeyspace(leaderless(context), engine(context))
         : new AdminCommand.CreateKeyspace(wanted(context), engine(context), eviction(context));
+  }
+
+  /** Names an explicit {@code noeviction}, or a restored keyspace would get the default. */
+  static String listedEviction(LiveSettings settings, Keyspace keyspace) {
+    EvictionPolicy policy = settings.eviction(keyspace);
+    boolean isSet = settings.ofCluster(LiveSettings.evictionKey(keyspace.name())).isPresent();
+    return policy.evicts() || isSet ? policy.text() : "";
   }
 
   private static Optional<EvictionPolicy> eviction(RequestContext context) {

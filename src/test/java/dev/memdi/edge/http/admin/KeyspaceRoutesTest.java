@@ -2,14 +2,18 @@ package dev.memdi.edge.http.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.typesafe.config.ConfigFactory;
 import dev.memdi.api.Ack;
 import dev.memdi.api.Consistency;
+import dev.memdi.api.Keyspace;
+import dev.memdi.config.LiveSettings;
 import dev.memdi.edge.http.HttpEdgeFixture;
 import dev.memdi.edge.http.InMemoryRouter;
 import dev.memdi.routing.Routers;
 import dev.memdi.routing.StoredData;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -115,6 +119,18 @@ class KeyspaceRoutesTest extends HttpEdgeFixture {
 
     assertThat(get("/cluster/keyspaces").text())
         .contains("],\"unused\":[{\"keyspace\":\"carts\",\"nodes\":[\"n1\",\"n2\"]}]}");
+  }
+
+  /** A backup restores what is listed. Without a policy, the cluster's default would apply. */
+  @Test
+  void explicitNoevictionIsListed() {
+    LiveSettings settings = LiveSettings.of(ConfigFactory.empty());
+    Keyspace keyspace = settings.get().cluster().keyspaces().inOrder().getFirst();
+    assertThat(KeyspaceRoutes.listedEviction(settings, keyspace)).isEmpty();
+
+    var set = new TreeMap<>(Map.of(LiveSettings.evictionKey(keyspace.name()), "noeviction"));
+    assertThat(settings.follow(set, List.of(), Map.of())).isEmpty();
+    assertThat(KeyspaceRoutes.listedEviction(settings, keyspace)).isEqualTo("noeviction");
   }
 
   @Test

@@ -19,6 +19,7 @@ import dev.memdi.edge.resp.protocol.Reply;
 import dev.memdi.edge.resp.protocol.WireRequest;
 import dev.memdi.edge.resp.pubsub.EventClasses;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -131,6 +132,7 @@ public final class ConfigCommands {
         wanted.containsKey(EVENTS)
             ? classes(wanted.get(EVENTS))
             : call.backend().events().classes();
+    ofCluster.sort(Comparator.comparingInt(MemoryParameters.Change::rank));
     return new Plan.Later(whenDone ->
         changeCluster(
             call,

@@ -26,11 +26,12 @@ final class MemoryParameters {
   private static final int POLL_MILLIS = 5;
   private static final int MOST_POLLS = 400;
 
-  /** A change of the catalog, and the test whether it is in force on this node. */
-  record Change(String name, AdminCommand command, BooleanSupplier isInForce) {
+  /** A change of the catalog, its place in the order, and the test whether it is in force here. */
+  record Change(String name, int rank, AdminCommand command, BooleanSupplier isInForce) {
     /** Completes with the reason if it has failed. Otherwise a {@code CONFIG GET} then sees it. */
     CompletionStage<Optional<String>> run(Call call) {
-      if (isInForce.getAsBoolean()) {
+      // Otherwise this node may be behind. A leaderless keyspace takes no quota, not even 0.
+      if (keyspace(call).isLeaderless() && isInForce.getAsBoolean()) {
         return CompletableFuture.completedFuture(Optional.empty());
       }
       return call.client()
@@ -91,16 +92,20 @@ final class MemoryParameters {
                       "argument(s) must be one of the following: " + EvictionPolicy.texts()));
       return new Change(
           name,
+          0,
           new AdminCommand.ChangeSetting(
               LiveSettings.evictionKey(keyspace.name()), Optional.of(lower)),
           () -> policy(call) == policy);
     }
-    long bytes = Long.parseLong(TuningParameters.bytes(lower));
+    long given = Long.parseLong(TuningParameters.bytes(lower));
+    long before = keyspace.quota().bytes();
+    long bytes = before == 0 && given == limit(call) ? 0 : given; // as CONFIG GET shows no quota
     Quota quota = new Quota(bytes, keyspace.quota().keys(), keyspace.quota().writesPerSecond());
     return new Change(
         name,
+        bytes == 0 || (before > 0 && bytes > before) ? -1 : 1, // evicts nothing in between
         new AdminCommand.LimitKeyspace(keyspace.name(), quota),
-        () -> limit(call) == bytes || keyspace(call).quota().bytes() == bytes);
+        () -> keyspace(call).quota().bytes() == bytes);
   }
 
   private static Keyspace keyspace(Call call) {
