@@ -3,6 +3,7 @@ package dev.memdi.cli.migration;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Database;
 import dev.memdi.api.Element;
+import dev.memdi.api.EvictionPolicy;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.ReplyValue;
@@ -45,6 +46,12 @@ final class ImportedKeyspace implements ImportTarget {
 
   @Override
   public void begin() {
+    String policy = keyspace.entry().eviction();
+    if (!policy.isEmpty() && !policy.equals(EvictionPolicy.NOEVICTION.text())) {
+      throw new ImportException(
+          "keyspace %s evicts keys (%s), so an import could leave half of a hash. Run memdi set memdi.keyspaces.%1$s.eviction noeviction, and set the policy again afterwards"
+              .formatted(keyspace.entry().keyspace(), policy));
+    }
     flush();
     boolean deletes =
         existing == Existing.DELETED || (existing == Existing.REFUSED && hasLeftovers());

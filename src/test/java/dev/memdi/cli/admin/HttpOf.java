@@ -13,12 +13,10 @@ import java.util.concurrent.TimeUnit;
 
 /** HTTP for a node of a test kit, which has none, until its actor system ends. */
 public final class HttpOf {
-  private static final LiveSettings SETTINGS =
-      LiveSettings.of(
-          ConfigFactory.parseString(
-              """
-              memdi { node.http { host = "127.0.0.1", port = 0 }, requests.timeout = 1m }
-              """));
+  private static final String SETTINGS =
+      """
+      memdi { node.http { host = "127.0.0.1", port = 0 }, requests.timeout = 1m }
+      """;
 
   private HttpOf() {}
 
@@ -28,11 +26,16 @@ public final class HttpOf {
   }
 
   public static String url(Memdi node, Access access) throws Exception {
+    return url(node, access, "");
+  }
+
+  /** The routes see these further settings, and not those of the node. */
+  public static String url(Memdi node, Access access, String settings) throws Exception {
     int port =
         HttpEdge.serve(
                 node.system(),
                 LoopExecutor.threadsOf(node.system()).toCompletableFuture().join(),
-                SETTINGS,
+                LiveSettings.of(ConfigFactory.parseString(SETTINGS + settings)),
                 node.routers(),
                 node.administration(),
                 access,

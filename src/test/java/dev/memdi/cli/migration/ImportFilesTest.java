@@ -114,6 +114,17 @@ class ImportFilesTest {
   }
 
   @Test
+  void keyspaceThatEvictsIsRefusedBeforeAnyKeyIsDeleted() throws Exception {
+    assertThat(memdi.call("SET", "old", "1")).isEqualTo("+OK");
+    String cache =
+        HttpOf.url(cluster.kit.node(0), FixedAccess.OPEN, "memdi.cluster.eviction = allkeys-lru");
+
+    assertThat(refused("--at", cache, "--replace", aof("HSET h a 1; HSET h b 2")))
+        .contains("allkeys-lru", "memdi set memdi.keyspaces.default.eviction noeviction");
+    assertThat(ServerContents.of(memdi).values()).containsOnlyKeys("0/old");
+  }
+
+  @Test
   void optionsOfRedis8MayFollowTheFieldsOrIds() throws IOException {
     imported(aof("HSETEX h FIELDS 2 a 1 b 2 PXAT %d".formatted(LATER)));
     assertThat(memdi.call("HLEN", "h")).isEqualTo(":2");
