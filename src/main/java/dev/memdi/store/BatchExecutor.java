@@ -98,8 +98,8 @@ public final class BatchExecutor {
     Map<Key, List<Cause>> changed = new LinkedHashMap<>();
     history.visit(
         0,
-        (change, causes) ->
-            changed.computeIfAbsent(new Key(change.key()), _ -> new ArrayList<>()).addAll(causes));
+        change ->
+            changed.computeIfAbsent(change.key(), _ -> new ArrayList<>()).addAll(change.causes()));
     SortedMap<Integer, List<ShardEffects.KeyWrite>> writes = new TreeMap<>();
     changed.forEach((key, causes) ->
         writes

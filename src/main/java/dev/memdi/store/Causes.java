@@ -4,7 +4,7 @@ import dev.memdi.api.Cause;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Shared lists of causes, since each change in the history refers to one. */
+/** Shared lists of causes, so that a write need not allocate one. */
 final class Causes {
   static final List<Cause> SET = List.of(Cause.SET);
   static final List<Cause> SET_TO_EXPIRE = List.of(Cause.SET, Cause.EXPIRE);

@@ -5,23 +5,22 @@ import dev.memdi.api.Cause;
 import dev.memdi.api.Changes;
 import dev.memdi.api.Key;
 import dev.memdi.api.Revision;
-import dev.memdi.table.Cell;
+import dev.memdi.store.history.ChangeRing;
+import dev.memdi.store.history.StoredChange;
 import dev.memdi.table.StoredValue;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The latest changes of a shard, up to a limit in bytes, for clients that watch keys. Not part of
  * the replicated state: each replica has the changes that it applied itself. All changes of a
- * revision are dropped together. A change refers to the table's own cell, so a value that is still
- * in the table takes almost no extra memory.
+ * revision are dropped together.
  *
  * <p>No watch of this shard gets a position among the indices that its log skipped. Such a position
  * is from an earlier life of the shard, or from lost entries. So it gets a gap.
@@ -37,10 +36,7 @@ final class History {
 
   private long capacity;
   private final StoreRules rules;
-  private byte[] @Nullable [] ring = new byte[16] @Nullable [];
-  private @Nullable List<Cause>[] causes = room(ring.length); // of the changes in the ring
-  private int head;
-  private int count;
+  private ChangeRing ring = new ChangeRing();
   private long bytes;
   private long first;
   private long expired; // keys, also those whose changes were dropped
@@ -60,16 +56,8 @@ final class History {
 
   /** Adds a change: the value that is in the table, or that the key was removed. */
   void add(StoredValue change, List<Cause> ofChange) {
-    if (count == ring.length) {
-      grow();
-    }
-    int place = (head + count) & (ring.length - 1);
-    ring[place] = change.cell();
-    causes[place] = ofChange;
-    count++;
-    expired += ofChange.contains(Cause.EXPIRED) ? 1 : 0;
+    bytes += weight(ring.add(change, ofChange));
     lastRemoval = change.isRemoval() ? change.revision() : lastRemoval;
-    bytes += weight(count - 1);
   }
 
   long expired() {
@@ -96,14 +84,11 @@ final class History {
    * split.
    */
   void trim() {
-    while (count > 0 && (bytes > capacity || at(0).revision() < first)) {
-      long dropped = at(0).revision();
-      while (count > 0 && at(0).revision() == dropped) {
-        bytes -= weight(0);
-        ring[head] = null;
-        causes[head] = null;
-        head = (head + 1) & (ring.length - 1);
-        count--;
+    while (ring.size() > 0 && (bytes > capacity || ring.get(0).revision() < first)) {
+      long dropped = ring.get(0).revision();
+      while (ring.size() > 0 && ring.get(0).revision() == dropped) {
+        bytes -= weight(ring.get(0));
+        ring.removeFirst();
       }
       first = Math.max(first, dropped + 1);
     }
@@ -111,10 +96,7 @@ final class History {
 
   /** Empties the history, which is complete from {@code newFirst} on. */
   void restart(long newFirst) {
-    ring = new byte[16] @Nullable [];
-    causes = room(ring.length);
-    head = 0;
-    count = 0;
+    ring = new ChangeRing();
     bytes = 0;
     first = newFirst;
     lastRemoval = newFirst - 1;
@@ -132,15 +114,15 @@ final class History {
     long size = 0;
     long last = -1;
     int wholeEvents = 0; // events of the revisions before the last one
-    for (int i = indexOf(start); i < count; i++) {
-      StoredValue change = at(i);
+    for (int i = indexOf(start); i < ring.size(); i++) {
+      StoredChange change = ring.get(i);
       if (!change.startsWith(prefix)) {
         continue;
       }
       if (change.revision() != last || !rules.revisionsStayWhole()) {
         wholeEvents = events.size();
       }
-      size += weight(i);
+      size += weight(change);
       if (size > maxBytes && wholeEvents > 0) {
         // The next piece starts after the last revision that is complete in this one.
         long end = events.get(wholeEvents - 1).revision().index() + 1;
@@ -148,30 +130,24 @@ final class History {
       }
       last = change.revision();
       events.add(
-          new Changes.Event(
-              new Key(change.key()),
-              new Revision(change.revision()),
-              change.isRemoval() || change.isCollection()
-                  ? Optional.empty()
-                  : Optional.of(change.value()),
-              causesAt(i)));
+          new Changes.Event(change.key(), new Revision(last), ring.value(i), change.causes()));
     }
     return new Changes(shard, start, Math.max(start, applied + 1), gap, events);
   }
 
   /** Visits the changes from that revision on, without copying their values. */
-  void visit(long from, BiConsumer<StoredValue, List<Cause>> visitor) {
-    for (int i = indexOf(from); i < count; i++) {
-      visitor.accept(at(i), causesAt(i));
+  void visit(long from, Consumer<StoredChange> visitor) {
+    for (int i = indexOf(from); i < ring.size(); i++) {
+      visitor.accept(ring.get(i));
     }
   }
 
   /** The first change of one of the keys after that revision; null if the history has none. */
-  @Nullable StoredValue firstAfter(long revision, List<Key> keys) {
+  @Nullable StoredChange firstAfter(long revision, List<Key> keys) {
     Set<Key> wanted = new HashSet<>(keys);
-    for (int i = indexOf(revision); i < count; i++) {
-      StoredValue change = at(i);
-      if (change.revision() > revision && wanted.contains(new Key(change.key()))) {
+    for (int i = indexOf(revision); i < ring.size(); i++) {
+      StoredChange change = ring.get(i);
+      if (change.revision() > revision && wanted.contains(change.key())) {
         return change;
       }
     }
@@ -193,10 +169,10 @@ final class History {
   /** The position of the first change with at least this revision. */
   private int indexOf(long revision) {
     int low = 0;
-    int high = count;
+    int high = ring.size();
     while (low < high) {
       int middle = (low + high) >>> 1;
-      if (at(middle).revision() < revision) {
+      if (ring.get(middle).revision() < revision) {
         low = middle + 1;
       } else {
         high = middle;
@@ -205,43 +181,9 @@ final class History {
     return low;
   }
 
-  private StoredValue at(int index) {
-    byte[] cell = ring[(head + index) & (ring.length - 1)];
-    if (cell == null) {
-      throw new IllegalStateException("no change at " + index + " of " + count);
-    }
-    return StoredValue.at(cell);
-  }
-
-  private List<Cause> causesAt(int index) {
-    List<Cause> ofChange = causes[(head + index) & (ring.length - 1)];
-    return ofChange == null ? List.of() : ofChange;
-  }
-
-  /** A list with a single cause is shared and costs nothing. */
-  private long weight(int index) {
-    StoredValue change = at(index);
-    int several = causesAt(index).size() > 1 ? causesAt(index).size() : 0;
-    return (long) OVERHEAD
-        + Cell.keyLength(change.cell())
-        + change.length()
-        + (long) CAUSE * several;
-  }
-
-  @SuppressWarnings("unchecked") // Java has no generic arrays
-  private static @Nullable List<Cause>[] room(int places) {
-    return (@Nullable List<Cause>[]) new List<?>[places];
-  }
-
-  private void grow() {
-    byte[] @Nullable [] larger = new byte[ring.length * 2] @Nullable [];
-    @Nullable List<Cause>[] largerCauses = room(larger.length);
-    for (int i = 0; i < count; i++) {
-      larger[i] = at(i).cell();
-      largerCauses[i] = causesAt(i);
-    }
-    ring = larger;
-    causes = largerCauses;
-    head = 0;
+  /** What a change counts for in the history, and in an answer. */
+  private static long weight(StoredChange change) {
+    int several = change.causeCount() > 1 ? change.causeCount() : 0;
+    return (long) OVERHEAD + change.keyLength() + change.valueLength() + (long) CAUSE * several;
   }
 }

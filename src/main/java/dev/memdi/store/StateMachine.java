@@ -2,7 +2,6 @@ package dev.memdi.store;
 
 import dev.memdi.api.Burst;
 import dev.memdi.api.Bytes;
-import dev.memdi.api.Cause;
 import dev.memdi.api.Changes;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
@@ -13,6 +12,7 @@ import dev.memdi.api.Revision;
 import dev.memdi.api.codec.BurstDecoder;
 import dev.memdi.api.codec.LoggedCommand;
 import dev.memdi.store.eviction.KeyAccesses;
+import dev.memdi.store.history.StoredChange;
 import dev.memdi.store.transaction.ParticipantState;
 import dev.memdi.store.transaction.ShardLock;
 import dev.memdi.store.waiting.WaitedKeys;
@@ -25,7 +25,7 @@ import dev.memdi.table.layered.LayeredTable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /**
  * The replicated state of one shard: a function of the log and of nothing else. Not thread-safe.
@@ -281,11 +281,11 @@ public final class StateMachine implements WaitedKeys.Source {
           stored == null
               || !(stored.isDue(shardTime) || stored.hasDueField(Math.max(shardTime, stamp)));
     }
-    StoredValue change = old ? null : history.firstAfter(since, read.keys());
+    StoredChange change = old ? null : history.firstAfter(since, read.keys());
     return change == null
         ? new Result.Counted(certain && (old || hasChanges(since + 1)) ? appliedIndex : 0)
         : new Result.Failed(
-            new Refusal.ConditionFailed(new Key(change.key()), new Revision(change.revision())));
+            new Refusal.ConditionFailed(change.key(), new Revision(change.revision())));
   }
 
   long lastRemoval() {
@@ -311,7 +311,7 @@ public final class StateMachine implements WaitedKeys.Source {
   }
 
   @Override
-  public void visitChanges(long from, BiConsumer<StoredValue, List<Cause>> visitor) {
+  public void visitChanges(long from, Consumer<StoredChange> visitor) {
     history.visit(from, visitor);
   }
 

@@ -4,14 +4,14 @@ import dev.memdi.api.Cause;
 import dev.memdi.api.Changes;
 import dev.memdi.api.Key;
 import dev.memdi.api.Revision;
-import dev.memdi.table.StoredValue;
+import dev.memdi.store.history.StoredChange;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
@@ -27,7 +27,7 @@ public final class WaitedKeys {
     /** Whether all changes from that revision on are known. */
     boolean hasChanges(long from);
 
-    void visitChanges(long from, BiConsumer<StoredValue, List<Cause>> visitor);
+    void visitChanges(long from, Consumer<StoredChange> visitor);
   }
 
   private record Poll(long from, long renewedNanos) {}
@@ -70,9 +70,10 @@ public final class WaitedKeys {
     if (!fresh.isEmpty() && looksBack) {
       source.visitChanges(
           Collections.min(fresh.values()),
-          (change, causes) -> {
-            Key key = new Key(change.key());
-            if (change.revision() >= fresh.getOrDefault(key, Long.MAX_VALUE) && helps(causes)) {
+          change -> {
+            Key key = change.key();
+            if (change.revision() >= fresh.getOrDefault(key, Long.MAX_VALUE)
+                && helps(change.causes())) {
               fresh.remove(key);
               tell(replyTo, key, source.appliedIndex()); // so no later change is told again
             }
@@ -99,9 +100,9 @@ public final class WaitedKeys {
     if (source.hasChanges(from)) {
       source.visitChanges(
           from,
-          (change, causes) -> {
-            if (helps(causes)) {
-              wake(new Key(change.key()), change.revision());
+          change -> {
+            if (helps(change.causes())) {
+              wake(change.key(), change.revision());
             }
           });
     } else {

@@ -56,8 +56,9 @@ public final class KeysGoOnlyByEviction implements Invariant {
     Map<Key, Long> expected = last.revisions;
     state.visitChanges(
         last.index + 1,
-        (change, causes) -> {
-          Key key = new Key(change.key());
+        change -> {
+          Key key = change.key();
+          List<Cause> causes = change.causes();
           if (change.isRemoval()) {
             Written gone = new Written(key, expected.getOrDefault(key, 0L));
             Invariant.require(

@@ -18,8 +18,8 @@ public final class LockedKeysStay extends CommitInvariant {
     if (holder.equals(Optional.of(lock.id()))) {
       after.visitChanges(
           before.index() + 1,
-          (change, _) -> {
-            Key key = new Key(change.key());
+          change -> {
+            Key key = change.key();
             Invariant.require(
                 !lock.holds(key),
                 "shard %d changes %s under the lock of %s",

@@ -1,0 +1,130 @@
+package dev.memdi.store.history;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Cause;
+import dev.memdi.api.Key;
+import dev.memdi.table.Cell;
+import dev.memdi.table.StoredValue;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * A view of one change in an array of a {@link ChangeRing}. It is valid until that change is
+ * removed.
+ *
+ * <pre>
+ *   revision 8 bytes | kind 1 byte | lengths of the causes, the key and the value, 4 bytes each
+ *   | one byte for each cause | key | the value, if it is copied
+ * </pre>
+ */
+public final class StoredChange {
+  /** Larger values cost less by reference, and are too few to burden the collector. */
+  static final int LARGEST_COPY = 4096;
+
+  private static final VarHandle LONG =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.nativeOrder());
+  private static final VarHandle INT =
+      MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.nativeOrder());
+
+  private static final int KIND = Long.BYTES;
+  private static final int CAUSES = KIND + 1;
+  private static final int KEY_LENGTH = CAUSES + Integer.BYTES;
+  private static final int VALUE_LENGTH = KEY_LENGTH + Integer.BYTES;
+  private static final int HEADER = VALUE_LENGTH + Integer.BYTES;
+
+  private static final byte COPIED = 0;
+  private static final byte LARGE = 1;
+  private static final byte COLLECTION = 2;
+  private static final byte REMOVAL = 3;
+
+  private final byte[] bytes;
+  private final int at;
+
+  StoredChange(byte[] bytes, int at) {
+    this.bytes = bytes;
+    this.at = at;
+  }
+
+  static int sizeOf(StoredValue change, List<Cause> causes) {
+    int value = kindOf(change) == COPIED ? change.length() : 0;
+    return HEADER + causes.size() + Cell.keyLength(change.cell()) + value;
+  }
+
+  private static byte kindOf(StoredValue change) {
+    if (change.isRemoval() || change.isCollection()) {
+      return change.isRemoval() ? REMOVAL : COLLECTION;
+    }
+    return change.length() > LARGEST_COPY ? LARGE : COPIED;
+  }
+
+  void write(StoredValue change, List<Cause> causes) {
+    byte[] cell = change.cell();
+    bytes[at + KIND] = kindOf(change);
+    LONG.set(bytes, at, change.revision());
+    INT.set(bytes, at + CAUSES, causes.size());
+    INT.set(bytes, at + KEY_LENGTH, Cell.keyLength(cell));
+    INT.set(bytes, at + VALUE_LENGTH, change.length());
+    for (int i = 0; i < causes.size(); i++) {
+      bytes[at + HEADER + i] = (byte) causes.get(i).code();
+    }
+    int end = bytes[at + KIND] == COPIED ? cell.length : Cell.valueAt(cell);
+    System.arraycopy(cell, Cell.keyAt(cell), bytes, keyAt(), end - Cell.keyAt(cell));
+  }
+
+  public long revision() {
+    return (long) LONG.get(bytes, at);
+  }
+
+  public Key key() {
+    return new Key(Bytes.wrap(Arrays.copyOfRange(bytes, keyAt(), keyAt() + keyLength())));
+  }
+
+  public boolean startsWith(Bytes prefix) {
+    int length = prefix.length();
+    return keyLength() >= length
+        && Arrays.equals(bytes, keyAt(), keyAt() + length, prefix.array(), 0, length);
+  }
+
+  public boolean isRemoval() {
+    return bytes[at + KIND] == REMOVAL;
+  }
+
+  public List<Cause> causes() {
+    Cause[] causes = new Cause[causeCount()];
+    Arrays.setAll(causes, i -> Cause.of(Byte.toUnsignedInt(bytes[at + HEADER + i])).orElseThrow());
+    return List.of(causes);
+  }
+
+  public int causeCount() {
+    return (int) INT.get(bytes, at + CAUSES);
+  }
+
+  public int keyLength() {
+    return (int) INT.get(bytes, at + KEY_LENGTH);
+  }
+
+  /** As {@link StoredValue#length}. */
+  public int valueLength() {
+    return (int) INT.get(bytes, at + VALUE_LENGTH);
+  }
+
+  boolean isLarge() {
+    return bytes[at + KIND] == LARGE;
+  }
+
+  boolean isCopied() {
+    return bytes[at + KIND] == COPIED;
+  }
+
+  Bytes copiedValue() {
+    int from = keyAt() + keyLength();
+    return Bytes.wrap(Arrays.copyOfRange(bytes, from, from + valueLength()));
+  }
+
+  private int keyAt() {
+    return at + HEADER + causeCount();
+  }
+}
