@@ -21,6 +21,9 @@ public final class LuaState {
 
   private static final int LEVELS_OF_BUILTIN = 12;
 
+  /** A level of nested data can take over 1 KB, when the JVM has inlined a codec's calls. */
+  private static final int LEVELS_OF_NESTED_DATA = 10;
+
   /** The JVM is slow at throwing, and takes its time for each frame on the way. */
   private static final int STEPS_PER_LEVEL_THROWN = 100;
 
@@ -138,6 +141,14 @@ public final class LuaState {
     withSelf[0] = function;
     System.arraycopy(args, 0, withSelf, 1, args.length);
     return invoke(handler, withSelf, name);
+  }
+
+  /** Ends the script if the stack has no room for a builtin to recurse into data that deep. */
+  public void checkNesting(int depth) {
+    if (depth > levelsLeft / LEVELS_OF_NESTED_DATA) {
+      throw new LuaLimitException(
+          LuaLimitException.Kind.DEPTH, "the script's data is nested too deeply for its stack");
+    }
   }
 
   void enter(Activation call, int levels) {

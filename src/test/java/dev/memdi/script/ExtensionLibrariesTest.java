@@ -52,6 +52,20 @@ class ExtensionLibrariesTest {
         .contains("too many nested data structures (1001)");
   }
 
+  /** A short script first runs on an event loop, whose stack is small. */
+  @Test
+  void deepDataEndsTheScriptLongBeforeTheEndOfSmallStack() {
+    ScriptedShard onLoop = new ScriptedShard(2_000_000, 1 << 20);
+    for (String text :
+        List.of(
+            "local t = {} t[1] = t pcall(cjson.encode, t)",
+            "pcall(cjson.decode, ('['):rep(300))",
+            "pcall(cmsgpack.unpack, ('\\145'):rep(300))")) {
+      assertThat(onLoop.eval(text)).as(text).contains("nested too deeply for its stack");
+      assertThat(shard.eval(text)).as(text).doesNotStartWith("refused");
+    }
+  }
+
   @Test
   void anyInputGivesValuesOrAnErrorOfLua() {
     EncodedInputs inputs = new EncodedInputs(TestProfile.firstSeed());

@@ -21,6 +21,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -38,6 +40,7 @@ final class ScriptedShard implements ScriptKeys, ScriptHost {
   long seed = 7;
   int version = 2;
 
+  private final int stackBytes;
   private final StateMachine state = new StateMachine(0, 1 << 16, StoreRules.SOUND);
 
   ScriptedShard() {
@@ -45,7 +48,12 @@ final class ScriptedShard implements ScriptKeys, ScriptHost {
   }
 
   ScriptedShard(long steps) {
-    scripts = new LuaScripts(new LuaLimits(steps, 16 << 20, 1 << 20), REPLY_BYTES, this);
+    this(steps, LuaLimits.DEFAULT.stackBytes());
+  }
+
+  ScriptedShard(long steps, int stackBytes) {
+    this.stackBytes = stackBytes;
+    scripts = new LuaScripts(new LuaLimits(steps, 16 << 20, stackBytes), REPLY_BYTES, this);
   }
 
   /** The reply on the wire, with spaces for line breaks. A refusal starts with {@code refused}. */
@@ -72,7 +80,7 @@ final class ScriptedShard implements ScriptKeys, ScriptHost {
 
   private String show(Supplier<Outcome> run) {
     try {
-      Outcome outcome = run.get();
+      Outcome outcome = onOwnStack(run);
       if (outcome instanceof Outcome.Refused(Refusal refusal)) {
         return "refused " + CommandException.line(refusal);
       }
@@ -83,6 +91,15 @@ final class ScriptedShard implements ScriptKeys, ScriptHost {
       return wire.substring(0, wire.length() - 2).replace("\r\n", " ");
     } catch (CommandException e) {
       return "refused " + e.line();
+    }
+  }
+
+  private Outcome onOwnStack(Supplier<Outcome> run) {
+    try {
+      return CompletableFuture.supplyAsync(run, Thread.ofPlatform().stackSize(stackBytes)::start)
+          .join();
+    } catch (CompletionException e) {
+      throw e.getCause() instanceof RuntimeException cause ? cause : e;
     }
   }
 

@@ -2,10 +2,10 @@ package dev.memdi.lua.extension;
 
 import dev.memdi.lua.LuaLibrary;
 import dev.memdi.lua.LuaLimitException;
+import dev.memdi.lua.LuaState;
 
 /** Adds Redis' libraries to the globals of scripts. */
 public final class ExtensionLibraries {
-  /** The levels of nested data that fit into the stack of a builtin. */
   private static final int DEEPEST = 1000;
 
   private ExtensionLibraries() {}
@@ -18,7 +18,8 @@ public final class ExtensionLibraries {
         .value("struct", StructLibrary.build());
   }
 
-  static void checkDepth(int depth) {
+  static void checkDepth(LuaState lua, int depth) {
+    lua.checkNesting(depth);
     if (depth > DEEPEST) {
       throw new LuaLimitException(
           LuaLimitException.Kind.DEPTH,

@@ -65,7 +65,7 @@ final class JsonDecoder {
     if (depth > settings.decodeDepth) {
       throw lua.error("Found too many nested data structures (" + depth + ") at character " + at);
     }
-    ExtensionLibraries.checkDepth(depth);
+    ExtensionLibraries.checkDepth(lua, depth);
     LuaTable table = lua.newTable();
     char last = first == '{' ? '}' : ']';
     if (skip(last)) {

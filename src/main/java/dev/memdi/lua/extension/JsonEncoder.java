@@ -49,7 +49,7 @@ final class JsonEncoder {
     if (depth > settings.encodeDepth) {
       throw lua.error("Cannot serialise, excessive nesting (" + depth + ")");
     }
-    ExtensionLibraries.checkDepth(depth);
+    ExtensionLibraries.checkDepth(lua, depth);
     int length = arrayLength(table);
     if (length > 0) {
       for (int i = 0; i < length; i++) {

@@ -50,7 +50,7 @@ final class MessagePackDecoder {
   }
 
   private LuaTable table(boolean isArray, long count, int depth) {
-    ExtensionLibraries.checkDepth(depth);
+    ExtensionLibraries.checkDepth(lua, depth);
     LuaTable table = lua.newTable();
     for (long i = 1; i <= count; i++) {
       if (isArray) {
