@@ -124,7 +124,9 @@ class CreatedLeaderlessTest extends OperatedCluster {
     assertThat(get(operator.changeSetting("memdi.keyspaces.changed.merge", Optional.of("last"))))
         .isInstanceOfSatisfying(
             Verdict.Impossible.class,
-            told -> assertThat(told.message()).contains("only ack, read and on-majority-loss"));
+            told ->
+                assertThat(told.message())
+                    .contains("only ack, read, eviction and on-majority-loss"));
     assertThat(get(operator.changeSetting("memdi.keyspaces.changed.ack", Optional.of("all"))))
         .isInstanceOf(Verdict.Accepted.class);
     cluster.kill(1);

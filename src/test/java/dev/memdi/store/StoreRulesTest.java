@@ -5,13 +5,16 @@ import static dev.memdi.store.TestShard.key;
 import static dev.memdi.store.TestShard.set;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.api.Burst;
 import dev.memdi.api.Condition;
 import dev.memdi.api.Expiry;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Step;
+import dev.memdi.api.codec.BurstEncoder;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -221,6 +224,29 @@ class StoreRulesTest {
           shard.apply(set("n", "5", 50));
           shard.at(50).apply(PLUS_ONE);
           return shard.at(0).get("n");
+        });
+  }
+
+  @Test
+  void evicts() {
+    StoreRules bent =
+        new StoreRules() {
+          @Override
+          public boolean evicts(long revision, long chosenRevision) {
+            return true;
+          }
+        };
+    differ(
+        bent,
+        "new",
+        null,
+        rules -> {
+          TestShard shard = new TestShard(rules);
+          shard.apply(set("a", "old"));
+          Burst eviction = BurstEncoder.evict(Map.of(key("a"), shard.state.appliedIndex()));
+          shard.apply(set("a", "new"));
+          shard.entry(eviction);
+          return shard.get("a");
         });
   }
 

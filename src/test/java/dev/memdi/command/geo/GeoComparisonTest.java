@@ -112,10 +112,14 @@ public class GeoComparisonTest extends RandomComparison {
     return any(random, " km", " KM", " km", " m", " mi", " ft");
   }
 
-  /** Redis promises no order with {@code ANY}, unless one is asked for. */
+  /** Redis promises an order only with ASC, DESC, or COUNT without ANY. A word may be removed. */
   @Override
   protected WireReply comparable(List<String> words, WireReply answer) {
-    return words.contains("ANY") && !words.contains("ASC") ? answer.sorted(1) : answer;
+    boolean isOrdered =
+        !words.getFirst().matches("GEO(SEARCH|RADIUS).*")
+            || words.stream().anyMatch(word -> word.matches("(?i)ASC|DESC"))
+            || (words.contains("COUNT") && !words.contains("ANY"));
+    return isOrdered ? answer : answer.sorted(1);
   }
 
   @Override

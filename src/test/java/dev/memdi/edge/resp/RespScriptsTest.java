@@ -105,14 +105,21 @@ class RespScriptsTest {
     try (RawRespClient listener = nodes.raw(1)) {
       assertThat(listener.call("PSUBSCRIBE", "*")).contains("psubscribe");
       assertThat(client.call("EVAL", ANY, "1", "a", "PUBLISH", "news", "x")).startsWith(":");
-      assertThat(listener.read()).isEqualTo("[pmessage, *, news, x]");
-      assertThat(client.call("EVAL", INCR, "1", "a")).isEqualTo(":1");
-      assertThat(client.call("DEL", "a")).isEqualTo(":1");
-      assertThat(listener.read()).endsWith(":incrby, a]");
-      assertThat(listener.read()).endsWith(":del, a]");
+      assertThat(nextMessage(listener)).isEqualTo("[pmessage, *, news, x]");
+      assertThat(client.call("EVAL", INCR, "1", "counted")).isEqualTo(":1");
+      assertThat(client.call("DEL", "counted")).isEqualTo(":1");
+      assertThat(nextMessage(listener)).endsWith(":incrby, counted]");
+      assertThat(nextMessage(listener)).endsWith(":del, counted]");
     } finally {
       assertThat(other.call("CONFIG", "SET", "notify-keyspace-events", "")).isEqualTo("+OK");
     }
+  }
+
+  /** The listener's replica may only now apply the deletion of an earlier test's keys. */
+  private static String nextMessage(RawRespClient listener) {
+    String message = listener.read();
+    boolean isOld = message.matches(".*:del, \\p{Graph}+]") && !message.endsWith(" counted]");
+    return isOld ? nextMessage(listener) : message;
   }
 
   @Test
