@@ -11,12 +11,11 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.DefaultEventLoopGroup;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.local.LocalAddress;
 import io.netty.channel.local.LocalChannel;
-import io.netty.channel.local.LocalIoHandler;
 import io.netty.channel.local.LocalServerChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.concurrent.TimeUnit;
@@ -25,9 +24,10 @@ import java.util.function.Predicate;
 
 /** Connects to the Redis server without a socket. Its one thread starts with the first use. */
 final class LocalConnections implements RedisGateway.Server {
+  @SuppressWarnings("deprecation") // its successor is not in Netty 4.1, which Spring Boot 3 has
   private final EventLoopGroup thread =
-      new MultiThreadIoEventLoopGroup(
-          1, new DefaultThreadFactory("memdi-resp-local", true), LocalIoHandler.newFactory());
+      new DefaultEventLoopGroup(1, new DefaultThreadFactory("memdi-resp-local", true));
+
   private final BiFunction<Caller, String, Connection> connections;
 
   LocalConnections(BiFunction<Caller, String, Connection> connections) {
