@@ -172,7 +172,7 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
     while (!lent && !postponed.isEmpty()) {
       try {
         on(postponed.remove());
-      } catch (RuntimeException | StackOverflowError e) { // a script must never end the JVM
+      } catch (RuntimeException e) {
         failed(e);
       }
       lendIfAsked();
