@@ -192,13 +192,13 @@ class EvictionTest {
   @Test
   void watchesSeeTheCauseAndNodesCountTheKey() {
     configure("noeviction", 0);
-    client.call("SET", "watched", VALUE);
+    client.call("SET", "watched", VALUE + VALUE);
     long before = evictedKeys();
     List<List<Cause>> seen = new CopyOnWriteArrayList<>();
     try (MemdiClient remote = MemdiClient.connect("memdi://127.0.0.1:" + nodes.port(2));
         Watch _ = watch(remote.keyValues(), seen);
         Watch _ = watch(nodes.cluster().keyValues(1), seen)) {
-      configure("allkeys-lru", 10);
+      configure("allkeys-lru", 1024);
       Await.that("both see it", () -> Collections.frequency(seen, List.of(Cause.EVICTED)) == 2);
     }
     Await.that("its leader counts it", () -> evictedKeys() > before);
@@ -273,7 +273,7 @@ class EvictionTest {
     configure("allkeys-lru", 0);
     send(client, 200, i -> "SET kept%d %s".formatted(i, VALUE));
     for (int round = 0; round < 5; round++) {
-      assertThat(client.call("CONFIG", "SET", "maxmemory", "10", "maxmemory-policy", "noeviction"))
+      assertThat(client.call("CONFIG", "SET", "maxmemory", "1kb", "maxmemory-policy", "noeviction"))
           .isEqualTo("+OK");
       configure("allkeys-lru", 0);
     }
@@ -301,6 +301,7 @@ class EvictionTest {
     assertThat(client.call("CONFIG", "SET", "maxmemory", "1mb", "maxmemory-policy", "lru"))
         .startsWith(
             "-ERR CONFIG SET failed (possibly related to argument 'maxmemory-policy') - argument(s) must be one of the following: volatile-lru, volatile-lfu,");
+    assertThat(client.call("CONFIG", "SET", "maxmemory", "512")).contains("is a unit missing?");
     assertThat(client.call("CONFIG", "SET", "maxmemory", "much"))
         .endsWith("argument must be a memory value");
     assertThat(client.call("CONFIG", "GET", "maxmemory")).isEqualTo("[maxmemory, " + LIMIT + "]");

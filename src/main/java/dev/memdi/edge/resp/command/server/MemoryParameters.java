@@ -23,6 +23,9 @@ final class MemoryParameters {
   static final String LIMIT = "maxmemory";
   static final String POLICY = "maxmemory-policy";
 
+  /** Less is taken for a missing unit. It would empty a cache, and a restart does not undo it. */
+  private static final long LEAST_LIMIT = 1024;
+
   private static final int POLL_MILLIS = 5;
   private static final int MOST_POLLS = 400;
 
@@ -98,6 +101,9 @@ final class MemoryParameters {
           () -> policy(call) == policy);
     }
     long given = Long.parseLong(TuningParameters.bytes(lower));
+    if (given > 0 && given < LEAST_LIMIT) {
+      throw new IllegalArgumentException("argument must be 0 or at least 1kb: is a unit missing?");
+    }
     long before = keyspace.quota().bytes();
     long bytes = before == 0 && given == limit(call) ? 0 : given; // as CONFIG GET shows no quota
     Quota quota = new Quota(bytes, keyspace.quota().keys(), keyspace.quota().writesPerSecond());
