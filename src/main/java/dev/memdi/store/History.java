@@ -6,7 +6,7 @@ import dev.memdi.api.Changes;
 import dev.memdi.api.Key;
 import dev.memdi.api.Revision;
 import dev.memdi.store.history.ChangeRing;
-import dev.memdi.store.history.StoredChange;
+import dev.memdi.store.history.HistoryRecord;
 import dev.memdi.table.StoredValue;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -115,7 +115,7 @@ final class History {
     long last = -1;
     int wholeEvents = 0; // events of the revisions before the last one
     for (int i = indexOf(start); i < ring.size(); i++) {
-      StoredChange change = ring.get(i);
+      HistoryRecord change = ring.get(i);
       if (!change.startsWith(prefix)) {
         continue;
       }
@@ -136,17 +136,17 @@ final class History {
   }
 
   /** Visits the changes from that revision on, without copying their values. */
-  void visit(long from, Consumer<StoredChange> visitor) {
+  void visit(long from, Consumer<HistoryRecord> visitor) {
     for (int i = indexOf(from); i < ring.size(); i++) {
       visitor.accept(ring.get(i));
     }
   }
 
   /** The first change of one of the keys after that revision; null if the history has none. */
-  @Nullable StoredChange firstAfter(long revision, List<Key> keys) {
+  @Nullable HistoryRecord firstAfter(long revision, List<Key> keys) {
     Set<Key> wanted = new HashSet<>(keys);
     for (int i = indexOf(revision); i < ring.size(); i++) {
-      StoredChange change = ring.get(i);
+      HistoryRecord change = ring.get(i);
       if (change.revision() > revision && wanted.contains(change.key())) {
         return change;
       }
@@ -182,7 +182,7 @@ final class History {
   }
 
   /** What a change counts for in the history, and in an answer. */
-  private static long weight(StoredChange change) {
+  private static long weight(HistoryRecord change) {
     int several = change.causeCount() > 1 ? change.causeCount() : 0;
     return (long) OVERHEAD + change.keyLength() + change.valueLength() + (long) CAUSE * several;
   }

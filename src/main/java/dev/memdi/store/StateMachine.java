@@ -12,7 +12,7 @@ import dev.memdi.api.Revision;
 import dev.memdi.api.codec.BurstDecoder;
 import dev.memdi.api.codec.LoggedCommand;
 import dev.memdi.store.eviction.KeyAccesses;
-import dev.memdi.store.history.StoredChange;
+import dev.memdi.store.history.HistoryRecord;
 import dev.memdi.store.transaction.ParticipantState;
 import dev.memdi.store.transaction.ShardLock;
 import dev.memdi.store.waiting.WaitedKeys;
@@ -281,7 +281,7 @@ public final class StateMachine implements WaitedKeys.Source {
           stored == null
               || !(stored.isDue(shardTime) || stored.hasDueField(Math.max(shardTime, stamp)));
     }
-    StoredChange change = old ? null : history.firstAfter(since, read.keys());
+    HistoryRecord change = old ? null : history.firstAfter(since, read.keys());
     return change == null
         ? new Result.Counted(certain && (old || hasChanges(since + 1)) ? appliedIndex : 0)
         : new Result.Failed(
@@ -311,7 +311,7 @@ public final class StateMachine implements WaitedKeys.Source {
   }
 
   @Override
-  public void visitChanges(long from, Consumer<StoredChange> visitor) {
+  public void visitChanges(long from, Consumer<HistoryRecord> visitor) {
     history.visit(from, visitor);
   }
 

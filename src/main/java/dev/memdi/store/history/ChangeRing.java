@@ -39,8 +39,8 @@ public final class ChangeRing {
   }
 
   /** Adds a change: the value that is in the table, or that the key was removed. */
-  public StoredChange add(StoredValue change, List<Cause> causes) {
-    int size = StoredChange.sizeOf(change, causes);
+  public HistoryRecord add(StoredValue change, List<Cause> causes) {
+    int size = HistoryRecord.sizeOf(change, causes);
     if (size > last.length - lastUsed) {
       beginChunk(size);
     }
@@ -49,7 +49,7 @@ public final class ChangeRing {
     }
     long place = (long) (firstChunk + chunks.size() - 1) << Integer.SIZE | lastUsed;
     places[(head + count++) & (places.length - 1)] = place;
-    StoredChange added = new StoredChange(last, lastUsed);
+    HistoryRecord added = new HistoryRecord(last, lastUsed);
     added.write(change, causes);
     lastUsed += size;
     if (added.isLarge()) {
@@ -59,14 +59,14 @@ public final class ChangeRing {
   }
 
   /** The change at that index; 0 is the oldest. */
-  public StoredChange get(int index) {
+  public HistoryRecord get(int index) {
     long place = place(index);
-    return new StoredChange(chunks.get(chunkOf(place)), (int) place);
+    return new HistoryRecord(chunks.get(chunkOf(place)), (int) place);
   }
 
   /** The value that the change at that index has set; empty for a removal or a collection. */
   public Optional<Bytes> value(int index) {
-    StoredChange change = get(index);
+    HistoryRecord change = get(index);
     return change.isCopied()
         ? Optional.of(change.copiedValue())
         : Optional.ofNullable(large.get(place(index))).map(StoredValue::value);

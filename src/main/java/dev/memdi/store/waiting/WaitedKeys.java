@@ -4,7 +4,7 @@ import dev.memdi.api.Cause;
 import dev.memdi.api.Changes;
 import dev.memdi.api.Key;
 import dev.memdi.api.Revision;
-import dev.memdi.store.history.StoredChange;
+import dev.memdi.store.history.HistoryRecord;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -27,7 +27,7 @@ public final class WaitedKeys {
     /** Whether all changes from that revision on are known. */
     boolean hasChanges(long from);
 
-    void visitChanges(long from, Consumer<StoredChange> visitor);
+    void visitChanges(long from, Consumer<HistoryRecord> visitor);
   }
 
   private record Poll(long from, long renewedNanos) {}

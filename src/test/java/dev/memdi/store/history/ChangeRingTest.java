@@ -67,7 +67,7 @@ class ChangeRingTest {
     long deadline = random.nextBoolean() ? StoredValue.NO_DEADLINE : random.nextInt(1000);
     int length =
         random.nextInt(10) == 0
-            ? StoredChange.LARGEST_COPY + random.nextInt(-1, 3)
+            ? HistoryRecord.LARGEST_COPY + random.nextInt(-1, 3)
             : random.nextInt(200);
     StoredValue change =
         switch (random.nextInt(5)) {
@@ -88,7 +88,7 @@ class ChangeRingTest {
 
   private static void assertHolds(ChangeRing ring, int index, Added expected) {
     StoredValue change = expected.change;
-    StoredChange stored = ring.get(index);
+    HistoryRecord stored = ring.get(index);
     boolean hasValue = !change.isRemoval() && !change.isCollection();
     assertThat(
             List.of(

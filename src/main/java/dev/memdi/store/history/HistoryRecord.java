@@ -20,7 +20,7 @@ import java.util.List;
  *   | one byte for each cause | key | the value, if it is copied
  * </pre>
  */
-public final class StoredChange {
+public final class HistoryRecord {
   /** Larger values cost less by reference, and are too few to burden the collector. */
   static final int LARGEST_COPY = 4096;
 
@@ -43,7 +43,7 @@ public final class StoredChange {
   private final byte[] bytes;
   private final int at;
 
-  StoredChange(byte[] bytes, int at) {
+  HistoryRecord(byte[] bytes, int at) {
     this.bytes = bytes;
     this.at = at;
   }
