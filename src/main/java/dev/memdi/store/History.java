@@ -57,6 +57,7 @@ final class History {
   /** Adds a change: the value that is in the table, or that the key was removed. */
   void add(StoredValue change, List<Cause> ofChange) {
     bytes += weight(ring.add(change, ofChange));
+    expired += ofChange.contains(Cause.EXPIRED) ? 1 : 0;
     lastRemoval = change.isRemoval() ? change.revision() : lastRemoval;
   }
 
