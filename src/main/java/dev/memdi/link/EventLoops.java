@@ -1,6 +1,8 @@
 package dev.memdi.link;
 
+import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.SingleThreadEventLoop;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollEventLoopGroup;
 import io.netty.channel.epoll.EpollServerSocketChannel;
@@ -90,6 +92,18 @@ final class EventLoops extends AbstractExecutorService {
     return Thread.currentThread() instanceof LoopThread thread
         ? Optional.of(thread.owner)
         : Optional.empty();
+  }
+
+  /**
+   * Runs a task just before the loop checks the network again. By then, all shards have handled
+   * what has arrived, and what they have sent each other.
+   */
+  static void atEndOfTurn(EventLoop loop, Runnable task) {
+    if (loop instanceof SingleThreadEventLoop own) {
+      own.executeAfterEventLoopIteration(GuardedTask.of(task));
+    } else {
+      loop.execute(task);
+    }
   }
 
   /** The event loops for channels, which are distributed over them. */

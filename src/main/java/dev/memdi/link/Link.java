@@ -113,7 +113,7 @@ final class Link extends ByteToMessageDecoder {
     hasSent = true;
     if (!flushing) {
       flushing = true;
-      loop.execute(this::flush); // after all tasks that are waiting
+      EventLoops.atEndOfTurn(loop, this::flush);
     }
     return out;
   }
