@@ -88,8 +88,11 @@ public record ClusterView(List<Node> nodes) {
     /** The lowest level of a node that can read a log which evicts keys. */
     public static final int EVICTION = 6;
 
+    /** The lowest level of a node whose followers commit and answer the writes that it forwards. */
+    public static final int FOLLOWER_COMMITS = 7;
+
     /** The level of this version. */
-    public static final int LATEST = TRANSACTIONS;
+    public static final int LATEST = FOLLOWER_COMMITS;
 
     /** A node that holds data. */
     public Node(

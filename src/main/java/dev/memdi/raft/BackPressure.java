@@ -151,7 +151,7 @@ final class BackPressure {
     return new Input.Received(
         of.from(),
         new Message.Append(
-            it.term(), index, term, taken, it.commit(), it.sentAt(), it.shardTime()));
+            it.term(), index, term, taken, it.commit(), it.sentAt(), it.shardTime(), it.offer()));
   }
 
   /** One delta is flushed while the next one grows. */

@@ -20,6 +20,7 @@ import dev.memdi.raft.core.log.Peer;
 import dev.memdi.raft.environment.CacheBudget;
 import dev.memdi.raft.environment.ReplicaEnvironment;
 import dev.memdi.raft.maintenance.LogRetention;
+import dev.memdi.raft.request.OfferedEntries;
 import dev.memdi.raft.storage.LogWriter;
 import dev.memdi.raft.storage.WriteAhead;
 import dev.memdi.store.CommittedEntry;
@@ -56,6 +57,7 @@ final class CoreDriver {
   private final ActorRef<ShardSnapshot> capturedTo;
   private final Logger logger;
   private RaftCore core;
+  private OfferedEntries offered = OfferedEntries.NONE;
   private long passedToStore;
   private long currentAt = RaftCore.NEVER; // when it last heard its leader and kept up with it
   private long historyBytes;
@@ -109,6 +111,10 @@ final class CoreDriver {
     return core;
   }
 
+  OfferedEntries offered() {
+    return offered;
+  }
+
   AddressBook addresses() {
     return addresses;
   }
@@ -132,7 +138,7 @@ final class CoreDriver {
   }
 
   DirectReads.Permit readPermit() {
-    return DirectReads.Permit.of(core, currentAt, environment.clock().nanos());
+    return DirectReads.Permit.of(core, offered, currentAt, environment.clock().nanos());
   }
 
   /** Called when the replica has ended: its log and its history take no memory any more. */
@@ -179,6 +185,7 @@ final class CoreDriver {
     RaftCore before = core;
     StepResult step = core.step(environment.clock().nanos(), input);
     core = step.next();
+    offered = offered.after(core);
     environment.listener().stepped(shard, before, input, step);
     actors.reads().permit(readPermit()); // before any effect: see DirectReads
     writes.appended(step.persist());
@@ -206,7 +213,7 @@ final class CoreDriver {
   private void onDurable(List<Effect> effects, RaftCore held) {
     executeAfterPersist(effects);
     Log all = held.log();
-    if (core.isLeader() && core.countsOn(all.lastIndex())) {
+    if ((core.isLeader() || core.offered() > core.commit()) && core.countsOn(all.lastIndex())) {
       step(new Input.Persisted(all.lastIndex(), all.lastTerm(), held.term()));
     }
   }
@@ -381,7 +388,7 @@ final class CoreDriver {
               entry.first(),
               entry.stamp(),
               bursts,
-              writes.takeRequesters(entry.first(), bursts.size()));
+              writes.takeRequesters(entry, bursts.size(), core));
       case Payload.Skip _ -> CommittedEntry.skip(entry.first(), entry.last(), entry.stamp());
       case Payload.NoOp _, Payload.Reconfigure _ ->
           CommittedEntry.empty(entry.first(), entry.stamp());

@@ -7,6 +7,7 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.environment.RequestCounter;
+import dev.memdi.raft.request.OfferedEntries;
 import dev.memdi.store.PublishedTable;
 import java.time.Duration;
 import java.util.Optional;
@@ -37,7 +38,9 @@ import org.jspecify.annotations.Nullable;
  *       leader committed lies before this term's first entry, which is committed. What this leader
  *       commits is in a permit before the store and the followers learn of it, and so before any
  *       client gets an answer. A table that lacks anything that the permit calls committed is not
- *       read. The table is older than the permit, so the check can only be too strict.
+ *       read. The table is older than the permit, so the check can only be too strict. A follower
+ *       may commit earlier, but only what the leader has offered. An offer is in a permit before it
+ *       is sent, and the keys of offered entries are not read.
  * </ul>
  *
  * The table contains committed writes only, so no client sees a write that is undone later. A pause
@@ -64,11 +67,11 @@ public final class DirectReads {
    * @param heardAt when it last heard from its leader, if it follows one; else {@link
    *     RaftCore#NEVER}
    */
-  record Permit(RaftCore core, long confirmedAt, long heardAt) {
+  record Permit(RaftCore core, long confirmedAt, long heardAt, OfferedEntries offered) {
     private static final Duration LONG_AGO = Duration.ofDays(365);
 
-    static Permit of(RaftCore core, long heardAt, long now) {
-      return new Permit(core, core.majorityConfirmedAt(now), heardAt);
+    static Permit of(RaftCore core, OfferedEntries offered, long heardAt, long now) {
+      return new Permit(core, core.majorityConfirmedAt(now), heardAt, offered);
     }
 
     /**
@@ -78,6 +81,11 @@ public final class DirectReads {
      */
     boolean isLinearizable(long appliedIndex, long now, long resumedAt) {
       return core.mayBeReadDirectly(appliedIndex, confirmedAt, now, resumedAt);
+    }
+
+    /** Whether a follower may have answered a write that this linearizable read must see. */
+    boolean mustWait(Operation.Read read) {
+      return !core.rules().mayReadBesideOffers(offered.conflictWith(read));
     }
 
     /** Whether a table up to that index has everything that the replica knows to be committed. */
@@ -187,26 +195,29 @@ public final class DirectReads {
   public static final class Glance {
     private final PublishedTable.View view;
     private final long shardTime;
-    private final boolean hidesDue;
+    private final @Nullable Permit linearizable; // null for local reads
     private final Assurance assurance;
     private final @Nullable LongAdder served;
 
     private Glance(
         PublishedTable.View view,
         long shardTime,
-        boolean hidesDue,
+        @Nullable Permit linearizable,
         Assurance assurance,
         @Nullable LongAdder served) {
       this.view = view;
       this.shardTime = shardTime;
-      this.hidesDue = hidesDue;
+      this.linearizable = linearizable;
       this.assurance = assurance;
       this.served = served;
     }
 
     /** The answer, or null if the read must go to the actors. */
     public @Nullable Outcome read(Operation.Read read) {
-      Outcome outcome = view.read(read, shardTime, hidesDue, assurance);
+      if (linearizable != null && linearizable.mustWait(read)) {
+        return null;
+      }
+      Outcome outcome = view.read(read, shardTime, linearizable == null, assurance);
       if (served != null && outcome != null) {
         served.add(RequestCounter.weight(read));
       }
@@ -229,7 +240,7 @@ public final class DirectReads {
     }
     long now = clock.nanos();
     return permit.isLinearizable(view.appliedIndex(), now, clock.resumedAt())
-        ? new Glance(view, permit.core().shardTime(now), false, LINEARIZABLE, served)
+        ? new Glance(view, permit.core().shardTime(now), permit, LINEARIZABLE, served)
         : null;
   }
 
@@ -244,6 +255,6 @@ public final class DirectReads {
     }
     long now = clock.nanos();
     return new Glance(
-        view, permit.core().shardTime(now), true, new Assurance.Stale(permit.staleness(now)), null);
+        view, permit.core().shardTime(now), null, new Assurance.Stale(permit.staleness(now)), null);
   }
 }

@@ -23,6 +23,7 @@ final class MessageSize {
         yield bytes;
       }
       case Message.SnapshotChunk chunk -> SMALL + chunk.bytes().length();
+      case Message.Offer offer -> SMALL;
       case Message.ToLeader answer -> SMALL;
       case Message.AskCatchUpIndex ask -> SMALL;
       case Message.CatchUpIndex tell -> SMALL;

@@ -1,6 +1,8 @@
 package dev.memdi.raft;
 
+import dev.memdi.api.NumberedRead;
 import dev.memdi.api.OperationSize;
+import dev.memdi.raft.request.OfferedEntries;
 import dev.memdi.store.Store;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -20,6 +22,10 @@ final class ReadQueue {
     void serve(ActorRef<Store.Command> store, long shardTime);
 
     void reject(LongFunction<RejectedBurst> rejection);
+
+    default boolean conflictsWith(OfferedEntries offered) {
+      return true;
+    }
   }
 
   /** Reads of an edge. */
@@ -34,6 +40,16 @@ final class ReadQueue {
     public void reject(LongFunction<RejectedBurst> rejection) {
       read.rejectTo().tell(rejection.apply(read.number()));
     }
+
+    @Override
+    public boolean conflictsWith(OfferedEntries offered) {
+      for (NumberedRead one : read.reads()) {
+        if (offered.conflictWith(one.read())) {
+          return true;
+        }
+      }
+      return false;
+    }
   }
 
   private final Map<Long, List<Waiting>> asked = new HashMap<>();
@@ -46,6 +62,15 @@ final class ReadQueue {
 
   boolean hasWaiting() {
     return !waiting.isEmpty();
+  }
+
+  boolean conflictsWith(OfferedEntries offered) {
+    for (Waiting read : waiting) {
+      if (read.conflictsWith(offered)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Assigns one new token to all waiting reads. */

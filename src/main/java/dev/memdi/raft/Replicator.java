@@ -101,6 +101,8 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
 
   record Heartbeat() implements Command {}
 
+  record SendDeferred() implements Command {}
+
   record DescribeCandidate() implements Command {}
 
   record ConsiderVote(Peer candidate, VoteRequest voteRequest, boolean preVote)
@@ -277,12 +279,16 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
       case Propose m when plan.isUnderstood(m.burst()) -> batcher.propose(m.burst());
       case Propose m -> {} // the store proposes it again
       case Flush m -> batcher.flush();
+      case SendDeferred m -> batcher.sendDeferred();
       case Readmit m -> batcher.readmit();
       case Heartbeat m -> {
         maintenance.heartbeat();
         batcher.reviewEviction();
       }
-      case ShardReplica.ViewChanged m -> maintenance.viewChanged(m);
+      case ShardReplica.ViewChanged m -> {
+        batcher.viewChanged(m.view());
+        maintenance.viewChanged(m);
+      }
       case TransferLeadership m -> maintenance.transferLeadership(m.target());
       case ShardReplica.StepAside m -> maintenance.stepAside();
       case BlankSeen m -> plan.blankSeen(m.node());

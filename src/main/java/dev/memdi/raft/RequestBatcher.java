@@ -2,6 +2,7 @@ package dev.memdi.raft;
 
 import dev.memdi.api.Answers;
 import dev.memdi.api.Burst;
+import dev.memdi.api.ClusterView;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.NumberedRead;
 import dev.memdi.api.OperationSize;
@@ -17,6 +18,7 @@ import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.environment.ReplicaEnvironment;
 import dev.memdi.raft.environment.RequestCounter;
 import dev.memdi.raft.maintenance.MaintenancePlan;
+import dev.memdi.raft.request.AskedFollowers;
 import dev.memdi.raft.storage.LogWriter;
 import dev.memdi.store.Store;
 import dev.memdi.store.capacity.ShardPressure;
@@ -43,6 +45,12 @@ final class RequestBatcher {
 
   private static final Duration READMIT_AFTER = Duration.ofMillis(2);
 
+  /** The scheduler rounds this up to its next tick, so all shards of the node send together. */
+  private static final Duration DEFERRED_FOR = Duration.ofMillis(1);
+
+  /** With writes that are further apart, batches would save nothing. */
+  private static final long BUSY_NANOS = 20_000_000;
+
   private record Delayed(Replicator.Write write, long since) {}
 
   private final ActorContext<Replicator.Command> context;
@@ -57,6 +65,9 @@ final class RequestBatcher {
   private final BackPressure pressure;
   private final ShardPressure eviction;
   private final Deque<Delayed> delayed = new ArrayDeque<>(); // until eviction has made room
+  private final AskedFollowers followers = new AskedFollowers();
+  private long proposedAt = RaftCore.NEVER;
+  private boolean deferring; // its timer runs
   private long delayedBytes;
   private boolean readmitting;
   private boolean evicted; // whether the policy did so at the last heartbeat
@@ -158,7 +169,10 @@ final class RequestBatcher {
       environment.coordinator().arrived(write.burst(), shardTime, write.replyTo());
     } else if (isStalled()
         || !writes.add(
-            write, pendingBytes() + pressure.entries.bytes(), environment.clock().nanos())) {
+            write,
+            followers.of(write.burst(), core()),
+            pendingBytes() + pressure.entries.bytes(),
+            environment.clock().nanos())) {
       write.rejectTo().tell(new RejectedBurst(shard, write.number(), new Reason.Busy()));
     } else {
       requests.add(write.replyTo(), write.burst().count());
@@ -321,17 +335,48 @@ final class RequestBatcher {
 
   void flush() {
     flushing = false;
+    if (reads.hasWaiting()) { // first, so that they need not wait for the new entry
+      boolean conflicts = reads.conflictsWith(driver.offered());
+      driver.step(new Input.Read(reads.token(), environment.clock().resumedAt(), conflicts));
+    }
     if (!writes.isEmpty()) {
-      List<Burst> bursts = writes.bursts(room());
-      if (core().isLeader() && !bursts.isEmpty()) {
-        driver.step(new Input.Propose(bursts));
+      if (core().isLeader()) {
+        proposeWaiting();
       }
       if (!takesWrites()) {
         writes.rejectRest(this::rejection);
       }
     }
-    if (reads.hasWaiting()) {
-      driver.step(new Input.Read(reads.token(), environment.clock().resumedAt()));
+  }
+
+  private void proposeWaiting() {
+    long now = environment.clock().nanos();
+    boolean defers =
+        environment.raft().deferEntries()
+            && core().configuration().voterCount() > 2
+            && proposedAt != RaftCore.NEVER
+            && now - proposedAt < BUSY_NANOS;
+    Input.Propose proposal = writes.proposal(room(), defers);
+    if (proposal.bursts().isEmpty()) {
+      return;
+    }
+    proposedAt = now;
+    driver.step(proposal);
+    if (defers && !deferring) {
+      deferring = true;
+      var _ = context.scheduleOnce(DEFERRED_FOR, context.getSelf(), new Replicator.SendDeferred());
+    }
+  }
+
+  void sendDeferred() {
+    deferring = false;
+    driver.step(new Input.SendDeferred());
+  }
+
+  /** The catalog's followers have no session to answer, so they get no offers. */
+  void viewChanged(ClusterView view) {
+    if (shard < Keyspaces.SYSTEM_SHARD) {
+      followers.viewChanged(view);
     }
   }
 

@@ -5,6 +5,7 @@ import dev.memdi.api.Answers;
 import dev.memdi.api.Assurance;
 import dev.memdi.api.Burst;
 import dev.memdi.api.Bytes;
+import dev.memdi.api.NodeId;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Result;
@@ -15,12 +16,15 @@ import dev.memdi.api.codec.BurstEncoder;
 import dev.memdi.api.codec.LoggedCommand;
 import dev.memdi.cluster.transport.MessageSender;
 import dev.memdi.raft.core.DurableChange;
+import dev.memdi.raft.core.Input;
+import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.core.log.Entry;
 import dev.memdi.raft.core.log.Payload;
 import dev.memdi.store.PublishedTable;
 import dev.memdi.store.transaction.TransactionCodec;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
@@ -28,16 +32,24 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongFunction;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
 
 /** Writes that are not in the log yet, and the edges that wait for an answer to those that are. */
 final class WriteQueue {
-  private record Waiting(Burst burst, Optional<Replicator.Write> write, long since) {}
+  private record Waiting(
+      Burst burst, Optional<Replicator.Write> write, @Nullable NodeId asked, long since) {}
+
+  /**
+   * The edge that waits for a burst, and the follower on its node, if that can answer all the
+   * writes.
+   */
+  private record Requester(Optional<ActorRef<Answers>> edge, @Nullable NodeId follower) {}
 
   private final int shard;
   private final long limit;
   private final MessageSender sender;
   private final Deque<Waiting> waiting = new ArrayDeque<>();
-  private final Map<Long, List<Optional<ActorRef<Answers>>>> requesters = new HashMap<>();
+  private final Map<Long, List<Requester>> requesters = new HashMap<>();
   private final PublishedTable table;
   private long waitingBytes;
   private long mayLockUntil; // no later entry of the log can have a lock
@@ -59,20 +71,20 @@ final class WriteQueue {
    * {@code pending} bytes in the log. One message of a coordinator may exceed it, since keys stay
    * locked until that is applied.
    */
-  boolean add(Replicator.Write write, long pending, long now) {
+  boolean add(Replicator.Write write, @Nullable NodeId asked, long pending, long now) {
     int bytes = write.burst().bytes().length();
     if (pending + waitingBytes + bytes > limit
         && (pending + waitingBytes > limit
             || BurstContent.of(write.burst()) != BurstContent.COORDINATION)) {
       return false;
     }
-    waiting.add(new Waiting(write.burst(), Optional.of(write), now));
+    waiting.add(new Waiting(write.burst(), Optional.of(write), asked, now));
     waitingBytes += bytes;
     return true;
   }
 
   void addOwn(Burst burst, long now) {
-    waiting.add(new Waiting(burst, Optional.empty(), now));
+    waiting.add(new Waiting(burst, Optional.empty(), null, now));
     waitingBytes += burst.bytes().length();
   }
 
@@ -81,14 +93,20 @@ final class WriteQueue {
     return waiting.isEmpty() ? 0 : now - waiting.getFirst().since();
   }
 
-  /** The oldest bursts. Only the last one may exceed {@code room} bytes. */
-  List<Burst> bursts(long room) {
+  /** Proposes the oldest bursts. Only the last one may exceed {@code room} bytes. */
+  Input.Propose proposal(long room, boolean defers) {
     List<Burst> bursts = new ArrayList<>();
+    List<NodeId> asked = new ArrayList<>();
     for (var all = waiting.iterator(); all.hasNext() && room > 0; ) {
-      bursts.add(all.next().burst());
-      room -= bursts.getLast().bytes().length();
+      Waiting next = all.next();
+      bursts.add(next.burst());
+      room -= next.burst().bytes().length();
+      NodeId follower = next.asked();
+      if (follower != null && !asked.contains(follower)) {
+        asked.add(follower);
+      }
     }
-    return bursts;
+    return new Input.Propose(bursts, asked, defers);
   }
 
   /**
@@ -110,12 +128,14 @@ final class WriteQueue {
         || commands.bursts().getFirst() != waiting.getFirst().burst()) {
       return; // an entry of another leader, which this replica follows
     }
-    List<Optional<ActorRef<Answers>>> replies = new ArrayList<>();
+    List<Requester> replies = new ArrayList<>();
     long index = entry.first();
     for (Burst burst : commands.bursts()) {
       Waiting next = waiting.removeFirst();
       waitingBytes -= burst.bytes().length();
-      replies.add(next.write().map(Replicator.Write::replyTo));
+      replies.add(
+          new Requester(
+              next.write().map(Replicator.Write::replyTo), mayBeLocked() ? null : next.asked()));
       if (BurstContent.of(burst) == BurstContent.COORDINATION) {
         mayLockUntil = entry.last();
         releaseAt = isRelease(burst) ? entry.last() : releaseAt;
@@ -171,10 +191,23 @@ final class WriteQueue {
     sender.send(write.replyTo(), all, MessageSize.of(all));
   }
 
-  /** Returns the edges that wait for the bursts of the entry at {@code first}, and removes them. */
-  List<Optional<ActorRef<Answers>>> takeRequesters(long first, int bursts) {
-    List<Optional<ActorRef<Answers>>> replies = requesters.remove(first);
-    return replies != null ? replies : java.util.Collections.nCopies(bursts, Optional.empty());
+  /**
+   * Returns the edges that this replica must answer for the bursts of an entry, and removes them.
+   */
+  List<Optional<ActorRef<Answers>>> takeRequesters(Entry entry, int bursts, RaftCore core) {
+    List<Requester> waited = requesters.isEmpty() ? null : requesters.remove(entry.first());
+    if (waited == null) {
+      return core.isLeader() ? Collections.nCopies(bursts, Optional.empty()) : List.of();
+    }
+    List<Optional<ActorRef<Answers>>> edges = new ArrayList<>(bursts);
+    for (Requester one : waited) {
+      NodeId follower = one.follower();
+      edges.add(
+          follower != null && core.commitsByItself(follower, entry.last())
+              ? Optional.empty()
+              : one.edge());
+    }
+    return edges;
   }
 
   /**

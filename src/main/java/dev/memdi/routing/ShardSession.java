@@ -99,7 +99,8 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
 
   private record Ended() implements Command {}
 
-  private record Answered(Answers answers) implements Command {}
+  /** Answers of the leader, or of the follower on this node. */
+  public record Answered(Answers answers) implements Command {}
 
   private record Rejected(RejectedBurst rejected) implements Command {}
 

@@ -8,6 +8,7 @@ import dev.memdi.api.Clock;
 import dev.memdi.api.Key;
 import dev.memdi.api.NumberedRead;
 import dev.memdi.api.Outcome;
+import dev.memdi.api.codec.BurstContent;
 import dev.memdi.api.codec.LoggedCommand;
 import dev.memdi.engine.EngineException;
 import dev.memdi.store.eviction.Evictor;
@@ -120,6 +121,9 @@ public final class Store extends AbstractBehavior<Store.Command> {
 
   private record PauseTimer() implements Command {}
 
+  /** This node's session with the shard. A follower answers its writes. */
+  public record LocalSession(long incarnation, Consumer<Answers> answers) {}
+
   /** The size of a shard's state; {@code bytes} counts keys and values. */
   public record Description(int shard, long appliedIndex, long keys, long bytes) {}
 
@@ -138,6 +142,8 @@ public final class Store extends AbstractBehavior<Store.Command> {
   private final ExpiryScheduler expiry;
   private final Evictor evictor;
   private final Consumer<Burst> proposer;
+  private final Optional<LocalSession> session;
+  private final List<Answers.Answer> forSession = new ArrayList<>();
   private final HeldWrites heldWrites = new HeldWrites();
   private final Outcomes outcomes = new Outcomes();
   private final List<CommittedEntry> unapplied = new ArrayList<>(); // of the current Apply
@@ -159,6 +165,7 @@ public final class Store extends AbstractBehavior<Store.Command> {
       Optional<ReplicaStores> engine,
       Consumer<Burst> proposer,
       AnswerDelivery delivery,
+      Optional<LocalSession> session,
       PublishedTable publishedTable,
       StoreListener listener) {
     return Behaviors.setup(context ->
@@ -173,6 +180,7 @@ public final class Store extends AbstractBehavior<Store.Command> {
                 engine.<Table>map(LayeredTable::new).orElseGet(MemoryTable::new),
                 proposer,
                 delivery,
+                session,
                 publishedTable,
                 listener)));
   }
@@ -187,6 +195,7 @@ public final class Store extends AbstractBehavior<Store.Command> {
       Table table,
       Consumer<Burst> proposer,
       AnswerDelivery delivery,
+      Optional<LocalSession> session,
       PublishedTable publishedTable,
       StoreListener listener) {
     super(context);
@@ -197,6 +206,7 @@ public final class Store extends AbstractBehavior<Store.Command> {
     this.bounds = bounds;
     this.listener = listener;
     this.proposer = proposer;
+    this.session = session;
     this.publishedTable = publishedTable;
     this.state = new StateMachine(shard, bounds.historyBytes(), rules, table);
     this.replies = new AnswerBatcher(shard, bounds.pieceBytes(), delivery);
@@ -332,6 +342,7 @@ public final class Store extends AbstractBehavior<Store.Command> {
       return;
     }
     outcomes.entry = entry;
+    outcomes.checked = -1;
     if (state.apply(entry.firstIndex(), entry.stampMillis(), entry.bursts(), outcomes)
         && entry.skipped() > 0) {
       state.skipTo(entry.lastIndex());
@@ -350,11 +361,31 @@ public final class Store extends AbstractBehavior<Store.Command> {
   /** Passes the outcomes of the current entry to its requesters. */
   private final class Outcomes implements StateMachine.OutcomeListener {
     @Nullable CommittedEntry entry;
+    int checked; // the burst that was last compared with the local session
+    boolean local;
     Optional<BatchId> heldBy = Optional.empty(); // the lock that the first held write has met
 
     @Override
     public void answered(int burst, long sequence, Outcome outcome) {
-      requester(burst).ifPresent(requester -> replies.add(requester, sequence, outcome));
+      if (isLocal(burst)) {
+        forSession.add(new Answers.Answer(sequence, outcome));
+      } else {
+        requester(burst).ifPresent(requester -> replies.add(requester, sequence, outcome));
+      }
+    }
+
+    /** Only a leader answers a coordinator, since it must first propose the held writes again. */
+    private boolean isLocal(int burst) {
+      if (burst != checked) {
+        checked = burst;
+        local =
+            entry != null
+                && entry.requesters().isEmpty()
+                && session.isPresent()
+                && BurstContent.edgeOfPlain(entry.bursts().get(burst))
+                    == session.get().incarnation();
+      }
+      return local;
     }
 
     @Override
@@ -395,6 +426,10 @@ public final class Store extends AbstractBehavior<Store.Command> {
       publishedTable.changed(state, bounds); // before any answer is sent
     }
     replies.send();
+    if (!forSession.isEmpty()) {
+      session.orElseThrow().answers().accept(new Answers(shard, forSession));
+      forSession.clear();
+    }
     if (state.appliedIndex() > before) {
       listener.applied(before + 1, state.appliedIndex(), state);
       changed();

@@ -75,6 +75,7 @@ record PackageImports(String name, List<String> mayImport) {
           row(
               "raft",
               "raft.core",
+              "command",
               "durable",
               "engine",
               "store",

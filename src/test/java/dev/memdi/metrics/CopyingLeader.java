@@ -17,7 +17,7 @@ import java.util.List;
 final class CopyingLeader {
   static final long SECOND = 1_000_000_000;
   private static final Parameters PARAMETERS =
-      new Parameters(SECOND, 0.1, true, 2 * SECOND, 2 * SECOND, 400, 800, 2, 3, false);
+      new Parameters(SECOND, 0.1, true, 2 * SECOND, 2 * SECOND, 400, 800, 2, 3, false, false);
 
   private static final Peer LEADER = new Peer(new NodeId("a", 1), "127.0.0.1:1");
   private static final Peer LEARNER = new Peer(new NodeId("b", 2), "127.0.0.1:2");

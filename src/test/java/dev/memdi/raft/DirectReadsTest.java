@@ -20,6 +20,7 @@ import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.core.SafetyRules;
 import dev.memdi.raft.core.log.Entry;
 import dev.memdi.raft.core.log.Payload;
+import dev.memdi.raft.request.OfferedEntries;
 import dev.memdi.store.AnswerDelivery;
 import dev.memdi.store.CommittedEntry;
 import dev.memdi.store.PublishedTable;
@@ -63,6 +64,7 @@ class DirectReadsTest {
               Optional.empty(),
               burst -> {},
               AnswerDelivery.DIRECT,
+              Optional.empty(),
               publishedTable,
               StoreListener.NONE));
   private RaftCore core =
@@ -88,7 +90,7 @@ class DirectReadsTest {
 
   private void step(Input input) {
     core = core.step(clock.nanos(), input).next();
-    reads.permit(DirectReads.Permit.of(core, clock.nanos(), clock.nanos()));
+    reads.permit(DirectReads.Permit.of(core, OfferedEntries.NONE, clock.nanos(), clock.nanos()));
   }
 
   private void lead() {

@@ -40,6 +40,7 @@ class ReplayHoldbackTest {
               Optional.empty(),
               _ -> {},
               AnswerDelivery.DIRECT,
+              Optional.empty(),
               table,
               StoreListener.NONE));
 
@@ -83,7 +84,8 @@ class ReplayHoldbackTest {
             .append(new Entry(3, 1, 0, Payload.NO_OP));
     DurableState state = new DurableState(Optional.empty(), false, term, vote, log, false);
     Parameters parameters =
-        new Parameters(100_000_000, 0.01, true, 200_000_000, 150_000_000, 400, 800, 2, 3, false);
+        new Parameters(
+            100_000_000, 0.01, true, 200_000_000, 150_000_000, 400, 800, 2, 3, false, false);
     return RaftCore.recovered(Stage.SELF.id(), parameters, SafetyRules.RAFT, state, 1, 0, 0);
   }
 }

@@ -86,6 +86,7 @@ class ReplicatorLogTest {
                 Optional.empty(),
                 burst -> {},
                 AnswerDelivery.DIRECT,
+                Optional.empty(),
                 new PublishedTable(),
                 StoreListener.NONE));
     List<CommittedEntry> entries = new ArrayList<>();

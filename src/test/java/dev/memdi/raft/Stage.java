@@ -85,6 +85,7 @@ public final class Stage {
         raft.electionRetry(),
         raft.clockDrift(),
         raft.leaseReads(),
+        true,
         raft.batchBytes(),
         raft.windowBytes(),
         bytes,

@@ -124,6 +124,7 @@ class LogReplayTest {
             Optional.empty(),
             _ -> {},
             AnswerDelivery.DIRECT,
+            Optional.empty(),
             table,
             StoreListener.NONE));
   }

@@ -87,6 +87,7 @@ final class TestStore {
                 engine,
                 this::propose,
                 AnswerDelivery.DIRECT,
+                Optional.empty(),
                 publishedTable,
                 listener));
   }

@@ -20,6 +20,11 @@ public enum BurstContent {
         : operation instanceof Operation.Coordination ? COORDINATION : PLAIN;
   }
 
+  /** The incarnation of the edge that has sent a burst of plain writes; 0 for any other burst. */
+  public static long edgeOfPlain(Burst burst) {
+    return of(burst) == PLAIN ? new BurstDecoder(burst).incarnation() : 0;
+  }
+
   public static BurstContent of(Burst burst) {
     return switch (new BurstDecoder(burst).firstTag()) {
       case OperationCodec.EXEC -> EXECS;

@@ -78,6 +78,10 @@ public final class BurstDecoder implements Iterator<LoggedCommand> {
     }
   }
 
+  long incarnation() {
+    return incarnation;
+  }
+
   /** The tag of the first write, or 0 if the burst has none. Nothing can be read afterwards. */
   int firstTag() {
     if (kind == BurstEncoder.EXPIRE || kind == BurstEncoder.FORGET || kind == BurstEncoder.EVICT) {

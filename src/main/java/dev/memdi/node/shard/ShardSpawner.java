@@ -120,6 +120,10 @@ public final class ShardSpawner {
               use,
               session.reads(),
               Optional.of(coordinator),
+              Optional.of(
+                  new Store.LocalSession(
+                      parts.self().id().incarnation(),
+                      answers -> session.actor().tell(new ShardSession.Answered(answers)))),
               change -> {
                 use.leads(change.shard(), isThisNode(change.leader()));
                 leaders.accept(change);
@@ -199,7 +203,8 @@ public final class ShardSpawner {
       KeyspaceUse use,
       DirectReads direct,
       Consumer<LeaderChange> leaders) {
-    return replica(keyspace, shard, initialVoters, use, direct, Optional.empty(), leaders);
+    return replica(
+        keyspace, shard, initialVoters, use, direct, Optional.empty(), Optional.empty(), leaders);
   }
 
   private ActorRef<ShardReplica.Command> replica(
@@ -209,6 +214,7 @@ public final class ShardSpawner {
       KeyspaceUse use,
       DirectReads direct,
       Optional<ActorRef<CoordinatorActor.Command>> coordinator,
+      Optional<Store.LocalSession> session,
       Consumer<LeaderChange> leaders) {
     ExecListener execs =
         (burst, shardTime, replyTo) ->
@@ -221,7 +227,7 @@ public final class ShardSpawner {
         ShardReplica.create(
             environment(keyspace, initialVoters, use, engine, execs),
             shard,
-            stores(use, engine, coordinator),
+            stores(use, engine, coordinator, session),
             direct,
             leaders),
         ReplicaRefs.replicaName(shard),
@@ -267,7 +273,8 @@ public final class ShardSpawner {
   private ShardReplica.StoreFactory stores(
       KeyspaceUse use,
       Optional<ReplicaStores> engine,
-      Optional<ActorRef<CoordinatorActor.Command>> coordinator) {
+      Optional<ActorRef<CoordinatorActor.Command>> coordinator,
+      Optional<Store.LocalSession> session) {
     Limits limits = parts.settings().limits();
     StoreBounds bounds =
         StoreBounds.DEFAULT
@@ -284,6 +291,7 @@ public final class ShardSpawner {
           engine,
           proposer,
           sender::send,
+          session,
           publishedTable,
           coordinator.map(actor -> CoordinatorActor.listener(actor, counting)).orElse(counting));
     };

@@ -110,7 +110,8 @@ final class Elections {
             List.of(),
             new Role.SnapshotState.None(),
             Optional.empty(),
-            false);
+            false,
+            0);
     s.effect(new Effect.BecameLeader(s.term, s.clock.offsetMillis(), lossy, lastIndex));
     LeaderReplication.append(s, firstOfTerm(s, claim.floor(), lossy));
   }

@@ -62,6 +62,10 @@ final class FollowerReplication {
       agreed = Math.max(agreed, s.log.baseIndex());
     }
     s.commitTo(s.rules.followerCommit(append.commit(), agreed, s.log.lastIndex()));
+    FollowerCommit.offered(s, append.term(), append.offer());
+    if (s.parameters.inMemory()) {
+      FollowerCommit.stored(s, s.log.lastIndex(), s.log.lastTerm());
+    }
     TailRecovery.agreed(s, agreed);
     if (append.entries().isEmpty() && isBehindOnDisk(s)) {
       long told = s.rules.acknowledgedAtOnce(agreed);

@@ -14,16 +14,33 @@ public sealed interface Input {
   /**
    * Writes of clients. The leader appends what it accepts, and accepts none during a leadership
    * transfer.
+   *
+   * @param asked the followers whose nodes have forwarded some of the writes, and can answer them
+   * @param defers whether followers that no write waits for may get the entries later
    */
-  record Propose(List<Burst> bursts) implements Input {}
+  record Propose(List<Burst> bursts, List<NodeId> asked, boolean defers) implements Input {
+    /** Writes that the leader answers, and sends to all followers at once. */
+    public Propose(List<Burst> bursts) {
+      this(bursts, List.of(), false);
+    }
+  }
+
+  /** A timer: the leader sends the entries that it has deferred. */
+  record SendDeferred() implements Input {}
 
   /**
    * Linearizable reads, which the caller knows by {@code token}.
    *
    * @param resumedAt the end of the last pause that the clock did not count: leases from before are
    *     not trusted
+   * @param conflicts false if no offered entry changes what the reads see
    */
-  record Read(long token, long resumedAt) implements Input {
+  record Read(long token, long resumedAt, boolean conflicts) implements Input {
+    /** Reads that may see any key. */
+    public Read(long token, long resumedAt) {
+      this(token, resumedAt, true);
+    }
+
     /** Reads with a clock that counts all pauses. */
     public Read(long token) {
       this(token, Long.MIN_VALUE);

@@ -19,14 +19,17 @@ final class LeaderReplication {
         RaftCore.NEVER,
         s.now,
         0,
-        RaftCore.NEVER);
+        RaftCore.NEVER,
+        0,
+        0);
   }
 
   /**
    * Appends the bursts in as few entries as the size limit allows. Accepts none during a leadership
    * transfer, because the target might never catch up (thesis §3.10).
    */
-  static void propose(StepBuilder s, List<Burst> bursts) {
+  static void propose(StepBuilder s, Input.Propose propose) {
+    List<Burst> bursts = propose.bursts();
     if (!s.leads() || s.leader().transfer().isPresent() || bursts.isEmpty()) {
       return;
     }
@@ -42,7 +45,18 @@ final class LeaderReplication {
       gathered.add(burst);
       bytes += size;
     }
-    append(s, new Payload.Commands(gathered));
+    appendEntry(s, new Payload.Commands(gathered));
+    for (NodeId asked : propose.asked()) {
+      if (s.leader().peers().containsKey(asked)) {
+        s.progress(asked, s.progress(asked).awaiting(s.log.lastIndex()));
+      }
+    }
+    if (propose.defers()) {
+      DeferredEntries.sendToMajority(s, propose.asked());
+    } else {
+      sendToAll(s, false);
+    }
+    advanceCommit(s);
   }
 
   static void skipTo(StepBuilder s, long index) {
@@ -87,8 +101,14 @@ final class LeaderReplication {
     }
   }
 
+  static void sendDeferred(StepBuilder s) {
+    if (s.leads()) {
+      sendToAll(s, false);
+    }
+  }
+
   static void sendToAll(StepBuilder s, boolean evenIfEmpty) {
-    for (NodeId peer : List.copyOf(s.leader().peers().keySet())) {
+    for (NodeId peer : s.leader().peers().keySet()) {
       send(s, peer, evenIfEmpty);
     }
   }
@@ -158,7 +178,7 @@ final class LeaderReplication {
     }
     boolean large = !entries.isEmpty() && entries.getFirst().bytes() > s.parameters.windowBytes();
     sendAppend(s, peer, progress.next() - 1, large ? List.of() : entries);
-    s.progress(peer, progress.in(new Progress.Mode.Probing(true)));
+    s.progress(peer, s.progress(peer).in(new Progress.Mode.Probing(true)));
     return true;
   }
 
@@ -174,12 +194,9 @@ final class LeaderReplication {
       next = entries.getLast().last() + 1;
       sent = true;
     }
-    if (sent) {
-      s.progress(
-          peer,
-          progress
-              .at(progress.match(), next)
-              .in(lackedNone ? new Progress.Mode.Streaming(s.now) : streaming));
+    if (sent || streaming.deferred()) {
+      Progress.Mode mode = new Progress.Mode.Streaming(lackedNone ? s.now : streaming.movedAt());
+      s.progress(peer, s.progress(peer).at(progress.match(), next).in(mode));
     }
     return sent;
   }
@@ -189,10 +206,18 @@ final class LeaderReplication {
   }
 
   private static void sendAppend(StepBuilder s, NodeId peer, long previous, List<Entry> entries) {
+    long offer = FollowerCommit.nextOffer(s, peer);
     s.send(
         peer,
         new Message.Append(
-            s.term, previous, s.log.termAt(previous), entries, s.commit, s.now, s.shardTime()));
+            s.term,
+            previous,
+            s.log.termAt(previous),
+            entries,
+            s.commit,
+            s.now,
+            s.shardTime(),
+            offer));
   }
 
   static void receive(StepBuilder s, NodeId from, Message.ToLeader message) {
@@ -225,7 +250,7 @@ final class LeaderReplication {
         switch (progress.mode()) {
           case Progress.Mode.Installing installing when match < s.log.baseIndex() -> installing;
           case Progress.Mode.Streaming streaming when match == progress.match() -> streaming;
-          default -> new Progress.Mode.Streaming(s.now);
+          default -> new Progress.Mode.Streaming(s.now, progress.isDeferred());
         };
     s.progress(from, progress.at(match, Math.max(progress.next(), match + 1)).in(mode));
     Snapshotting.releaseIfUnused(s);
@@ -234,7 +259,9 @@ final class LeaderReplication {
     }
     if (s.leads()) {
       Membership.campaignIfCaughtUp(s);
-      send(s, from, false);
+      if (!progress.isDeferred()) {
+        send(s, from, false);
+      }
     }
   }
 
@@ -262,22 +289,24 @@ final class LeaderReplication {
 
   /** Commits the entries that a majority has (Raft paper §5.4.2). */
   static void advanceCommit(StepBuilder s) {
-    Role.Leader leader = s.leader();
-    long held =
-        s.rules.heldByMajority(
-            s.configuration(),
-            id -> {
-              if (id.equals(s.self)) {
-                return heldBySelf(s, leader);
-              }
-              Progress progress = leader.peers().get(id);
-              return progress == null ? 0 : progress.match();
-            });
+    long held = s.rules.heldByMajority(s.configuration(), id -> heldBy(s, id));
     if (held > s.commit && s.rules.mayCommitByCounting(s.log.termAt(held), s.term)) {
       s.commitTo(held);
       LinearizableReads.serveConfirmed(s);
       Membership.leaveIfRemoved(s);
     }
+    if (s.leads()) {
+      FollowerCommit.sendOffers(s);
+    }
+  }
+
+  /** Returns the last index for which a member counts. */
+  static long heldBy(StepBuilder s, NodeId id) {
+    if (id.equals(s.self)) {
+      return heldBySelf(s, s.leader());
+    }
+    Progress progress = s.leader().peers().get(id);
+    return progress == null ? 0 : progress.match();
   }
 
   /**

@@ -17,18 +17,24 @@ final class LinearizableReads {
     }
     Role.Leader leader = s.leader();
     boolean knowsCommit = s.rules.mayServeReads(s.commit, leader.firstIndex());
-    if (knowsCommit
-        && isCounted(s.majorityConfirmedAt(), read.resumedAt())
-        && s.rules.holdsLease(
-            s.now, s.majorityConfirmedAt(), s.parameters, leader.leaseForfeited())) {
+    boolean leased =
+        knowsCommit
+            && isCounted(s.majorityConfirmedAt(), read.resumedAt())
+            && s.rules.holdsLease(
+                s.now, s.majorityConfirmedAt(), s.parameters, leader.leaseForfeited());
+    long offered = read.conflicts() ? leader.offered() : 0;
+    long index = leased ? s.rules.leaseReadAwaits(offered) : s.rules.indexReadAwaits(offered);
+    if (leased && index <= s.commit) {
       s.effect(new Effect.ServeReads(List.of(token)));
       return;
     }
     List<Role.PendingRead> reads = new ArrayList<>(leader.reads());
-    reads.add(new Role.PendingRead(token, s.now));
+    reads.add(new Role.PendingRead(token, leased ? RaftCore.NEVER : s.now, index));
     s.reads(reads);
-    LeaderReplication.sendToAll(s, true);
-    serveConfirmed(s);
+    if (!leased) {
+      LeaderReplication.sendToAll(s, true);
+      serveConfirmed(s);
+    }
   }
 
   /**
@@ -52,7 +58,10 @@ final class LinearizableReads {
     });
   }
 
-  /** Serves the reads whose round of heartbeats a majority has answered. */
+  /**
+   * Serves the reads whose round of heartbeats a majority has answered, and whose index is
+   * committed.
+   */
   static void serveConfirmed(StepBuilder s) {
     Role.Leader leader = s.leader();
     if (leader.reads().isEmpty() || !s.rules.mayServeReads(s.commit, leader.firstIndex())) {
@@ -62,7 +71,7 @@ final class LinearizableReads {
     List<Long> served = new ArrayList<>();
     List<Role.PendingRead> waiting = new ArrayList<>();
     for (Role.PendingRead read : leader.reads()) {
-      if (s.rules.isConfirmed(read.requestedAt(), confirmedAt)) {
+      if (read.index() <= s.commit && s.rules.isConfirmed(read.requestedAt(), confirmedAt)) {
         served.add(read.token());
       } else {
         waiting.add(read);

@@ -23,6 +23,7 @@ public sealed interface Message {
    * @param sentAt the leader's monotonic clock when it was sent. The answer returns it, and so
    *     confirms the leadership as of that time
    * @param shardTime the shard time in milliseconds when it was sent
+   * @param offer the index of an {@link Offer} that comes with the entries, or 0
    */
   record Append(
       long term,
@@ -31,12 +32,31 @@ public sealed interface Message {
       List<Entry> entries,
       long commit,
       long sentAt,
-      long shardTime)
+      long shardTime,
+      long offer)
       implements FromLeader {
     public Append {
       entries = List.copyOf(entries);
     }
+
+    /** An append without an offer. */
+    public Append(
+        long term,
+        long previousIndex,
+        long previousTerm,
+        List<Entry> entries,
+        long commit,
+        long sentAt,
+        long shardTime) {
+      this(term, previousIndex, previousTerm, entries, commit, sentAt, shardTime, 0);
+    }
   }
+
+  /**
+   * The entries up to {@code index} are committed once the receiver has stored them. It sends no
+   * answer.
+   */
+  record Offer(long term, long index) implements Message {}
 
   /** The follower's log equals the leader's up to {@code match}. */
   record Appended(long term, long match, long sentAt) implements ToLeader {}

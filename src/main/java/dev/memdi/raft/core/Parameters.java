@@ -18,6 +18,7 @@ package dev.memdi.raft.core;
  * @param caughtUpIndices a learner that lacks no more indices than this may be promoted
  * @param acceptLoss whether the shard continues from the longest remaining log when a majority has
  *     suspect logs, rather than wait
+ * @param inMemory whether there is no log on disk, so that an entry is stored once it is appended
  */
 public record Parameters(
     long leaseNanos,
@@ -29,7 +30,8 @@ public record Parameters(
     long windowBytes,
     int snapshotWindow,
     long caughtUpIndices,
-    boolean acceptLoss) {
+    boolean acceptLoss,
+    boolean inMemory) {
   /** 4 MB/s: on slower connections, entries count as lost while they still arrive */
   private static final long NANOS_PER_BYTE = 250; // 4 MB/s
 

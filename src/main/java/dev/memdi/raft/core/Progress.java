@@ -10,9 +10,19 @@ package dev.memdi.raft.core;
  * @param heardAt the leader's time when it last heard from the member
  * @param runId the member's run, if it has reported a suspect log; else 0
  * @param runHeardAt the leader's time when it first heard of that run
+ * @param awaited the member's node waits for the outcomes of writes up to this index
+ * @param offered the index of the last {@link Message.Offer} to the member
  */
 public record Progress(
-    long match, long next, Mode mode, long confirmedAt, long heardAt, long runId, long runHeardAt) {
+    long match,
+    long next,
+    Mode mode,
+    long confirmedAt,
+    long heardAt,
+    long runId,
+    long runHeardAt,
+    long awaited,
+    long offered) {
   /** How entries are sent (after etcd's raft). */
   public sealed interface Mode {
     /** It is not known how much of the member's log matches: one message at a time. */
@@ -23,8 +33,13 @@ public record Progress(
      *
      * @param movedAt the leader's time when the member last acknowledged something new, or was sent
      *     entries while it lacked none
+     * @param deferred whether its next entries wait for {@link Input.SendDeferred}
      */
-    record Streaming(long movedAt) implements Mode {}
+    record Streaming(long movedAt, boolean deferred) implements Mode {
+      public Streaming(long movedAt) {
+        this(movedAt, false);
+      }
+    }
 
     /**
      * The member lacks compacted entries, so a snapshot is sent.
@@ -42,12 +57,26 @@ public record Progress(
     return confirmedAt != RaftCore.NEVER && now - confirmedAt < nanos;
   }
 
+  boolean isDeferred() {
+    return mode instanceof Mode.Streaming streaming && streaming.deferred();
+  }
+
+  Progress awaiting(long index) {
+    return new Progress(match, next, mode, confirmedAt, heardAt, runId, runHeardAt, index, offered);
+  }
+
+  Progress offering(long index) {
+    return new Progress(match, next, mode, confirmedAt, heardAt, runId, runHeardAt, awaited, index);
+  }
+
   public Progress at(long newMatch, long newNext) {
-    return new Progress(newMatch, newNext, mode, confirmedAt, heardAt, runId, runHeardAt);
+    return new Progress(
+        newMatch, newNext, mode, confirmedAt, heardAt, runId, runHeardAt, awaited, offered);
   }
 
   public Progress in(Mode newMode) {
-    return new Progress(match, next, newMode, confirmedAt, heardAt, runId, runHeardAt);
+    return new Progress(
+        match, next, newMode, confirmedAt, heardAt, runId, runHeardAt, awaited, offered);
   }
 
   public Progress heard(long sentAt, long now) {
@@ -58,7 +87,9 @@ public record Progress(
         Math.max(confirmedAt, sentAt),
         Math.max(heardAt, now),
         runId,
-        runHeardAt);
+        runHeardAt,
+        awaited,
+        offered);
   }
 
   /**
@@ -66,6 +97,6 @@ public record Progress(
    * of it matches. Its earlier confirmations of the leadership stay valid.
    */
   Progress inRun(long newRunId, long newNext, long now) {
-    return new Progress(0, newNext, new Mode.Probing(false), confirmedAt, now, newRunId, now);
+    return new Progress(0, newNext, new Mode.Probing(false), confirmedAt, now, newRunId, now, 0, 0);
   }
 }

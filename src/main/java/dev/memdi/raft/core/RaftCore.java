@@ -119,6 +119,24 @@ public record RaftCore(
     };
   }
 
+  /** The highest index that this replica has offered as leader, or was offered as follower. */
+  public long offered() {
+    return switch (role) {
+      case Role.Leader leader -> leader.offered();
+      case Role.Follower follower -> follower.offered();
+      case Role.Candidate c -> 0;
+    };
+  }
+
+  /**
+   * Whether this replica leads, and that follower commits up to {@code index} without a further
+   * message.
+   */
+  public boolean commitsByItself(NodeId follower, long index) {
+    Progress progress = role instanceof Role.Leader leader ? leader.peers().get(follower) : null;
+    return progress != null && Math.min(progress.match(), progress.offered()) >= index;
+  }
+
   /** Whether this replica needs to know that its log is durable up to that index. */
   public boolean countsOn(long durable) {
     return switch (role) {
@@ -222,7 +240,8 @@ public record RaftCore(
     StepBuilder builder = new StepBuilder(this, now);
     switch (input) {
       case Input.Received received -> receive(builder, received.from(), received.message());
-      case Input.Propose propose -> LeaderReplication.propose(builder, propose.bursts());
+      case Input.Propose propose -> LeaderReplication.propose(builder, propose);
+      case Input.SendDeferred due -> LeaderReplication.sendDeferred(builder);
       case Input.SkipTo skip -> LeaderReplication.skipTo(builder, skip.index());
       case Input.Read read -> LinearizableReads.read(builder, read);
       case Input.Heartbeat heartbeat -> heartbeat(builder);
@@ -230,6 +249,7 @@ public record RaftCore(
       case Input.Persisted persisted -> {
         LeaderReplication.persisted(builder, persisted.index(), persisted.entryTerm());
         FollowerReplication.persisted(builder, persisted.index(), persisted.term());
+        FollowerCommit.stored(builder, persisted.index(), persisted.entryTerm());
       }
       case Input.ConsiderVote consider ->
           Elections.consider(builder, consider.voteRequest(), consider.preVote());
@@ -252,6 +272,7 @@ public record RaftCore(
     switch (message) {
       case Message.FromLeader m -> FollowerReplication.receive(builder, from, m);
       case Message.ToLeader m -> LeaderReplication.receive(builder, from, m);
+      case Message.Offer m -> FollowerCommit.offered(builder, m.term(), m.index());
       case Message.AskCatchUpIndex m -> TailRecovery.asked(builder, from, m);
       case Message.CatchUpIndex m -> TailRecovery.told(builder, from, m);
       case Message.CampaignNow m -> Membership.campaignNow(builder, from, m);

@@ -15,18 +15,25 @@ public sealed interface Role {
    * @param arriving the snapshot that is arriving, if there is one
    * @param persisted the last known index up to which the own log is durable; empty if the term may
    *     not be durable yet
+   * @param stored the own log is stored up to this index, and equals the leader's
+   * @param offered the highest index of the leader's {@link Message.Offer}s
    */
-  record Follower(Optional<NodeId> leader, Optional<Arriving> arriving, OptionalLong persisted)
+  record Follower(
+      Optional<NodeId> leader,
+      Optional<Arriving> arriving,
+      OptionalLong persisted,
+      long stored,
+      long offered)
       implements Role {
     public static final Follower WITHOUT_LEADER =
-        new Follower(Optional.empty(), Optional.empty(), OptionalLong.empty());
+        new Follower(Optional.empty(), Optional.empty(), OptionalLong.empty(), 0, 0);
 
     Follower of(NodeId other) {
-      return new Follower(Optional.of(other), arriving, persisted);
+      return new Follower(Optional.of(other), arriving, persisted, stored, offered);
     }
 
     Follower receiving(Arriving snapshot) {
-      return new Follower(leader, Optional.of(snapshot), persisted);
+      return new Follower(leader, Optional.of(snapshot), persisted, stored, offered);
     }
 
     /** The snapshot has arrived, but is not stored yet. */
@@ -34,11 +41,21 @@ public sealed interface Role {
       return new Follower(
           leader,
           Optional.empty(),
-          persisted.isPresent() ? OptionalLong.of(0) : OptionalLong.empty());
+          persisted.isPresent() ? OptionalLong.of(0) : OptionalLong.empty(),
+          0,
+          offered);
     }
 
     Follower withPersisted(long index) {
-      return new Follower(leader, arriving, OptionalLong.of(index));
+      return new Follower(leader, arriving, OptionalLong.of(index), stored, offered);
+    }
+
+    Follower withStored(long index) {
+      return new Follower(leader, arriving, persisted, Math.max(stored, index), offered);
+    }
+
+    Follower withOffered(long index) {
+      return new Follower(leader, arriving, persisted, stored, Math.max(offered, index));
     }
   }
 
@@ -56,6 +73,7 @@ public sealed interface Role {
    * @param transfer the current leadership transfer
    * @param leaseForfeited whether a transfer was started in this term: no lease of the term is
    *     valid after that
+   * @param offered the highest index that was offered to any follower
    */
   record Leader(
       long firstIndex,
@@ -64,37 +82,66 @@ public sealed interface Role {
       List<PendingRead> reads,
       SnapshotState snapshot,
       Optional<TransferState> transfer,
-      boolean leaseForfeited)
+      boolean leaseForfeited,
+      long offered)
       implements Role {
 
     Leader withPersisted(long index) {
-      return new Leader(firstIndex, index, peers, reads, snapshot, transfer, leaseForfeited);
+      return new Leader(
+          firstIndex, index, peers, reads, snapshot, transfer, leaseForfeited, offered);
+    }
+
+    Leader withOffered(long index) {
+      return new Leader(
+          firstIndex,
+          persisted,
+          peers,
+          reads,
+          snapshot,
+          transfer,
+          leaseForfeited,
+          Math.max(offered, index));
     }
 
     Leader withPeers(SortedMap<NodeId, Progress> progresses) {
       return new Leader(
-          firstIndex, persisted, progresses, reads, snapshot, transfer, leaseForfeited);
+          firstIndex, persisted, progresses, reads, snapshot, transfer, leaseForfeited, offered);
     }
 
     Leader withReads(List<PendingRead> waiting) {
       return new Leader(
-          firstIndex, persisted, peers, List.copyOf(waiting), snapshot, transfer, leaseForfeited);
+          firstIndex,
+          persisted,
+          peers,
+          List.copyOf(waiting),
+          snapshot,
+          transfer,
+          leaseForfeited,
+          offered);
     }
 
     Leader withSnapshot(SnapshotState state) {
-      return new Leader(firstIndex, persisted, peers, reads, state, transfer, leaseForfeited);
+      return new Leader(
+          firstIndex, persisted, peers, reads, state, transfer, leaseForfeited, offered);
     }
 
     Leader withTransfer(Optional<TransferState> state) {
       boolean forfeited = leaseForfeited || state.map(TransferState::told).orElse(false);
-      return new Leader(firstIndex, persisted, peers, reads, snapshot, state, forfeited);
+      return new Leader(firstIndex, persisted, peers, reads, snapshot, state, forfeited, offered);
     }
   }
 
   /** An arriving snapshot: the chunks before {@code nextChunk} are there. */
   record Arriving(NodeId from, Log.Base base, int nextChunk) {}
 
-  record PendingRead(long token, long requestedAt) {}
+  /**
+   * A read that waits.
+   *
+   * @param requestedAt a majority must confirm the leadership as of this time; {@link
+   *     RaftCore#NEVER} under a lease
+   * @param index the log must be committed up to here
+   */
+  record PendingRead(long token, long requestedAt, long index) {}
 
   record TransferState(NodeId target, long startedAt, boolean told) {}
 

@@ -1,12 +1,16 @@
 package dev.memdi.raft.core;
 
+import dev.memdi.api.Key;
 import dev.memdi.api.NodeId;
+import dev.memdi.api.Operation;
 import dev.memdi.raft.core.log.Configuration;
 import dev.memdi.raft.core.log.Entry;
 import dev.memdi.raft.core.log.Log;
 import dev.memdi.raft.core.log.Payload;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 
 /**
  * The decisions that safety depends on, with one method each. Production uses only {@link #RAFT}.
@@ -103,9 +107,66 @@ public interface SafetyRules extends MembershipRules, HeartbeatRules, RevisionRu
   }
 
   /** The index that a majority of the active voters has reached. */
-  default long heldByMajority(
-      Configuration configuration, java.util.function.ToLongFunction<NodeId> match) {
+  default long heldByMajority(Configuration configuration, ToLongFunction<NodeId> match) {
     return configuration.majorityHas(match);
+  }
+
+  /**
+   * A follower that completes a majority may commit by itself. The leader offers it the index that
+   * it would commit if that follower had its whole log.
+   *
+   * @param match the index for which each member counts now
+   */
+  default long offer(
+      Configuration configuration, ToLongFunction<NodeId> match, NodeId receiver, long lastIndex) {
+    return heldByMajority(
+        configuration, id -> id.equals(receiver) ? lastIndex : match.applyAsLong(id));
+  }
+
+  /** In an offer too, a leader counts itself only for what it has stored. */
+  default long heldByOfferingLeader(long stored, long lastIndex) {
+    return stored;
+  }
+
+  /**
+   * A follower counts itself only up to an entry of the current term (figure 8). Only its leader
+   * creates these, so the two logs are equal up to there.
+   */
+  default boolean countsForOffer(long entryTerm, long currentTerm) {
+    return entryTerm == currentTerm;
+  }
+
+  /** A follower commits offered entries only as far as it has stored them. */
+  default long commitByOffer(long offered, long stored, long lastIndex) {
+    return Math.min(offered, stored);
+  }
+
+  /**
+   * A client may know of an offered entry before the leader does. So a read under a lease waits
+   * until this index is committed, unless none of these entries changes what it sees.
+   */
+  default long leaseReadAwaits(long offered) {
+    return offered;
+  }
+
+  /** So does a read without a lease: its round of heartbeats may overtake the acknowledgement. */
+  default long indexReadAwaits(long offered) {
+    return offered;
+  }
+
+  /** A direct read can't wait, so no offered entry may change what it sees. */
+  default boolean mayReadBesideOffers(boolean conflicts) {
+    return !conflicts;
+  }
+
+  /** A write may change each key that it names. */
+  default List<Key> changedBy(Operation.Write write) {
+    return write.keys();
+  }
+
+  /** A read that does not name all its keys, such as a scan, conflicts with every offered entry. */
+  default boolean scansAwaitOffers() {
+    return true;
   }
 
   /**

@@ -89,6 +89,9 @@ final class StepBuilder {
   void append(Entry entry) {
     log = log.append(entry);
     appended.add(entry);
+    if (parameters.inMemory() && leads()) {
+      persistedTo(log.lastIndex());
+    }
   }
 
   private void persist(DurableChange durable) {
@@ -116,6 +119,9 @@ final class StepBuilder {
   void commitTo(long index) {
     if (index > commit) {
       commit = index;
+      if (!effects.isEmpty() && effects.getLast() instanceof Effect.Commit) {
+        effects.removeLast(); // one message to the store suffices
+      }
       effects.add(new Effect.Commit(index));
     }
   }

@@ -75,7 +75,8 @@ public record ReplicaEnvironment(
         raft.windowBytes(),
         SNAPSHOT_WINDOW,
         raft.caughtUpEntries(),
-        settings.keyspace(keyspace).onMajorityLoss() == OnMajorityLoss.CONTINUE);
+        settings.keyspace(keyspace).onMajorityLoss() == OnMajorityLoss.CONTINUE,
+        log.isEmpty());
   }
 
   /**

@@ -24,6 +24,8 @@ final class MessageCodec {
   private static final int CAMPAIGN_NOW = 6;
   private static final int ASK_CATCH_UP_INDEX = 7;
   private static final int CATCH_UP_INDEX = 8;
+  private static final int APPEND_WITH_OFFER = 9;
+  private static final int OFFER = 10;
 
   private MessageCodec() {}
 
@@ -47,6 +49,7 @@ final class MessageCodec {
     head.putVarint(message.term());
     switch (message) {
       case Message.Append append -> writeAppend(append, out);
+      case Message.Offer(long _, long index) -> head.putVarint(index);
       case Message.Appended(long _, long match, long sentAt) -> {
         head.putVarint(match);
         head.putLong(sentAt);
@@ -79,7 +82,8 @@ final class MessageCodec {
 
   private static int tagOf(Message message) {
     return switch (message) {
-      case Message.Append _ -> APPEND;
+      case Message.Append append -> append.offer() == 0 ? APPEND : APPEND_WITH_OFFER;
+      case Message.Offer _ -> OFFER;
       case Message.Appended _ -> APPENDED;
       case Message.Rejected _ -> REJECTED;
       case Message.SnapshotChunk _ -> SNAPSHOT_CHUNK;
@@ -95,7 +99,9 @@ final class MessageCodec {
     int tag = head.takeByte();
     long term = EntryCodec.takeTerm(head);
     return switch (tag) {
-      case APPEND -> readAppend(term, in);
+      case APPEND -> readAppend(term, 0, in);
+      case APPEND_WITH_OFFER -> readAppend(term, EntryCodec.takeIndex(head), in);
+      case OFFER -> new Message.Offer(term, EntryCodec.takeIndex(head));
       case APPENDED -> new Message.Appended(term, EntryCodec.takeIndex(head), head.takeLong());
       case REJECTED ->
           new Message.Rejected(
@@ -118,6 +124,9 @@ final class MessageCodec {
 
   private static void writeAppend(Message.Append append, FrameWriter out) {
     ByteWriter head = out.head();
+    if (append.offer() != 0) {
+      head.putVarint(append.offer());
+    }
     head.putVarint(append.previousIndex());
     head.putVarint(append.previousTerm());
     head.putVarint(append.commit());
@@ -126,7 +135,7 @@ final class MessageCodec {
     EntryCodec.writeAll(append.entries(), out);
   }
 
-  private static Message readAppend(long term, FrameReader in) {
+  private static Message readAppend(long term, long offer, FrameReader in) {
     ByteReader head = in.head();
     long previousIndex = EntryCodec.takeIndex(head);
     long previousTerm = EntryCodec.takeTerm(head);
@@ -135,7 +144,7 @@ final class MessageCodec {
     long shardTime = head.takeSigned();
     List<Entry> entries = EntryCodec.readAll(in);
     return new Message.Append(
-        term, previousIndex, previousTerm, entries, commit, sentAt, shardTime);
+        term, previousIndex, previousTerm, entries, commit, sentAt, shardTime, offer);
   }
 
   private static void writeChunk(Message.SnapshotChunk chunk, FrameWriter out) {

@@ -23,7 +23,8 @@ import java.util.function.Consumer;
  */
 final class CoreSimulation implements Host.World {
   static final Parameters PARAMETERS =
-      new Parameters(Given.ms(100), 0.1, true, Given.ms(200), Given.ms(150), 150, 400, 2, 4, false);
+      new Parameters(
+          Given.ms(100), 0.1, true, Given.ms(200), Given.ms(150), 150, 400, 2, 4, false, false);
   private static final long TIME_TO_RECOVER = Given.ms(20_000);
   private static final int REPLICAS = 3;
 

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 /** The values that tests speak of, by short names. */
 public final class Given {
   static final Parameters PARAMETERS =
-      new Parameters(ms(100), 0.1, true, ms(200), ms(150), 400, 800, 2, 3, false);
+      new Parameters(ms(100), 0.1, true, ms(200), ms(150), 400, 800, 2, 3, false, false);
 
   private Given() {}
 
@@ -45,7 +45,8 @@ public final class Given {
         p.windowBytes(),
         p.snapshotWindow(),
         p.caughtUpIndices(),
-        true);
+        true,
+        false);
   }
 
   static Peer peer(String text) {

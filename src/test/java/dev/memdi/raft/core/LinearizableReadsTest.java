@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class LinearizableReadsTest {
   private static final Parameters NO_LEASES =
       new Parameters(
-          Given.ms(100), 0.1, false, Given.ms(200), Given.ms(150), 400, 800, 2, 3, false);
+          Given.ms(100), 0.1, false, Given.ms(200), Given.ms(150), 400, 800, 2, 3, false, false);
 
   private static List<Long> served(Subject a) {
     return a.effects(Effect.ServeReads.class).stream()

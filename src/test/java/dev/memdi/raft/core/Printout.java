@@ -76,6 +76,7 @@ final class Printout {
       case Input.SkipTo skip -> "is asked to skip to " + skip.index();
       case Input.Read read -> "is asked to read, token " + read.token();
       case Input.Heartbeat _ -> "sends heartbeats";
+      case Input.SendDeferred due -> "sends deferred entries";
       case Input.AnnounceCommit _ -> "sends its commit index";
       case Input.Persisted persisted ->
           "has kept %d/%d".formatted(persisted.index(), persisted.entryTerm());
@@ -180,6 +181,7 @@ final class Printout {
           "has %d chunks of the snapshot at %d"
               .formatted(progress.nextChunk(), progress.snapshotIndex());
       case Message.AskCatchUpIndex ask -> "may have forgotten something: up to where?";
+      case Message.Offer offer -> "offers " + offer.index();
       case Message.CatchUpIndex tell -> "up to " + tell.index();
       case Message.CampaignNow now -> "campaign now";
     };

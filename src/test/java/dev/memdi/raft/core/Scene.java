@@ -57,7 +57,8 @@ final class Scene implements Host.World {
             p.windowBytes(),
             p.snapshotWindow(),
             p.caughtUpIndices(),
-            p.acceptLoss());
+            p.acceptLoss(),
+            false);
   }
 
   void bootstrap(String... initialVoters) {

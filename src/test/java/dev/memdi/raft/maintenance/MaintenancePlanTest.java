@@ -35,7 +35,7 @@ class MaintenancePlanTest {
 
   private static final long LEASE = 1_000_000_000;
   private static final Parameters PARAMETERS =
-      new Parameters(LEASE, 0.1, true, 2 * LEASE, 2 * LEASE, 400, 800, 2, 3, false);
+      new Parameters(LEASE, 0.1, true, 2 * LEASE, 2 * LEASE, 400, 800, 2, 3, false, false);
 
   private static final Peer SPARE = new Peer(new NodeId("spare", 7), "spare:1");
 

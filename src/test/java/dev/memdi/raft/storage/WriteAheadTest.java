@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 /** Batches of changes, their order, and the effects that wait for them. */
 class WriteAheadTest {
   private static final Parameters PARAMETERS =
-      new Parameters(100, 0.1, true, 200, 150, 400, 800, 2, 3, false);
+      new Parameters(100, 0.1, true, 200, 150, 400, 800, 2, 3, false, false);
   private static final int MEBIBYTE = 1 << 20;
   private static final Chunked SNAPSHOT =
       new Chunked(

@@ -1,0 +1,128 @@
+package dev.memdi.raft.request;
+
+import dev.memdi.api.Database;
+import dev.memdi.api.Key;
+import dev.memdi.api.Operation;
+import dev.memdi.api.codec.LoggedCommand;
+import dev.memdi.command.registry.DataCommands;
+import dev.memdi.raft.core.RaftCore;
+import dev.memdi.raft.core.SafetyRules;
+import dev.memdi.raft.core.log.Entry;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The entries that a leader has offered to followers, but not committed yet. Their clients may have
+ * their answers, so a linearizable read of their keys must wait. Thread-safe.
+ */
+public final class OfferedEntries {
+  public static final OfferedEntries NONE = new OfferedEntries(SafetyRules.RAFT, 0, 0, List.of());
+
+  /** Beyond this, it is cheaper to wait than to look for the keys. */
+  private static final long MOST_BYTES = 16 << 10;
+
+  private static final int FILTER_BITS = 4096;
+
+  private final SafetyRules rules;
+  private final long commit;
+  private final long offered;
+  private final List<KeyFilter> filters; // empty if the entries are too large
+
+  private OfferedEntries(SafetyRules rules, long commit, long offered, List<KeyFilter> filters) {
+    this.rules = rules;
+    this.commit = commit;
+    this.offered = offered;
+    this.filters = filters;
+  }
+
+  /** Returns the entries after a step of the core. Call it after each one. */
+  public OfferedEntries after(RaftCore core) {
+    if (!core.isLeader() || core.offered() <= core.commit()) {
+      return NONE;
+    }
+    if (core.commit() == commit && core.offered() == offered) {
+      return this;
+    }
+    List<KeyFilter> next = new ArrayList<>();
+    if (core.log().bytesAfter(core.commit()) <= MOST_BYTES) {
+      for (KeyFilter known : filters) {
+        if (known.entry.first() > core.commit()) {
+          next.add(known);
+        }
+      }
+      for (Entry entry :
+          core.log().between(next.isEmpty() ? core.commit() : offered, core.offered())) {
+        next.add(new KeyFilter(entry, core.rules()));
+      }
+    }
+    return new OfferedEntries(core.rules(), core.commit(), core.offered(), next);
+  }
+
+  /** Whether the result of a read may depend on these entries. */
+  public boolean conflictWith(Operation.Read read) {
+    return offered > commit
+        && switch (read) {
+          case Operation.Get _, Operation.Contains _, Operation.GetMany _, Operation.Elements _ ->
+              mayChange(read.keys());
+          case Operation.ReadEach each -> each.reads().stream().anyMatch(this::conflictWith);
+          case Operation.Call(var call) ->
+              !DataCommands.prefixes(call).isEmpty() || mayChange(call.keys());
+          case Operation.Scan _, Operation.Names _, Operation.Count _ -> rules.scansAwaitOffers();
+          case Operation.UnchangedSince _ -> true; // returns the revision of the whole shard
+          case Operation.GetVersions _, Operation.Fetch _ -> true;
+        };
+  }
+
+  private boolean mayChange(List<Key> keys) {
+    for (Key key : keys) {
+      int bit = bitOf(key);
+      for (KeyFilter filter : filters) {
+        if (filter.bits().get(bit)) {
+          return true;
+        }
+      }
+    }
+    return keys.isEmpty() || filters.isEmpty();
+  }
+
+  /** Ignores the database, since {@code MOVE} does not name its target. */
+  private static int bitOf(Key key) {
+    return Math.floorMod(Database.name(key).hashCode(), FILTER_BITS);
+  }
+
+  /** The hashes of an entry's keys. The first reader computes them, so they cost writes nothing. */
+  private static final class KeyFilter {
+    private final Entry entry;
+    private final SafetyRules rules;
+    private volatile @Nullable BitSet bits; // never changed once it is here
+
+    KeyFilter(Entry entry, SafetyRules rules) {
+      this.entry = entry;
+      this.rules = rules;
+    }
+
+    BitSet bits() {
+      BitSet known = bits;
+      if (known != null) {
+        return known;
+      }
+      BitSet found = new BitSet(FILTER_BITS);
+      entry.forEachCommand(command -> add(command, found));
+      bits = found;
+      return found;
+    }
+
+    private void add(LoggedCommand command, BitSet to) {
+      List<Key> keys =
+          command instanceof LoggedCommand.Client client
+              ? rules.changedBy(client.write())
+              : List.of();
+      if (keys.isEmpty()) { // such as an expiry, or a part of a transaction
+        to.set(0, FILTER_BITS);
+      }
+      keys.forEach(key -> to.set(bitOf(key)));
+    }
+  }
+}
