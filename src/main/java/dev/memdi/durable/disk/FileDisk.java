@@ -31,7 +31,10 @@ public final class FileDisk implements Disk {
   /** Suffix of a subdirectory that is being created or deleted. */
   private static final String UNFINISHED = ".new";
 
-  private static final int ZEROS = 1 << 20;
+  /**
+   * Linux caches a file in pieces of the size of its writes, and each fsync scans a whole piece.
+   */
+  private static final int ZEROS = 32 << 10;
 
   /**
    * The directories that this process has open. A second channel to the lock file must not even be

@@ -129,13 +129,13 @@ final class Appender {
 
   /** Whether these requests need an fsync before they can be answered. */
   boolean mustForce(List<JournalRequest> settling) {
-    return unforcedBytes > limits.unforcedBytes()
-        || settling.stream()
-            .anyMatch(request ->
-                request instanceof JournalRequest.Write
-                    || request instanceof JournalRequest.Delete
-                    || request instanceof JournalRequest.Drop
-                    || (request instanceof JournalRequest.Force && unforcedBytes > 0));
+    for (JournalRequest request : settling) {
+      if (request instanceof JournalRequest.Change
+          && (unforcedBytes > 0 || !(request instanceof JournalRequest.Force))) {
+        return true;
+      }
+    }
+    return unforcedBytes > limits.unforcedBytes();
   }
 
   /** Copies the states that only the segment to be dropped holds. */

@@ -3,6 +3,7 @@ package dev.memdi.durable.journal;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import dev.memdi.config.Durations;
+import dev.memdi.durable.journal.JournalWriter.WriteGroup;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -63,7 +64,7 @@ public final class EmbeddedJournal extends AsyncWriteJournal {
   private final EventsCodec codec;
   private final ActorRef writer;
   private final ActorRef reader;
-  private final List<JournalRequest.Write> gathered = new ArrayList<>();
+  private WriteGroup gathered = new WriteGroup(context().dispatcher());
 
   /** The constructor that Pekko calls, with the configuration section of this plugin. */
   public EmbeddedJournal(Config config) {
@@ -93,7 +94,7 @@ public final class EmbeddedJournal extends AsyncWriteJournal {
       promise.trySuccess(rejections);
     } else {
       Answer<Done> answer = Answer.of(_ -> promise.trySuccess(rejections), promise::tryFailure);
-      gather(new JournalRequest.Write(encoded, mayWait, answer));
+      group(mayWait).add(encoded, mayWait, answer);
     }
     return promise.future();
   }
@@ -102,17 +103,22 @@ public final class EmbeddedJournal extends AsyncWriteJournal {
    * Waits until all writers that are ready to run have written, so that the journal's writer wakes
    * once and syncs the file once for all of them. This adds no delay of its own.
    */
-  private void gather(JournalRequest.Write write) {
-    if (gathered.isEmpty()) {
+  private WriteGroup group(boolean mayWait) {
+    if (!gathered.takes(mayWait)) {
+      submitGathered();
+    }
+    if (gathered.writes().isEmpty()) {
       ActorRef self = self();
       context().dispatcher().execute(() -> self.tell(Signal.SUBMIT, self));
     }
-    gathered.add(write);
+    return gathered;
   }
 
   private void submitGathered() {
-    gathered.forEach(write -> writer.tell(write, self()));
-    gathered.clear();
+    if (!gathered.writes().isEmpty()) {
+      writer.tell(gathered, self());
+      gathered = new WriteGroup(context().dispatcher());
+    }
   }
 
   /** Forwards requests to the writer in the order in which they arrived. */
@@ -130,10 +136,14 @@ public final class EmbeddedJournal extends AsyncWriteJournal {
   }
 
   private static boolean isUnforced(AtomicWrite message) {
-    return CollectionConverters.asJava(message.payload()).stream()
-        .map(PersistentRepr::payload)
-        .map(payload -> payload instanceof Tagged tagged ? tagged.payload() : payload)
-        .allMatch(Unforced.class::isInstance);
+    for (PersistentRepr event : CollectionConverters.asJava(message.payload())) {
+      Object payload =
+          event.payload() instanceof Tagged tagged ? tagged.payload() : event.payload();
+      if (!(payload instanceof Unforced)) {
+        return false;
+      }
+    }
+    return true;
   }
 
   @Override

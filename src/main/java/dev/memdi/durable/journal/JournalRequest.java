@@ -28,7 +28,11 @@ sealed interface JournalRequest {
   record Write(List<EventsCodec.Encoded> events, boolean mayWait, Answer<Done> answer)
       implements Change {
     long bytes() {
-      return events.stream().mapToLong(EventsCodec.Encoded::recordBytes).sum();
+      long bytes = 0;
+      for (EventsCodec.Encoded one : events) {
+        bytes += one.recordBytes();
+      }
+      return bytes;
     }
   }
 

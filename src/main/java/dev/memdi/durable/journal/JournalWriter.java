@@ -4,10 +4,14 @@ import dev.memdi.compression.Zstandard;
 import dev.memdi.durable.disk.Disk;
 import dev.memdi.durable.disk.JournalDirectory;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import org.apache.pekko.Done;
 import org.apache.pekko.actor.AbstractActor;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.Cancellable;
@@ -28,6 +32,48 @@ final class JournalWriter extends AbstractActor {
   /** Continues when a stage is complete. */
   private record Continue(Runnable next) {}
 
+  /**
+   * Writes that go to the journal's writer together, and whose answers come back together. So each
+   * thread wakes the other once, however many shards have written. The plugin fills the group;
+   * after that, only the writer uses it.
+   */
+  static final class WriteGroup {
+    private final Executor plugin;
+    private final List<JournalRequest.Write> writes = new ArrayList<>();
+    private final List<Runnable> answers = new ArrayList<>();
+
+    /**
+     * @param plugin runs the answers
+     */
+    WriteGroup(Executor plugin) {
+      this.plugin = plugin;
+    }
+
+    /** A write that needs no fsync must not share its answer with one that does. */
+    boolean takes(boolean mayWait) {
+      return writes.isEmpty() || writes.getFirst().mayWait() == mayWait;
+    }
+
+    void add(List<EventsCodec.Encoded> events, boolean mayWait, Answer<Done> answer) {
+      Answer<Done> together =
+          Answer.of(
+              done -> answered(() -> answer.succeed(done)),
+              why -> answered(() -> answer.fail(why)));
+      writes.add(new JournalRequest.Write(events, mayWait, together));
+    }
+
+    List<JournalRequest.Write> writes() {
+      return writes;
+    }
+
+    private void answered(Runnable answer) {
+      answers.add(answer);
+      if (answers.size() == writes.size()) {
+        plugin.execute(() -> answers.forEach(Runnable::run));
+      }
+    }
+  }
+
   private final EmbeddedJournal.Settings settings;
   private final LoggingAdapter log = Logging.getLogger(getContext().getSystem(), this);
   private @Nullable SegmentedLog segments;
@@ -46,6 +92,7 @@ final class JournalWriter extends AbstractActor {
   @Override
   public Receive createReceive() {
     return receiveBuilder()
+        .match(WriteGroup.class, group -> group.writes().forEach(this::submit))
         .match(JournalRequest.class, this::submit)
         .match(Continue.class, message -> guarded(message.next))
         .matchEquals(Signal.TURN, _ -> turn())
