@@ -12,7 +12,7 @@ public record RaftSettings(
     Duration electionRetry,
     double clockDrift,
     boolean leaseReads,
-    boolean deferEntries,
+    Duration deferFor,
     int batchBytes,
     int windowBytes,
     long pendingBytes,
@@ -64,7 +64,7 @@ public record RaftSettings(
         electionRetry,
         clockDrift,
         leaseReads,
-        deferEntries,
+        deferFor,
         batchBytes,
         windowBytes,
         pendingBytes,
@@ -83,7 +83,7 @@ public record RaftSettings(
         reader.duration("memdi.raft.canvass-retry"),
         reader.fraction("memdi.raft.clock-drift"),
         reader.flag("memdi.raft.lease-reads"),
-        reader.flag("memdi.raft.defer-entries"),
+        reader.duration("memdi.raft.defer-for"),
         reader.arrayBytes("memdi.raft.batch-bytes"),
         reader.arrayBytes("memdi.raft.window-bytes"),
         reader.bytes("memdi.raft.pending-bytes"),
@@ -128,6 +128,8 @@ public record RaftSettings(
             + text(suspectAfter.max)
             + "), or all followers start an election at once",
         "memdi.raft.suspect-after.max");
+    problems.expect(
+        !deferFor.isNegative(), "memdi.raft.defer-for", deferFor, "must not be negative");
     problems.expectPositive("memdi.raft.flush.after", flush.after);
     problems.expectPositive("memdi.raft.canvass-retry", electionRetry);
     problems.expect(

@@ -132,7 +132,9 @@ final class ShardMeters {
 
   void stepped(RaftCore before, Input input, StepResult step) {
     if (input instanceof Input.Propose propose && before.isLeader()) {
-      proposals.increment(propose.bursts().stream().mapToInt(Burst::count).sum());
+      for (Burst burst : propose.bursts()) {
+        proposals.increment(burst.count());
+      }
     }
     count(input, step.next(), step.now());
     count(input, step.next(), step.afterPersist());

@@ -42,6 +42,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.IntStream;
@@ -60,6 +61,8 @@ public final class StatusBoard implements ReplicaListener, NodeReport, NodeStati
   private final Clock clock;
   private final long startedAt;
   private final Map<Integer, Shard> shards = new ConcurrentSkipListMap<>();
+  private final Map<Integer, Shard> hashed = new ConcurrentHashMap<>(); // the same, for each step
+
   private final LeaderlessBoard leaderless = new LeaderlessBoard();
   private final Findings findings = new Findings();
   private final MeterRegistry registry;
@@ -208,7 +211,9 @@ public final class StatusBoard implements ReplicaListener, NodeReport, NodeStati
   /** The shards of that keyspace are created. Call it before they are used. */
   public void created(Keyspace keyspace) {
     for (int shard = keyspace.first(); shard < keyspace.end(); shard++) {
-      shards.put(shard, shard(shard, keyspace));
+      Shard created = shard(shard, keyspace);
+      hashed.put(shard, created);
+      shards.put(shard, created);
     }
   }
 
@@ -221,6 +226,7 @@ public final class StatusBoard implements ReplicaListener, NodeReport, NodeStati
   public void dropped(Keyspace keyspace) {
     for (int shard = keyspace.first(); shard < keyspace.end(); shard++) {
       Shard gone = shards.remove(shard);
+      hashed.remove(shard);
       if (gone != null) {
         gone.replica().becameBlank();
       }
@@ -231,7 +237,7 @@ public final class StatusBoard implements ReplicaListener, NodeReport, NodeStati
 
   /** Null if the shard was dropped. */
   private @Nullable Shard shard(int number) {
-    return number >= Keyspaces.SYSTEM_SHARD ? catalog : shards.get(number); // or a rebuilt one
+    return number >= Keyspaces.SYSTEM_SHARD ? catalog : hashed.get(number); // or a rebuilt one
   }
 
   @Override

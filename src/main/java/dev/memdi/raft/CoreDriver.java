@@ -1,6 +1,5 @@
 package dev.memdi.raft;
 
-import dev.memdi.api.Burst;
 import dev.memdi.api.NodeId;
 import dev.memdi.config.RaftSettings;
 import dev.memdi.durable.DurableLog;
@@ -183,11 +182,13 @@ final class CoreDriver {
       core = core.with(environment.parameters()); // whether it may accept a loss can change
     }
     RaftCore before = core;
-    StepResult step = core.step(environment.clock().nanos(), input);
+    long now = environment.clock().nanos();
+    StepResult step = core.step(now, input);
     core = step.next();
     offered = offered.after(core);
     environment.listener().stepped(shard, before, input, step);
-    actors.reads().permit(readPermit()); // before any effect: see DirectReads
+    // before any effect: see DirectReads
+    actors.reads().permit(DirectReads.Permit.of(core, offered, currentAt, now));
     writes.appended(step.persist());
     step.now().forEach(this::execute);
     Optional<ShardSnapshot> toSave = installed;
@@ -202,7 +203,7 @@ final class CoreDriver {
       onDurable(step.afterPersist(), core);
     }
     notifier.tell(core, addresses);
-    if (!retention.review(core, environment.clock().nanos(), input instanceof Input.Heartbeat)) {
+    if (!retention.review(core, now, input instanceof Input.Heartbeat)) {
       logger.debug("shard {}: gives up a snapshot, since the log after it is too long", shard);
       step(new Input.GiveUpSnapshot());
     }
@@ -383,12 +384,12 @@ final class CoreDriver {
 
   private CommittedEntry toCommitted(Entry entry) {
     return switch (entry.payload()) {
-      case Payload.Commands(List<Burst> bursts) ->
+      case Payload.Commands commands ->
           new CommittedEntry(
               entry.first(),
               entry.stamp(),
-              bursts,
-              writes.takeRequesters(entry, bursts.size(), core));
+              commands.bursts(),
+              writes.takeRequesters(entry, commands.bursts().size(), core));
       case Payload.Skip _ -> CommittedEntry.skip(entry.first(), entry.last(), entry.stamp());
       case Payload.NoOp _, Payload.Reconfigure _ ->
           CommittedEntry.empty(entry.first(), entry.stamp());

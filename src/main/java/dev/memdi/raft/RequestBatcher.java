@@ -45,12 +45,6 @@ final class RequestBatcher {
 
   private static final Duration READMIT_AFTER = Duration.ofMillis(2);
 
-  /** The scheduler rounds this up to its next tick, so all shards of the node send together. */
-  private static final Duration DEFERRED_FOR = Duration.ofMillis(1);
-
-  /** With writes that are further apart, batches would save nothing. */
-  private static final long BUSY_NANOS = 20_000_000;
-
   private record Delayed(Replicator.Write write, long since) {}
 
   private final ActorContext<Replicator.Command> context;
@@ -351,20 +345,22 @@ final class RequestBatcher {
 
   private void proposeWaiting() {
     long now = environment.clock().nanos();
+    Duration interval = environment.raft().deferFor();
     boolean defers =
-        environment.raft().deferEntries()
-            && core().configuration().voterCount() > 2
+        core().configuration().voterCount() > 2
             && proposedAt != RaftCore.NEVER
-            && now - proposedAt < BUSY_NANOS;
+            && now - proposedAt < interval.toNanos();
     Input.Propose proposal = writes.proposal(room(), defers);
     if (proposal.bursts().isEmpty()) {
       return;
     }
     proposedAt = now;
     driver.step(proposal);
-    if (defers && !deferring) {
+    if (proposal.defers() && !deferring) {
       deferring = true;
-      var _ = context.scheduleOnce(DEFERRED_FOR, context.getSelf(), new Replicator.SendDeferred());
+      Duration due = HeartbeatSchedule.untilMultiple(interval, now); // with all other shards
+
+      var _ = context.scheduleOnce(due, context.getSelf(), new Replicator.SendDeferred());
     }
   }
 

@@ -105,8 +105,16 @@ final class WriteQueue {
       if (follower != null && !asked.contains(follower)) {
         asked.add(follower);
       }
+      defers &= follower != null || !isOfRemoteCoordinator(next);
     }
     return new Input.Propose(bursts, asked, defers);
+  }
+
+  /** A coordinator reads the replica on its own node, so that must not lag. */
+  private static boolean isOfRemoteCoordinator(Waiting one) {
+    return one.write().isPresent()
+        && one.write().get().replyTo().path().address().hasGlobalScope()
+        && BurstContent.of(one.burst()) == BurstContent.COORDINATION;
   }
 
   /**

@@ -105,7 +105,7 @@ class SettingsTest {
                     Duration.ofMillis(60),
                     0.01,
                     true,
-                    true,
+                    Duration.ofMillis(15),
                     128 << 10,
                     1 << 20,
                     64 << 20,

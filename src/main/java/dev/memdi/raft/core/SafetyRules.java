@@ -94,11 +94,16 @@ public interface SafetyRules extends MembershipRules, HeartbeatRules, RevisionRu
    * neither is a membership change or a skip.
    */
   default boolean mustForce(DurableChange change) {
-    return !(change instanceof DurableChange.EntriesAppended appended)
-        || appended.entries().stream()
-            .map(Entry::payload)
-            .anyMatch(payload ->
-                payload instanceof Payload.Reconfigure || payload instanceof Payload.Skip);
+    if (!(change instanceof DurableChange.EntriesAppended appended)) {
+      return true;
+    }
+    for (Entry entry : appended.entries()) {
+      if (entry.payload() instanceof Payload.Reconfigure
+          || entry.payload() instanceof Payload.Skip) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Only entries of the current term are committed by counting replicas (§5.4.2, figure 8). */

@@ -29,6 +29,7 @@ final class StepBuilder {
   long answeredLeaderAt;
   ShardClock clock;
   TailState tailState;
+  private boolean ownsPeers; // the leader's map was created in this step, so it may be changed
 
   private final List<DurableChange> persist = new ArrayList<>();
   private final List<Entry> appended = new ArrayList<>(); // the latest ones, not in persist yet
@@ -149,10 +150,11 @@ final class StepBuilder {
 
   /** Replaces the progress of {@code peer}. */
   void progress(NodeId peer, Progress progress) {
-    Role.Leader leader = leader();
-    TreeMap<NodeId, Progress> peers = new TreeMap<>(leader.peers());
-    peers.put(peer, progress);
-    peers(peers);
+    if (!ownsPeers) {
+      peers(new TreeMap<>(leader().peers()));
+      ownsPeers = true;
+    }
+    leader().peers().put(peer, progress);
   }
 
   void peers(SortedMap<NodeId, Progress> peers) {

@@ -15,6 +15,7 @@ import dev.memdi.raft.core.log.Log;
 import dev.memdi.raft.environment.ReplicaEnvironment;
 import dev.memdi.raft.environment.ReplicaListener;
 import dev.memdi.store.ShardSnapshot;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -290,7 +291,10 @@ public final class LogWriter {
   }
 
   private DurableLog.Command<LogEvent> command(WriteAhead.Batch batch) {
-    List<LogEvent> events = batch.changes().stream().map(this::event).toList();
+    List<LogEvent> events = new ArrayList<>(batch.changes().size());
+    for (DurableChange change : batch.changes()) {
+      events.add(event(change));
+    }
     if (batch.rewrite()) {
       return new DurableLog.Rewrite<>(events, batch.ticket(), replyTo);
     }

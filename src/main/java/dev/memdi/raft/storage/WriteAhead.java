@@ -6,6 +6,7 @@ import dev.memdi.raft.core.Effect;
 import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.core.SafetyRules;
 import dev.memdi.raft.core.StepResult;
+import dev.memdi.raft.core.log.Entry;
 import dev.memdi.raft.core.log.Log;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -120,8 +121,9 @@ public final class WriteAhead {
       if (!(change instanceof DurableChange.SnapshotInstalled)) { // the snapshot records it
         open.changes.add(change);
         open.forced |= rules.mustForce(change);
-        open.bytes += bytesOf(change);
-        bytesSinceSnapshot += bytesOf(change);
+        long bytes = bytesOf(change);
+        open.bytes += bytes;
+        bytesSinceSnapshot += bytes;
         entriesSinceSnapshot +=
             change instanceof DurableChange.EntriesAppended appended
                 ? appended.entries().size()
@@ -199,7 +201,11 @@ public final class WriteAhead {
 
   /** The size of the changes that were not sent to the log yet, in bytes. */
   long waitingBytes() {
-    return waiting.stream().mapToLong(open -> open.bytes).sum();
+    long bytes = 0;
+    for (Open open : waiting) {
+      bytes += open.bytes;
+    }
+    return bytes;
   }
 
   private Open open() {
@@ -280,8 +286,13 @@ public final class WriteAhead {
   }
 
   private static long bytesOf(DurableChange change) {
-    return change instanceof DurableChange.EntriesAppended appended
-        ? appended.entries().stream().mapToLong(entry -> entry.bytes()).sum()
-        : 64;
+    if (!(change instanceof DurableChange.EntriesAppended appended)) {
+      return 64;
+    }
+    long bytes = 0;
+    for (Entry entry : appended.entries()) {
+      bytes += entry.bytes();
+    }
+    return bytes;
   }
 }

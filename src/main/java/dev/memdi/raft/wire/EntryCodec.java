@@ -32,10 +32,10 @@ final class EntryCodec {
         head.putByte(SKIP);
         head.putVarint(count);
       }
-      case Payload.Commands(List<Burst> bursts) -> {
+      case Payload.Commands commands -> {
         head.putByte(COMMANDS);
-        head.putVarint(bursts.size());
-        for (Burst burst : bursts) {
+        head.putVarint(commands.bursts().size());
+        for (Burst burst : commands.bursts()) {
           writeBurst(burst, out);
         }
       }

@@ -14,13 +14,20 @@ public final class Log {
   private final long configurationIndex;
   private final Configuration configuration;
   private final long lastIndex;
+  private final long lastTerm;
+  private final long lastStamp;
+  private final long bytes;
 
   private Log(EntryRun entries, Base base, long configurationIndex, Configuration configuration) {
     this.entries = entries;
     this.base = base;
     this.configurationIndex = configurationIndex;
     this.configuration = configuration;
-    this.lastIndex = entries.isEmpty() ? base.index() : newest().last();
+    EntryRun.Head newest = entries.isEmpty() ? null : entries.head(entries.size() - 1);
+    this.lastIndex = newest == null ? base.index() : newest.last();
+    this.lastTerm = newest == null ? base.term() : newest.term();
+    this.lastStamp = newest == null ? base.stamp() : newest.stamp();
+    this.bytes = entries.bytesFrom(0);
   }
 
   /** Describes the compacted part of a log. A snapshot must include this. */
@@ -48,11 +55,11 @@ public final class Log {
   }
 
   public long lastTerm() {
-    return entries.isEmpty() ? base.term() : newest().term();
+    return lastTerm;
   }
 
   public long lastStamp() {
-    return entries.isEmpty() ? base.stamp() : newest().stamp();
+    return lastStamp;
   }
 
   /** The newest configuration in the log, committed or not: the active one. */
@@ -74,6 +81,9 @@ public final class Log {
 
   /** The term of the entry that covers {@code index}, which must be in the log. */
   public long termAt(long index) {
+    if (index == lastIndex) {
+      return lastTerm;
+    }
     return index == base.index() ? base.term() : headAt(index).term();
   }
 
@@ -96,7 +106,7 @@ public final class Log {
   }
 
   private boolean isBoundary(long index) {
-    return index == base.index() || headAt(index).last() == index;
+    return index == lastIndex || index == base.index() || headAt(index).last() == index;
   }
 
   /**
@@ -111,7 +121,7 @@ public final class Log {
   }
 
   public long bytes() {
-    return bytesAfter(base.index());
+    return bytes;
   }
 
   public int entryCount() {
@@ -203,10 +213,6 @@ public final class Log {
 
   private EntryRun.Head headAt(long index) {
     return entries.head(position(index));
-  }
-
-  private EntryRun.Head newest() {
-    return entries.head(entries.size() - 1);
   }
 
   private int position(long index) {

@@ -2,6 +2,7 @@ package dev.memdi.raft.core.log;
 
 import dev.memdi.api.Burst;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The content of an entry. */
 public sealed interface Payload {
@@ -46,28 +47,53 @@ public sealed interface Payload {
     }
   }
 
-  /** The bursts of writes that arrived since the last entry. */
-  record Commands(List<Burst> bursts) implements Payload {
-    public Commands {
-      bursts = List.copyOf(bursts);
+  /**
+   * The bursts of writes that arrived since the last entry. Each step of the core needs their sums.
+   */
+  final class Commands implements Payload {
+    private final List<Burst> bursts;
+    private final int count;
+    private final int bytes;
+
+    public Commands(List<Burst> bursts) {
+      this.bursts = List.copyOf(bursts);
+      int writes = 0;
+      int size = 0;
+      for (Burst burst : this.bursts) {
+        writes += burst.count();
+        size += burst.bytes().length() + 8;
+      }
+      this.count = writes;
+      this.bytes = size;
+    }
+
+    public List<Burst> bursts() {
+      return bursts;
     }
 
     @Override
     public long count() {
-      int count = 0;
-      for (Burst burst : bursts) {
-        count += burst.count();
-      }
       return count;
     }
 
     @Override
     public int bytes() {
-      int bytes = 0;
-      for (Burst burst : bursts) {
-        bytes += burst.bytes().length() + 8;
-      }
       return bytes;
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+      return other instanceof Commands that && bursts.equals(that.bursts);
+    }
+
+    @Override
+    public int hashCode() {
+      return bursts.hashCode();
+    }
+
+    @Override
+    public String toString() {
+      return "Commands[bursts=" + bursts + "]";
     }
   }
 
