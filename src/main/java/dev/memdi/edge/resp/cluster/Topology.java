@@ -84,12 +84,17 @@ public final class Topology {
   /**
    * The number of up-to-date replicas besides the leader, in the shard that has the fewest, for
    * writes that waited for {@code ack}.
+   *
+   * @param best for each shard, the highest number of earlier calls for the same writes; this call
+   *     updates it. Busy shards are hardly ever without lag at the same time
    */
-  public CompletionStage<Long> upToDateReplicas(Keyspace keyspace, Ack ack) {
-    return administration.cluster().thenApply(cluster -> upToDateReplicas(cluster, keyspace, ack));
+  public CompletionStage<Long> upToDateReplicas(Keyspace keyspace, Ack ack, long[] best) {
+    return administration
+        .cluster()
+        .thenApply(cluster -> upToDateReplicas(cluster, keyspace, ack, best));
   }
 
-  private static long upToDateReplicas(Status.Cluster cluster, Keyspace keyspace, Ack ack) {
+  static long upToDateReplicas(Status.Cluster cluster, Keyspace keyspace, Ack ack, long[] best) {
     Set<String> answering =
         cluster.nodes().stream()
             .filter(Status.Member::reachable)
@@ -108,7 +113,9 @@ public final class Topology {
               .filter(
                   peer -> shard.leader().filter(l -> l.name().equals(peer.node().name())).isEmpty())
               .count();
-      least = Math.min(least, Math.max(answered, caughtUp));
+      int at = number - keyspace.first();
+      best[at] = Math.max(best[at], Math.max(answered, caughtUp));
+      least = Math.min(least, best[at]);
     }
     return least;
   }

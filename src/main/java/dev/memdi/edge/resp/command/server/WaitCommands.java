@@ -73,6 +73,7 @@ public final class WaitCommands {
       call.client().stats().set(ClientStats.ClientFlag.WAITS, true);
       poll(
           call,
+          new long[call.client().router().keyspace().shards()],
           held -> enough.test(held) || call.backend().clock().nanos() - begin >= patience,
           answer,
           reply -> {
@@ -83,18 +84,22 @@ public final class WaitCommands {
   }
 
   private static void poll(
-      Call call, LongPredicate last, LongFunction<Reply> answer, Consumer<Reply> whenDone) {
+      Call call,
+      long[] best,
+      LongPredicate last,
+      LongFunction<Reply> answer,
+      Consumer<Reply> whenDone) {
     Client client = call.client();
     var _ =
         call.backend()
             .topology()
-            .upToDateReplicas(client.router().keyspace(), client.ack())
+            .upToDateReplicas(client.router().keyspace(), client.ack(), best)
             .thenAccept(held -> {
               if (last.test(held) || isGone(call)) {
                 whenDone.accept(answer.apply(held));
               } else {
                 CompletableFuture.delayedExecutor(POLL_MILLIS, TimeUnit.MILLISECONDS)
-                    .execute(() -> poll(call, last, answer, whenDone));
+                    .execute(() -> poll(call, best, last, answer, whenDone));
               }
             });
   }
