@@ -6,6 +6,7 @@ import dev.memdi.api.Status;
 import dev.memdi.raft.core.Effect;
 import dev.memdi.raft.core.Input;
 import dev.memdi.raft.core.RaftCore;
+import dev.memdi.raft.core.Role;
 import dev.memdi.raft.core.StepResult;
 import dev.memdi.raft.environment.CoordinatorEvent;
 import io.micrometer.core.instrument.Counter;
@@ -136,19 +137,27 @@ final class ShardMeters {
         proposals.increment(burst.count());
       }
     }
-    count(input, step.next(), step.now());
-    count(input, step.next(), step.afterPersist());
+    count(input, before, step.now());
+    count(input, before, step.afterPersist());
   }
 
-  private void count(Input input, RaftCore core, List<Effect> effects) {
+  private static boolean waitedUnderLease(RaftCore before, long token) {
+    return before.role() instanceof Role.Leader leader
+        && leader.reads().stream()
+            .anyMatch(read -> read.token() == token && read.requestedAt() == RaftCore.NEVER);
+  }
+
+  private void count(Input input, RaftCore before, List<Effect> effects) {
     for (Effect effect : effects) {
       if (effect instanceof Effect.ServeReads serve) {
-        // a lease answers exactly the read that was asked for, or none
+        // a lease answers the read that was asked for at once, unless it waits for an offer
         boolean byLease =
-            core.parameters().leaseReads()
+            before.parameters().leaseReads()
                 && input instanceof Input.Read read
                 && serve.tokens().equals(List.of(read.token()));
-        (byLease ? readsByLease : readsByIndex).increment(serve.tokens().size());
+        for (long token : serve.tokens()) {
+          (byLease || waitedUnderLease(before, token) ? readsByLease : readsByIndex).increment();
+        }
       } else if (effect instanceof Effect.TermBegun) {
         elections.increment();
       } else if (effect instanceof Effect.BecameLeader || effect instanceof Effect.SteppedDown) {

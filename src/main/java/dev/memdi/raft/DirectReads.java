@@ -101,10 +101,13 @@ public final class DirectReads {
       return core.isLeader() || core.mayCampaign();
     }
 
-    /** The time since the replica last heard from its leader; zero for the leader itself. */
+    /**
+     * The time since the replica last heard from its leader. A leader is only behind by the entries
+     * that it has offered.
+     */
     Duration staleness(long now) {
       if (core.isLeader()) {
-        return Duration.ZERO;
+        return offered.age(core.shardTime(now));
       }
       return heardAt == RaftCore.NEVER ? LONG_AGO : Duration.ofNanos(Math.max(0, now - heardAt));
     }

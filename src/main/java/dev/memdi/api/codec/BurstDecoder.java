@@ -82,6 +82,11 @@ public final class BurstDecoder implements Iterator<LoggedCommand> {
     return incarnation;
   }
 
+  /** The number of the first write of an edge's burst. Nothing can be read afterwards. */
+  public long firstSequence() {
+    return in.takeSigned();
+  }
+
   /** The tag of the first write, or 0 if the burst has none. Nothing can be read afterwards. */
   int firstTag() {
     if (kind == BurstEncoder.EXPIRE || kind == BurstEncoder.FORGET || kind == BurstEncoder.EVICT) {

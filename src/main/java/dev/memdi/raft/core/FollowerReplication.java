@@ -67,7 +67,7 @@ final class FollowerReplication {
       FollowerCommit.stored(s, s.log.lastIndex(), s.log.lastTerm());
     }
     TailRecovery.agreed(s, agreed);
-    if (append.entries().isEmpty() && isBehindOnDisk(s)) {
+    if (append.entries().isEmpty() && !s.parameters.inMemory() && isBehindOnDisk(s)) {
       long told = s.rules.acknowledgedAtOnce(agreed);
       s.send(from, new Message.Appended(s.term, told, append.sentAt()));
     }

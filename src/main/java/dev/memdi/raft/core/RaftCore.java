@@ -141,7 +141,10 @@ public record RaftCore(
   public boolean countsOn(long durable) {
     return switch (role) {
       case Role.Leader leader -> leader.persisted() < durable;
-      case Role.Follower follower -> follower.persisted().orElse(-1) < durable;
+      case Role.Follower follower ->
+          follower.persisted().orElse(-1) < durable
+              // after a truncation, the log may be shorter than what was persisted
+              || (follower.stored() < durable && log.matches(durable, term));
       case Role.Candidate c -> false;
     };
   }

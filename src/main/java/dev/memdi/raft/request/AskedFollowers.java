@@ -4,6 +4,7 @@ import dev.memdi.api.Burst;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.codec.BurstContent;
+import dev.memdi.api.codec.BurstDecoder;
 import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.core.log.Member;
 import java.util.HashMap;
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 /** Finds the follower that can answer a burst, since its own node has forwarded it. */
 public final class AskedFollowers {
   private final Map<Long, String> names = new HashMap<>(); // of nodes, by their incarnations
+  private final Map<Long, Long> latest = new HashMap<>(); // the first write of their newest bursts
 
   public void viewChanged(ClusterView view) {
     names.clear();
@@ -21,12 +23,14 @@ public final class AskedFollowers {
         names.put(node.id().incarnation(), node.id().name());
       }
     }
+    latest.keySet().retainAll(names.keySet());
   }
 
   /** Returns null if the leader must answer. */
   public @Nullable NodeId of(Burst burst, RaftCore leader) {
-    String name = names.get(BurstContent.edgeOfPlain(burst));
-    if (name != null && !name.equals(leader.self().name())) {
+    long edge = BurstContent.edgeOfPlain(burst);
+    String name = names.get(edge);
+    if (name != null && !name.equals(leader.self().name()) && isNew(edge, burst)) {
       for (Member member : leader.configuration().members()) {
         if (member.voter() && member.id().name().equals(name)) {
           return member.id();
@@ -34,5 +38,15 @@ public final class AskedFollowers {
       }
     }
     return null;
+  }
+
+  /** The leader answers a repeated burst, since the follower's store may have stalled. */
+  private boolean isNew(long edge, Burst burst) {
+    long first = new BurstDecoder(burst).firstSequence();
+    if (first <= latest.getOrDefault(edge, 0L)) {
+      return false;
+    }
+    latest.put(edge, first);
+    return true;
   }
 }

@@ -8,6 +8,7 @@ import dev.memdi.command.registry.DataCommands;
 import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.core.SafetyRules;
 import dev.memdi.raft.core.log.Entry;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -18,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * their answers, so a linearizable read of their keys must wait. Thread-safe.
  */
 public final class OfferedEntries {
-  public static final OfferedEntries NONE = new OfferedEntries(SafetyRules.RAFT, 0, 0, List.of());
+  public static final OfferedEntries NONE =
+      new OfferedEntries(SafetyRules.RAFT, 0, 0, 0, List.of());
 
   /** Beyond this, it is cheaper to wait than to look for the keys. */
   private static final long MOST_BYTES = 16 << 10;
@@ -28,12 +30,15 @@ public final class OfferedEntries {
   private final SafetyRules rules;
   private final long commit;
   private final long offered;
+  private final long stamp; // of the oldest entry
   private final List<KeyFilter> filters; // empty if the entries are too large
 
-  private OfferedEntries(SafetyRules rules, long commit, long offered, List<KeyFilter> filters) {
+  private OfferedEntries(
+      SafetyRules rules, long commit, long offered, long stamp, List<KeyFilter> filters) {
     this.rules = rules;
     this.commit = commit;
     this.offered = offered;
+    this.stamp = stamp;
     this.filters = filters;
   }
 
@@ -57,7 +62,16 @@ public final class OfferedEntries {
         next.add(new KeyFilter(entry, core.rules()));
       }
     }
-    return new OfferedEntries(core.rules(), core.commit(), core.offered(), next);
+    Entry oldest =
+        next.isEmpty()
+            ? core.log().entriesFrom(core.commit() + 1, 1).getFirst()
+            : next.getFirst().entry;
+    return new OfferedEntries(core.rules(), core.commit(), core.offered(), oldest.stamp(), next);
+  }
+
+  /** The age of the oldest entry, rounded up; zero if there is none. */
+  public Duration age(long shardTime) {
+    return offered > commit ? Duration.ofMillis(shardTime - stamp + 1) : Duration.ZERO;
   }
 
   /** Whether the result of a read may depend on these entries. */
