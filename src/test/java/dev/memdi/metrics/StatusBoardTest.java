@@ -22,6 +22,7 @@ import dev.memdi.durable.LogHealth;
 import dev.memdi.engine.SimEngine;
 import dev.memdi.placement.core.Space;
 import dev.memdi.raft.core.Input;
+import dev.memdi.raft.core.Message;
 import dev.memdi.raft.core.Parameters;
 import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.core.SafetyRules;
@@ -445,6 +446,25 @@ class StatusBoardTest {
 
     board.blank(0);
     assertThat(board.node().memory().used()).isEqualTo(state.footprint());
+  }
+
+  @Test
+  void aReadThatWaitsForAnOfferIsStillByLease() {
+    core = blank(Configuration.of(List.of(Member.voter(SELF_PEER), Member.voter(OTHER_PEER))));
+    step(new Input.BeginTerm(0, false));
+    step(new Input.BecomeLeader(1, List.of(OTHER)));
+    step(new Input.Propose(List.of(BurstEncoder.expire(5)), List.of(OTHER), false));
+    step(new Input.Persisted(2, 1, 1));
+    step(new Input.Read(1)); // before the lease
+    step(new Input.Received(OTHER, new Message.Appended(1, 1, clock.nanos())));
+    step(new Input.Read(2));
+    step(new Input.Received(OTHER, new Message.Appended(1, 2, clock.nanos())));
+
+    for (String by : List.of("lease", "index")) {
+      assertThat(meters.get("memdi.raft.reads").tags("shard", "1", "by", by).counter().count())
+          .as(by)
+          .isEqualTo(1);
+    }
   }
 
   @Test

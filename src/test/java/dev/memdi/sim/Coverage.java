@@ -5,7 +5,9 @@ import dev.memdi.api.codec.LoggedCommand;
 import dev.memdi.raft.core.Effect;
 import dev.memdi.raft.core.Input;
 import dev.memdi.raft.core.Message;
+import dev.memdi.raft.core.Offers;
 import dev.memdi.raft.core.RaftCore;
+import dev.memdi.raft.core.Role;
 import dev.memdi.raft.core.StepResult;
 import java.util.Map;
 import java.util.TreeMap;
@@ -29,13 +31,19 @@ final class Coverage {
         case Effect.Departed departed -> count("leader removed");
         case Effect.Campaign campaign -> count("transfer");
         case Effect.ServeReads serve ->
-            count(input instanceof Input.Read ? "reads under lease" : "reads by read index");
+            count(input instanceof Input.Read ? "reads under lease" : delayedRead(before, serve));
         default -> {}
       }
     }
     if (step.persist().stream()
         .anyMatch(dev.memdi.raft.core.DurableChange.TailRemoved.class::isInstance)) {
       count("log truncated");
+    }
+    if (Offers.isCommitByOffer(before, input, step)) {
+      count("follower commits");
+    }
+    if (input instanceof Input.SendDeferred && !step.now().isEmpty()) {
+      count("entries deferred");
     }
     if (!before.logComplete() && step.next().logComplete()) {
       count("regained");
@@ -53,6 +61,15 @@ final class Coverage {
         && received.message() instanceof Message.Rejected) {
       count("append rejected");
     }
+  }
+
+  private static String delayedRead(RaftCore before, Effect.ServeReads serve) {
+    boolean leased =
+        ((Role.Leader) before.role())
+            .reads().stream()
+                .filter(read -> serve.tokens().contains(read.token()))
+                .allMatch(read -> read.requestedAt() == RaftCore.NEVER);
+    return leased ? "reads wait for an offer" : "reads by read index";
   }
 
   void addAll(Coverage other) {

@@ -5,6 +5,7 @@ import dev.memdi.raft.core.log.Configuration;
 import dev.memdi.raft.core.log.Entry;
 import dev.memdi.raft.core.log.Log;
 import dev.memdi.raft.core.log.Member;
+import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -42,6 +43,12 @@ final class BrokenRules {
     broken.put("isOfThisRun", new CountsAnswersOfAnEarlierRun());
     broken.put("mustForce", new ForgetsItsTerm());
     broken.put("answeredBeforeRecovery", new ComesBackWithoutRegardForLeases());
+    broken.put("offer", new OffersToLearners());
+    broken.put("heldByOfferingLeader", new OffersBeforeItsFsync());
+    broken.put("countsForOffer", new OffersEntriesOfEarlierTerms());
+    broken.put("commitByOffer", new CommitsBeforeItHasStored());
+    broken.put("leaseReadAwaits", new LeaseReadIgnoresOffers());
+    broken.put("indexReadAwaits", new ReadIndexIgnoresOffers());
     return broken;
   }
 
@@ -229,5 +236,62 @@ final class BrokenRules {
     public Log.Base installed(Log.Base snapshot, Configuration before) {
       return new Log.Base(snapshot.index(), snapshot.term(), snapshot.stamp(), before);
     }
+  }
+
+  private record OffersToLearners() implements SafetyRules {
+    @Override
+    public long offer(
+        Configuration configuration,
+        ToLongFunction<NodeId> match,
+        NodeId receiver,
+        long lastIndex) {
+      return SafetyRules.super.offer(
+          configuration,
+          match,
+          configuration.isVoter(receiver) ? receiver : slowestVoter(configuration, match),
+          lastIndex);
+    }
+  }
+
+  private record OffersBeforeItsFsync() implements SafetyRules {
+    @Override
+    public long heldByOfferingLeader(long stored, long lastIndex) {
+      return lastIndex;
+    }
+  }
+
+  private record OffersEntriesOfEarlierTerms() implements SafetyRules {
+    @Override
+    public boolean countsForOffer(long entryTerm, long currentTerm) {
+      return true;
+    }
+  }
+
+  private record CommitsBeforeItHasStored() implements SafetyRules {
+    @Override
+    public long commitByOffer(long offered, long stored, long lastIndex) {
+      return Math.min(offered, lastIndex);
+    }
+  }
+
+  private record LeaseReadIgnoresOffers() implements SafetyRules {
+    @Override
+    public long leaseReadAwaits(long offered) {
+      return 0;
+    }
+  }
+
+  private record ReadIndexIgnoresOffers() implements SafetyRules {
+    @Override
+    public long indexReadAwaits(long offered) {
+      return 0;
+    }
+  }
+
+  private static NodeId slowestVoter(Configuration configuration, ToLongFunction<NodeId> match) {
+    return configuration.voters().stream()
+        .map(Member::id)
+        .min(Comparator.comparingLong(match))
+        .orElseThrow();
   }
 }

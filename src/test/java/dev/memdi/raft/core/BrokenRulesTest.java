@@ -17,17 +17,20 @@ class BrokenRulesTest {
   private static final int SEEDS = 60_000;
 
   /**
-   * Rules of what only the actors do: DeliberateBugsTest, its scripted runs and
-   * WithoutDataSimulationTest break them.
+   * Rules of what only the actors do: DeliberateBugsTest, its scripted runs, FollowerAnswersTest
+   * and WithoutDataSimulationTest break them.
    */
   private static final List<String> OF_ACTORS =
       List.of(
+          "changedBy",
           "isMeantFor",
           "kept",
           "knowsMembershipOf",
           "mayHoldReplica",
+          "mayReadBesideOffers",
           "mayReadDirectly",
-          "mayRollBackBootstrap");
+          "mayRollBackBootstrap",
+          "scansAwaitOffers");
 
   /** Each row has a rule, the check that must miss it, and the seed to try if no trace does. */
   private static final String CAUGHT =
@@ -35,12 +38,16 @@ class BrokenRulesTest {
       acknowledgedAtOnce | NoVoteWithSuspectLog | 0
       answeredBeforeRecovery | LeasesNeverOverlap | 0
       catchUpIndex | NoVoteWithSuspectLog | 2156
+      commitByOffer | OfferedCommitsAreHeld | 0
       contradicts | is told to replace committed index | 1
+      countsForOffer | LeaderCompleteness | 0
       followerCommit | Committed | 0
       heldByLeader | LeaderCompleteness | 907
       heldByMajority | CommittedEntriesAreHeld | 0
+      heldByOfferingLeader | OfferedCommitsAreHeld | 0
       holdsLease | LeasesNeverOverlap | 0
       inForce | CommittedEntriesAreHeld | 11
+      indexReadAwaits | ReadsSeeWhatWasCommitted | 0
       installed | ConfigurationsAgree | 88
       isConfirmed | ReadsSeeWhatWasCommitted | 0
       isElected | both lead term | 12
@@ -48,6 +55,7 @@ class BrokenRulesTest {
       isStale | CommittedNeverLost | 0
       isSuperseded | NoProgress | 0
       isUpToDate | LeaderCompleteness | 0
+      leaseReadAwaits | ReadsSeeWhatWasCommitted | 0
       logComplete | NoVoteWithSuspectLog | 69
       mayChangeMembers | LeaderCompleteness | 338
       mayCommitByCounting | LeaderCompleteness | 0
@@ -56,6 +64,7 @@ class BrokenRulesTest {
       mustForce | NoVoteWithSuspectLog | 27
       mustPersist | FoldingGivesTheDurableState | 0
       mustWait | NoVoteWithSuspectLog | 0
+      offer | OfferedCommitsAreHeld | 0
       refusesVotes | LeasesNeverOverlap | 0
       """;
 

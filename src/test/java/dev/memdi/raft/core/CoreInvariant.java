@@ -25,6 +25,7 @@ interface CoreInvariant {
         new Invariants.ConfigurationsAgree(),
         new Invariants.LeasesNeverOverlap(hosts),
         new CommittedEntriesAreHeld(hosts),
+        new OfferedCommitsAreHeld(hosts),
         new NoVoteWithSuspectLog(),
         new Invariants.ReadsSeeWhatWasCommitted(committed));
   }

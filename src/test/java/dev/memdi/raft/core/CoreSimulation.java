@@ -108,6 +108,9 @@ final class CoreSimulation implements Host.World {
   }
 
   private Parameters parameters() {
+    if (!isOnDisk()) {
+      return Given.inMemory(PARAMETERS);
+    }
     return acceptLoss ? Given.acceptingLoss(PARAMETERS) : PARAMETERS;
   }
 

@@ -127,6 +127,9 @@ record CoreTrace(Path file, List<String> lines) {
         case "sync" -> host.sync();
         case "heartbeat" -> host.tell(new Input.Heartbeat());
         case "write" -> host.tell(new Input.Propose(Given.commands(rest).bursts()));
+        case "forwarded" ->
+            host.tell(
+                new Input.Propose(Given.commands(rest[1]).bursts(), Subject.ids(rest[0]), false));
         case "read" -> host.tell(new Input.Read(++tokens));
         case "compact" -> host.tell(new Input.Compact(Long.parseLong(rest[0])));
         case "capture" -> host.captured(Integer.parseInt(rest[0]));

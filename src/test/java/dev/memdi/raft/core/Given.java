@@ -35,6 +35,14 @@ public final class Given {
   }
 
   static Parameters acceptingLoss(Parameters p) {
+    return copy(p, true, p.inMemory());
+  }
+
+  static Parameters inMemory(Parameters p) {
+    return copy(p, p.acceptLoss(), true);
+  }
+
+  private static Parameters copy(Parameters p, boolean acceptLoss, boolean inMemory) {
     return new Parameters(
         p.leaseNanos(),
         p.drift(),
@@ -45,8 +53,8 @@ public final class Given {
         p.windowBytes(),
         p.snapshotWindow(),
         p.caughtUpIndices(),
-        true,
-        false);
+        acceptLoss,
+        inMemory);
   }
 
   static Peer peer(String text) {

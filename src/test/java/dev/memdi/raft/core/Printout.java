@@ -162,12 +162,13 @@ final class Printout {
   private static String message(Message message) {
     return switch (message) {
       case Message.Append append ->
-          "%safter %d/%d, commit %d"
+          "%safter %d/%d, commit %d%s"
               .formatted(
                   append.entries().isEmpty() ? "" : entries(append.entries()) + " ",
                   append.previousIndex(),
                   append.previousTerm(),
-                  append.commit());
+                  append.commit(),
+                  append.offer() == 0 ? "" : ", offers " + append.offer());
       case Message.SnapshotChunk chunk ->
           "chunk %d of %d of the snapshot at %d"
               .formatted(chunk.chunk() + 1, chunk.chunks(), chunk.base().index());

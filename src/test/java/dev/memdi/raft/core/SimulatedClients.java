@@ -1,6 +1,7 @@
 package dev.memdi.raft.core;
 
 import dev.memdi.api.Burst;
+import dev.memdi.api.NodeId;
 import dev.memdi.raft.core.log.Member;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,7 +40,17 @@ final class SimulatedClients {
       for (int i = 0; i <= random.nextInt(3); i++) {
         bursts.add(Given.burst(1 + random.nextInt(3), "write %d".formatted(writes++)));
       }
-      leader.tell(new Input.Propose(bursts));
+      // any host may be asked: also a learner, the leader itself, or no member at all
+      List<NodeId> asked =
+          world.hosts.values().stream()
+              .filter(_ -> random.nextInt(3) == 0)
+              .map(host -> host.id)
+              .toList();
+      boolean defers = random.nextBoolean();
+      leader.tell(new Input.Propose(bursts, asked, defers));
+      if (defers) {
+        world.after(1 + random.nextInt(10), leader, host -> host.tell(new Input.SendDeferred()));
+      }
     }
     if (random.nextInt(2) > 0) {
       leader.tell(new Input.Read(world.nextToken()));

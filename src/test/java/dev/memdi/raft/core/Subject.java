@@ -120,7 +120,7 @@ public final class Subject {
   }
 
   /** A leader of these and itself in whose term something is committed. */
-  static Subject leader(String... others) {
+  public static Subject leader(String... others) {
     String[] all = Stream.concat(Stream.of("a"), Stream.of(others)).toArray(String[]::new);
     Subject subject = blank("a", Given.voters(all)).elected(others);
     for (String other : others) {
@@ -129,7 +129,7 @@ public final class Subject {
     return subject;
   }
 
-  static List<NodeId> ids(String... texts) {
+  public static List<NodeId> ids(String... texts) {
     return Arrays.stream(texts).map(Given::id).toList();
   }
 
@@ -144,7 +144,7 @@ public final class Subject {
   }
 
   /** Everything in the own log is durable. */
-  Subject persisted() {
+  public Subject persisted() {
     tell(new Input.Persisted(core.log().lastIndex(), core.log().lastTerm(), core.term()));
     return this;
   }
@@ -158,7 +158,7 @@ public final class Subject {
     return acknowledged(from, core.log().lastIndex());
   }
 
-  StepResult acknowledged(String from, long match) {
+  public StepResult acknowledged(String from, long match) {
     return hear(from, new Message.Appended(core.term(), match, now));
   }
 

@@ -54,8 +54,16 @@ final class WireArbitraries {
         Combinators.combine(count, count, number, configurations()).as(Log.Base::new);
     return Arbitraries.oneOf(
         Combinators.combine(
-                count, count, count, entries().list().ofMaxSize(4), count, number, number)
+                count,
+                count,
+                count,
+                entries().list().ofMaxSize(4),
+                count,
+                number,
+                number,
+                Arbitraries.oneOf(Arbitraries.just(0L), count))
             .as(Message.Append::new),
+        Combinators.combine(count, count).as(Message.Offer::new),
         Combinators.combine(count, count, number).as(Message.Appended::new),
         Combinators.combine(count, count, count, count, number).as(Message.Rejected::new),
         Combinators.combine(count, base, chunk, chunk, ApiArbitraries.bytes(), number, number)

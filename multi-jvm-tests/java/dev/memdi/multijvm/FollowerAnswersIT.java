@@ -1,0 +1,81 @@
+package dev.memdi.multijvm;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.memdi.Ports;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import redis.clients.jedis.Jedis;
+import redis.clients.jedis.Protocol;
+
+/**
+ * Clients write through the followers, and read at the leader as soon as they have their answers.
+ * The proxies between the nodes let such a read overtake the follower's acknowledgement.
+ */
+@Tag("long")
+class FollowerAnswersIT {
+  private static final int ROUNDS = 300;
+  private static final String KEYSPACES =
+      "[{name=default},{name=async,shards=1,durability=async},{name=memory,shards=1,durability=memory}]";
+  private static final Map<Node, Integer> PORTS = new HashMap<>();
+
+  @RegisterExtension
+  static final RealCluster CLUSTER =
+      RealCluster.through(new CuttableWiring(), 1)
+          .on(new PlainDisks())
+          .with("memdi.keyspaces", KEYSPACES)
+          .preparing(FollowerAnswersIT::prepare);
+
+  private static void prepare(Node node) {
+    PORTS.put(node, Ports.free());
+    node.set("memdi.node.resp.enabled", "on");
+    node.set("memdi.node.resp.port", PORTS.get(node));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"default, 0", "async, 1", "memory, 2"})
+  void aReadAtTheLeaderSeesWhatAFollowerHasAnswered(String keyspace, int shard) throws Exception {
+    Node leader = CLUSTER.awaitLeader(shard, CLUSTER.nodes());
+    try (ExecutorService threads = Executors.newCachedThreadPool()) {
+      List<Future<?>> clients = new ArrayList<>();
+      for (Node follower : CLUSTER.without(leader)) {
+        clients.add(threads.submit(() -> race(follower, leader, keyspace)));
+      }
+      for (Future<?> client : clients) {
+        client.get();
+      }
+    }
+  }
+
+  private static void race(Node follower, Node leader, String keyspace) {
+    String key = follower.name() + ":key";
+    String renamed = follower.name() + ":renamed";
+    try (Jedis writer = connect(follower, keyspace);
+        Jedis reader = connect(leader, keyspace)) {
+      for (int round = 0; round < ROUNDS; round++) {
+        String value = Integer.toString(round);
+        writer.set(key, value);
+        assertThat(reader.get(key)).isEqualTo(value);
+        writer.rename(key, renamed);
+        assertThat(reader.get(renamed)).isEqualTo(value);
+        writer.del(renamed);
+        assertThat(reader.keys(follower.name() + ":*")).isEmpty();
+      }
+    }
+  }
+
+  private static Jedis connect(Node node, String keyspace) {
+    Jedis redis = new Jedis("127.0.0.1", PORTS.get(node), 30_000);
+    redis.sendCommand(Protocol.Command.CLIENT, "KEYSPACE", keyspace);
+    return redis;
+  }
+}

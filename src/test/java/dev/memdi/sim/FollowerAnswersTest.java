@@ -1,0 +1,228 @@
+package dev.memdi.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.memdi.api.Ack;
+import dev.memdi.api.Assurance;
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Consistency;
+import dev.memdi.api.Durability;
+import dev.memdi.api.Key;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Request;
+import dev.memdi.api.Result;
+import dev.memdi.command.registry.DataCommands;
+import dev.memdi.raft.core.RaftCore;
+import dev.memdi.raft.core.SafetyRules;
+import dev.memdi.sim.engine.RunTrace;
+import dev.memdi.sim.engine.SimNode;
+import dev.memdi.sim.engine.World;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/**
+ * A follower answers a write while no acknowledgement reaches the leader. Then a client reads at
+ * the leader. Each kind of read also runs with its bug.
+ */
+class FollowerAnswersTest {
+  private static final Scenario SCENARIO = Scenario.threeNodes().ofOneShard().withoutClients();
+  private static final Key OLD = Key.utf8("old");
+  private static final Key NEW = Key.utf8("new");
+  private static final Operation SET = Operation.Set.of(NEW, Bytes.utf8("v"));
+  private static final Operation GET = new Operation.Get(NEW);
+
+  @ParameterizedTest
+  @EnumSource(Durability.class)
+  void onlyReadsOfTheWrittenKeyWaitForTheAcknowledgement(Durability durability) {
+    try (QuietRun run = new QuietRun(SCENARIO.with(durability))) {
+      run.writeUnacknowledged(SET);
+      var read = run.ask(run.leader, GET);
+      run.world.run(Duration.ofMillis(5)); // reads that arrive together wait together
+      assertThat(run.result(run.ask(run.leader, new Operation.Get(OLD))))
+          .isInstanceOf(Result.Found.class);
+      assertThat(read).isNotDone();
+      run.world.network().heal();
+      assertThat(run.result(read)).isInstanceOf(Result.Found.class);
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(Durability.class)
+  void theWriteSurvivesTheLeader(Durability durability) {
+    try (QuietRun run = new QuietRun(SCENARIO.with(durability))) {
+      run.world.network().cut(run.leader, run.third);
+      run.writeUnacknowledged(SET);
+      run.leader.kill();
+      assertThat(run.result(run.ask(run.third, GET))).isInstanceOf(Result.Found.class);
+    }
+  }
+
+  @Test
+  void aDirectReadSeesTheWrite() {
+    isMissedOnlyWith(
+        SET,
+        GET,
+        new SafetyRules() {
+          @Override
+          public boolean mayReadBesideOffers(boolean conflicts) {
+            return true;
+          }
+        });
+  }
+
+  @Test
+  void aLeaseReadSeesTheWrite() {
+    isMissedOnlyWith(
+        SET,
+        GET,
+        new SafetyRules() {
+          @Override
+          public long leaseReadAwaits(long offered) {
+            return 0;
+          }
+        });
+  }
+
+  @Test
+  void aScanSeesTheWrite() {
+    isMissedOnlyWith(
+        SET,
+        new Operation.Scan(Bytes.EMPTY, Optional.empty(), 9),
+        new SafetyRules() {
+          @Override
+          public boolean scansAwaitOffers() {
+            return false;
+          }
+        });
+  }
+
+  @Test
+  void aReadSeesTheTargetOfARename() {
+    isMissedOnlyWith(
+        DataCommands.operation(List.of(Bytes.utf8("RENAME"), OLD.bytes(), NEW.bytes()), 0, 0, 0),
+        GET,
+        new SafetyRules() {
+          @Override
+          public List<Key> changedBy(Operation.Write write) {
+            return write.keys().subList(0, 1);
+          }
+        });
+  }
+
+  @Test
+  void aLocalReadAtTheLeaderReportsThatItMayMissTheWrite() {
+    try (QuietRun run = new QuietRun(SCENARIO)) {
+      run.writeUnacknowledged(SET);
+      run.world.run(Duration.ofMillis(30));
+      Outcome.Done read = run.done(run.ask(run.leader, GET, Consistency.LOCAL));
+      assertThat(read.result()).isInstanceOf(Result.Missing.class);
+      assertThat(((Assurance.Stale) read.assurance()).staleness().toMillis()).isBetween(30L, 60L);
+    }
+  }
+
+  @Test
+  void theLeaderAnswersIfTheFollowersStoreStalls() {
+    try (QuietRun run = new QuietRun(SCENARIO.lagging().with(Scenario.Tables.IN_ENGINE))) {
+      run.world.network().cut(run.leader, run.third);
+      run.cluster.engines().slow(run.follower, "store", Duration.ofHours(1));
+      assertThat(run.result(run.ask(run.follower, SET))).isInstanceOf(Result.Written.class);
+    }
+  }
+
+  private static void isMissedOnlyWith(Operation write, Operation read, SafetyRules broken) {
+    assertThat(sees(write, read, Bug.NONE)).as("without a bug").isTrue();
+    assertThat(sees(write, read, Bug.of("ignores an offer", broken))).as("with its bug").isFalse();
+  }
+
+  private static boolean sees(Operation write, Operation read, Bug bug) {
+    try (QuietRun run = new QuietRun(SCENARIO.with(bug))) {
+      Result before = run.result(run.ask(run.leader, read)); // this also publishes the table
+      run.writeUnacknowledged(write);
+      var after = run.ask(run.leader, read);
+      run.world.run(Duration.ofMillis(5));
+      run.world.network().heal();
+      return !run.result(after).equals(before);
+    }
+  }
+
+  /** Three nodes without faults, whose leader has a lease and the key {@link #OLD}. */
+  private static final class QuietRun implements AutoCloseable {
+    final World world = new World(1, RunTrace.ofHash());
+    final Watchers watchers;
+    final Cluster cluster;
+    final SimNode leader;
+    final SimNode follower;
+    final SimNode third;
+
+    QuietRun(Scenario scenario) {
+      watchers = new Watchers(world, new Coverage(), scenario.bug().lossRules());
+      cluster = new Cluster(world, scenario, watchers);
+      cluster.remind();
+      await(() -> cluster.isWhole(3));
+      world.run(Duration.ofSeconds(6)); // all nodes have the view, and the leader stays
+      leader = cluster.leaderOf(0).orElseThrow();
+      List<SimNode> others = new ArrayList<>(world.nodes());
+      others.remove(leader);
+      follower = others.getFirst();
+      third = others.getLast();
+      result(ask(leader, Operation.Set.of(OLD, Bytes.utf8("v"))));
+    }
+
+    /** Writes through the follower. The leader hears nothing after it has appended the write. */
+    void writeUnacknowledged(Operation write) {
+      long before = leading().log().lastIndex();
+      var answer = ask(follower, write);
+      await(() -> leading().log().lastIndex() > before);
+      world.network().deafen(leader);
+      result(answer);
+      assertThat(leading().commit()).as("the leader's commit index").isEqualTo(before);
+    }
+
+    private RaftCore leading() {
+      for (var replica : watchers.of(0)) {
+        if (replica.core().isLeader()) {
+          return replica.core();
+        }
+      }
+      throw new AssertionError("there is no leader");
+    }
+
+    CompletableFuture<Outcome> ask(SimNode node, Operation operation) {
+      return ask(node, operation, Consistency.LINEARIZABLE);
+    }
+
+    CompletableFuture<Outcome> ask(SimNode node, Operation operation, Consistency consistency) {
+      CompletableFuture<Outcome> outcome = new CompletableFuture<>();
+      var request = new Request(operation, Ack.QUORUM, consistency, Duration.ofSeconds(10));
+      cluster.life(node).orElseThrow().routers().byDefault().submit(request, outcome::complete);
+      return outcome;
+    }
+
+    Result result(CompletableFuture<Outcome> outcome) {
+      return done(outcome).result();
+    }
+
+    Outcome.Done done(CompletableFuture<Outcome> outcome) {
+      await(outcome::isDone);
+      assertThat(outcome.resultNow()).isInstanceOf(Outcome.Done.class);
+      return (Outcome.Done) outcome.resultNow();
+    }
+
+    private void await(BooleanSupplier condition) {
+      assertThat(world.runUntil(condition, Duration.ofSeconds(30))).isTrue();
+    }
+
+    @Override
+    public void close() {
+      world.close();
+    }
+  }
+}
