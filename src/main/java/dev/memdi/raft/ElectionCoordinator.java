@@ -2,9 +2,9 @@ package dev.memdi.raft;
 
 import dev.memdi.api.NodeId;
 import dev.memdi.cluster.admission.AdmissionStatus;
-import dev.memdi.raft.core.Campaign;
-import dev.memdi.raft.core.ElectionBackoff;
 import dev.memdi.raft.core.VoteRequest;
+import dev.memdi.raft.core.campaign.Campaign;
+import dev.memdi.raft.core.campaign.ElectionBackoff;
 import dev.memdi.raft.core.log.Configuration;
 import dev.memdi.raft.core.log.Member;
 import dev.memdi.raft.core.log.Peer;

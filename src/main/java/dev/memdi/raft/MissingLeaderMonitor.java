@@ -2,7 +2,7 @@ package dev.memdi.raft;
 
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.NodeId;
-import dev.memdi.raft.core.LeaderWait;
+import dev.memdi.raft.core.campaign.LeaderWait;
 import dev.memdi.raft.core.log.Configuration;
 import dev.memdi.raft.environment.ReplicaEnvironment;
 import java.time.Duration;

@@ -27,7 +27,7 @@ public final class Given {
   }
 
   /** {@code a} is the first incarnation of a, {@code a2} its second. */
-  static NodeId id(String text) {
+  public static NodeId id(String text) {
     char last = text.charAt(text.length() - 1);
     return Character.isDigit(last)
         ? new NodeId(text.substring(0, text.length() - 1), last - '0')

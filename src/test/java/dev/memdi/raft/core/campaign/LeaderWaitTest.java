@@ -1,4 +1,4 @@
-package dev.memdi.raft.core;
+package dev.memdi.raft.core.campaign;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,7 +1,9 @@
-package dev.memdi.raft.core;
+package dev.memdi.raft.core.campaign;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.raft.core.Given;
+import dev.memdi.raft.core.VoteRequest;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

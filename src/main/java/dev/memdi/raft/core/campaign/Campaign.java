@@ -1,6 +1,8 @@
-package dev.memdi.raft.core;
+package dev.memdi.raft.core.campaign;
 
 import dev.memdi.api.NodeId;
+import dev.memdi.raft.core.Parameters;
+import dev.memdi.raft.core.VoteRequest;
 import dev.memdi.raft.core.log.Configuration;
 import java.util.ArrayList;
 import java.util.List;

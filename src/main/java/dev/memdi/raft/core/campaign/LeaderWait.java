@@ -1,6 +1,7 @@
-package dev.memdi.raft.core;
+package dev.memdi.raft.core.campaign;
 
 import dev.memdi.api.NodeId;
+import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.core.log.Configuration;
 import dev.memdi.raft.core.log.Member;
 import java.util.Collections;
