@@ -54,7 +54,13 @@ final class LoneReplicator {
         .eventStream()
         .subscribe(Adapter.toClassic(all.getRef()), DeadLetter.class);
     ReplicaEnvironment environment =
-        Stage.environment(kit.system(), new Stage.HandClock(), 1, raft, listener, Optional.empty());
+        Stage.environment(
+            kit.system(),
+            new Stage.HandClock(),
+            1,
+            raft,
+            listener,
+            withLog ? Optional.of(MemoryLog.PLUGINS) : Optional.empty());
     memory = environment.memory();
     caches = environment.caches();
     ref = kit.spawn(Replicator.create(environment, 0, "log", new ReplicaRefs(kit.system(), 0)));

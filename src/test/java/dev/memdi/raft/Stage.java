@@ -85,7 +85,7 @@ public final class Stage {
         raft.electionRetry(),
         raft.clockDrift(),
         raft.leaseReads(),
-        true,
+        raft.deferFor(),
         raft.batchBytes(),
         raft.windowBytes(),
         bytes,

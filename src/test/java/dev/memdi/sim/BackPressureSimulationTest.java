@@ -225,7 +225,7 @@ class BackPressureSimulationTest {
   private void pauseStoreOfFollower() {
     follower.pause();
     appendToAll();
-    cluster.engines().slow(follower, "flushes", FOR_EVER);
+    cluster.engines().slow(follower, "flushes", SimEngines.STALLED);
     follower.resume();
     world.run(Duration.ofSeconds(1));
     assertThat(applied.get(follower.name())).isLessThan(applied.get(leader.name()));

@@ -132,7 +132,7 @@ class FollowerAnswersTest {
   void theLeaderAnswersIfTheFollowersStoreStalls() {
     try (QuietRun run = new QuietRun(SCENARIO.lagging().with(Scenario.Tables.IN_ENGINE))) {
       run.world.network().cut(run.leader, run.third);
-      run.cluster.engines().slow(run.follower, "store", Duration.ofHours(1));
+      run.cluster.engines().slow(run.follower, "store", SimEngines.STALLED);
       assertThat(run.result(run.ask(run.follower, SET))).isInstanceOf(Result.Written.class);
     }
   }

@@ -23,6 +23,9 @@ import java.util.SplittableRandom;
  * keyspaces use it, except the catalog and the configured ones without a log.
  */
 final class SimEngines {
+  /** The one delay that is not random: no message is served within a test. */
+  static final Duration STALLED = Duration.ofDays(7);
+
   private static final Path DATA = Path.of("/data");
 
   /**
@@ -171,6 +174,9 @@ final class SimEngines {
     for (String kind : List.of("store", "flushes", "transfers")) {
       if (actor.startsWith(kind + "-")) {
         Duration most = delays.getOrDefault(machine, Map.of()).getOrDefault(kind, USUAL_DELAY);
+        if (most.equals(STALLED)) {
+          return most.toNanos();
+        }
         return random.nextBoolean() ? 0 : random.nextLong(most.toNanos() + 1);
       }
     }

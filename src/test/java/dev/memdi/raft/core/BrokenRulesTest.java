@@ -37,34 +37,34 @@ class BrokenRulesTest {
       """
       acknowledgedAtOnce | NoVoteWithSuspectLog | 0
       answeredBeforeRecovery | LeasesNeverOverlap | 0
-      catchUpIndex | NoVoteWithSuspectLog | 2156
+      catchUpIndex | NoVoteWithSuspectLog | 241
       commitByOffer | OfferedCommitsAreHeld | 0
       contradicts | is told to replace committed index | 1
       countsForOffer | LeaderCompleteness | 0
       followerCommit | Committed | 0
-      heldByLeader | LeaderCompleteness | 907
+      heldByLeader | LeaderCompleteness | 0
       heldByMajority | CommittedEntriesAreHeld | 0
       heldByOfferingLeader | OfferedCommitsAreHeld | 0
       holdsLease | LeasesNeverOverlap | 0
-      inForce | CommittedEntriesAreHeld | 11
+      inForce | CommittedEntriesAreHeld | 16
       indexReadAwaits | ReadsSeeWhatWasCommitted | 0
-      installed | ConfigurationsAgree | 88
+      installed | ConfigurationsAgree | 39
       isConfirmed | ReadsSeeWhatWasCommitted | 0
       isElected | both lead term | 12
-      isOfThisRun | CommittedEntriesAreHeld | 5524
+      isOfThisRun | CommittedEntriesAreHeld | 1988
       isStale | CommittedNeverLost | 0
       isSuperseded | NoProgress | 0
       isUpToDate | LeaderCompleteness | 0
       leaseReadAwaits | ReadsSeeWhatWasCommitted | 0
-      logComplete | NoVoteWithSuspectLog | 69
-      mayChangeMembers | LeaderCompleteness | 338
+      logComplete | NoVoteWithSuspectLog | 161
+      mayChangeMembers | LeaderCompleteness | 919
       mayCommitByCounting | LeaderCompleteness | 0
       mayServeReads | ReadsSeeWhatWasCommitted | 0
       mayVoteFor | VotesOncePerTerm | 4
-      mustForce | NoVoteWithSuspectLog | 27
+      mustForce | NoVoteWithSuspectLog | 147
       mustPersist | FoldingGivesTheDurableState | 0
       mustWait | NoVoteWithSuspectLog | 0
-      offer | OfferedCommitsAreHeld | 0
+      offer | OfferedCommitsAreHeld | 17
       refusesVotes | LeasesNeverOverlap | 0
       """;
 
