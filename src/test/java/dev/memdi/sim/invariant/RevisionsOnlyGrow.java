@@ -7,6 +7,7 @@ import dev.memdi.api.codec.BurstDecoder;
 import dev.memdi.api.codec.LoggedCommand;
 import dev.memdi.raft.core.DurableChange;
 import dev.memdi.raft.core.Input;
+import dev.memdi.raft.core.Offers;
 import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.core.Role;
 import dev.memdi.raft.core.StepResult;
@@ -47,7 +48,8 @@ public final class RevisionsOnlyGrow implements Invariant {
   @Override
   public void stepped(int shard, RaftCore before, Input input, StepResult step, Replicas replicas) {
     RaftCore core = step.next();
-    if (!(core.role() instanceof Role.Leader leader) || shard >= Keyspaces.MOST_SHARDS) {
+    if (shard >= Keyspaces.MOST_SHARDS
+        || !(core.isLeader() || Offers.isCommitByOffer(before, input, step))) {
       return;
     }
     Term term = new Term(life, core.term());
@@ -55,6 +57,7 @@ public final class RevisionsOnlyGrow implements Invariant {
       // Before its first commit, a successor knows nothing of this term; only clocks keep them
       // apart.
       if (change instanceof DurableChange.EntriesAppended appended
+          && core.role() instanceof Role.Leader leader
           && core.commit() >= leader.firstIndex()) {
         appended.entries().forEach(entry -> writes(entry, (key, at) -> promise(key, at, term)));
       }
