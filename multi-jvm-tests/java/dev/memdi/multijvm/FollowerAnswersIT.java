@@ -10,7 +10,9 @@ import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -52,6 +54,37 @@ class FollowerAnswersIT {
       }
       for (Future<?> client : clients) {
         client.get();
+      }
+    }
+  }
+
+  @Test
+  void waitEndsAlthoughAVoterAlwaysLags() throws Exception {
+    Node leader = CLUSTER.awaitLeader(2, CLUSTER.nodes());
+    AtomicBoolean busy = new AtomicBoolean(true);
+    try (ExecutorService threads = Executors.newCachedThreadPool()) {
+      List<Future<?>> writers = new ArrayList<>();
+      for (int i = 0; i < 8; i++) {
+        writers.add(threads.submit(() -> writeWhile(busy, leader)));
+      }
+      try (Jedis redis = connect(leader, "memory")) {
+        for (int round = 0; round < 10; round++) {
+          redis.set("awaited", "v");
+          assertThat(redis.waitReplicas(2, 10_000)).isEqualTo(2);
+        }
+      } finally {
+        busy.set(false);
+      }
+      for (Future<?> writer : writers) {
+        writer.get();
+      }
+    }
+  }
+
+  private static void writeWhile(AtomicBoolean busy, Node node) {
+    try (Jedis redis = connect(node, "memory")) {
+      while (busy.get()) {
+        redis.set("load", "v");
       }
     }
   }

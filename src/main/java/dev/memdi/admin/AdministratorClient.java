@@ -56,6 +56,11 @@ public final class AdministratorClient implements CommandExecutor {
   }
 
   @Override
+  public CompletionStage<List<Status.Node>> nodes() {
+    return queryStates((_, report) -> report.nodes());
+  }
+
+  @Override
   public CompletionStage<Boolean> isServing(Keyspace keyspace) {
     return queryStates((_, report) -> report.isServing(keyspace));
   }

@@ -75,6 +75,10 @@ final class ClusterReport {
     return Collections.unmodifiableSortedMap(findings);
   }
 
+  List<Status.Node> nodes() {
+    return List.copyOf(reports.values());
+  }
+
   /** The numbers of all shards. */
   List<Integer> shards() {
     return shards;

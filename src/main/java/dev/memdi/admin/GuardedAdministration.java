@@ -150,6 +150,11 @@ public final class GuardedAdministration implements CommandExecutor {
   }
 
   @Override
+  public CompletionStage<List<Status.Node>> nodes() {
+    return guarded(Verb.STATUS, "see-cluster", "", administration::nodes);
+  }
+
+  @Override
   public CompletionStage<Boolean> isServing(Keyspace keyspace) {
     return guarded(Verb.STATUS, "see-cluster", "", () -> administration.isServing(keyspace));
   }

@@ -35,6 +35,11 @@ public interface Administration {
 
   CompletionStage<Status.Cluster> cluster();
 
+  /** The status of each node that answers in time. */
+  default CompletionStage<List<Status.Node>> nodes() {
+    return node().thenApply(List::of);
+  }
+
   /**
    * Whether the cluster is well. A node that does not report in time counts as missing.
    *

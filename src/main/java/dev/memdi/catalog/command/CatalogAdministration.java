@@ -335,6 +335,11 @@ public final class CatalogAdministration implements CommandExecutor {
   }
 
   @Override
+  public CompletionStage<List<Status.Node>> nodes() {
+    return administration.nodes();
+  }
+
+  @Override
   public CompletionStage<Boolean> isServing(Keyspace keyspace) {
     return administration.isServing(keyspace);
   }

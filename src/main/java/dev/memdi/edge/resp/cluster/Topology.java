@@ -1,6 +1,5 @@
 package dev.memdi.edge.resp.cluster;
 
-import dev.memdi.api.Ack;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.Copies;
 import dev.memdi.api.Keyspace;
@@ -12,11 +11,9 @@ import dev.memdi.routing.QuorumRead;
 import dev.memdi.routing.Router;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 
 /**
  * The leaders and replicas of the shards. Every signed-in client may read them, since clients of
@@ -81,42 +78,8 @@ public final class Topology {
     read.start(administration, router, whenDone);
   }
 
-  /**
-   * The number of up-to-date replicas besides the leader, in the shard that has the fewest, for
-   * writes that waited for {@code ack}.
-   *
-   * @param best for each shard, the highest number of earlier calls for the same writes; this call
-   *     updates it. Busy shards are hardly ever without lag at the same time
-   */
-  public CompletionStage<Long> upToDateReplicas(Keyspace keyspace, Ack ack, long[] best) {
-    return administration
-        .cluster()
-        .thenApply(cluster -> upToDateReplicas(cluster, keyspace, ack, best));
-  }
-
-  static long upToDateReplicas(Status.Cluster cluster, Keyspace keyspace, Ack ack, long[] best) {
-    Set<String> answering =
-        cluster.nodes().stream()
-            .filter(Status.Member::reachable)
-            .map(member -> member.id().name())
-            .collect(Collectors.toSet());
-    long least = Long.MAX_VALUE;
-    for (int number = keyspace.first(); number < keyspace.end(); number++) {
-      Status.Shard shard = cluster.shard(number);
-      long voters = shard.replicas().stream().filter(Status.Peer::voter).count();
-      // a majority has every acknowledged write, and a replica without lag has all writes
-      long answered = ack == Ack.LEADER ? 0 : voters / 2;
-      long caughtUp =
-          shard.replicas().stream()
-              .filter(peer -> answering.contains(peer.node().name()))
-              .filter(peer -> peer.lag().filter(lag -> lag == 0).isPresent())
-              .filter(
-                  peer -> shard.leader().filter(l -> l.name().equals(peer.node().name())).isEmpty())
-              .count();
-      int at = number - keyspace.first();
-      best[at] = Math.max(best[at], Math.max(answered, caughtUp));
-      least = Math.min(least, best[at]);
-    }
-    return least;
+  /** Asks all nodes for their replicas, and returns the new count. */
+  public CompletionStage<Long> update(FollowerCount count) {
+    return administration.nodes().thenApply(count::update);
   }
 }

@@ -5,8 +5,8 @@ import static dev.memdi.edge.resp.command.CommandRow.plain;
 import dev.memdi.api.Ack;
 import dev.memdi.api.Durability;
 import dev.memdi.command.CommandException;
-import dev.memdi.edge.resp.client.Client;
 import dev.memdi.edge.resp.client.ClientStats;
+import dev.memdi.edge.resp.cluster.FollowerCount;
 import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.dispatch.Call;
 import dev.memdi.edge.resp.plan.Errors;
@@ -21,7 +21,7 @@ import java.util.function.LongPredicate;
 
 /**
  * {@code WAIT} and {@code WAITAOF}: the number of replicas with the writes of a connection, as the
- * leaders report it.
+ * nodes report it.
  */
 public final class WaitCommands {
   private static final long POLL_MILLIS = 20;
@@ -36,7 +36,7 @@ public final class WaitCommands {
 
   private static Plan replicas(Call call) {
     long wanted = call.integer(1);
-    return waiting(call, 2, held -> held >= wanted, Reply::integer);
+    return waiting(call, 2, /* onDisk= */ false, held -> held >= wanted, Reply::integer);
   }
 
   private static Plan disks(Call call) {
@@ -54,13 +54,14 @@ public final class WaitCommands {
     return waiting(
         call,
         3,
+        onDisk,
         held -> !onDisk || held >= wanted,
         held ->
             Reply.array(List.of(Reply.integer(here ? 1 : 0), Reply.integer(onDisk ? held : 0))));
   }
 
   private static Plan waiting(
-      Call call, int timeoutAt, LongPredicate enough, LongFunction<Reply> answer) {
+      Call call, int timeoutAt, boolean onDisk, LongPredicate enough, LongFunction<Reply> answer) {
     long timeout = call.integer(timeoutAt);
     if (timeout < 0) {
       throw new CommandException("ERR timeout is negative");
@@ -73,7 +74,7 @@ public final class WaitCommands {
       call.client().stats().set(ClientStats.ClientFlag.WAITS, true);
       poll(
           call,
-          new long[call.client().router().keyspace().shards()],
+          new FollowerCount(call.client().router().keyspace(), call.client().ack(), onDisk),
           held -> enough.test(held) || call.backend().clock().nanos() - begin >= patience,
           answer,
           reply -> {
@@ -85,21 +86,21 @@ public final class WaitCommands {
 
   private static void poll(
       Call call,
-      long[] best,
+      FollowerCount count,
       LongPredicate last,
       LongFunction<Reply> answer,
       Consumer<Reply> whenDone) {
-    Client client = call.client();
+
     var _ =
         call.backend()
             .topology()
-            .upToDateReplicas(client.router().keyspace(), client.ack(), best)
+            .update(count)
             .thenAccept(held -> {
               if (last.test(held) || isGone(call)) {
                 whenDone.accept(answer.apply(held));
               } else {
                 CompletableFuture.delayedExecutor(POLL_MILLIS, TimeUnit.MILLISECONDS)
-                    .execute(() -> poll(call, best, last, answer, whenDone));
+                    .execute(() -> poll(call, count, last, answer, whenDone));
               }
             });
   }

@@ -1,0 +1,84 @@
+package dev.memdi.edge.resp.cluster;
+
+import dev.memdi.api.Ack;
+import dev.memdi.api.Keyspace;
+import dev.memdi.api.Status;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Counts the followers that have all writes from before the first update. A follower of a busy
+ * shard always lags, so it is compared with the leader's log of that moment.
+ */
+public final class FollowerCount {
+  private static final Comparator<Status.Replica> BEST_INFORMED =
+      Comparator.comparing((Status.Replica replica) -> replica.role() == Status.Role.LEADER)
+          .thenComparingLong(Status.Replica::term);
+
+  private final Keyspace keyspace;
+  private final Ack ack;
+  private final boolean onDisk;
+  private final Map<Integer, Status.Replica> firstReports = new HashMap<>(); // of the leaders
+  private final Map<Integer, Long> counts = new HashMap<>();
+
+  /**
+   * @param ack what the writes have waited for
+   * @param onDisk whether only acknowledged entries count: a committed one may still wait for its
+   *     fsync
+   */
+  public FollowerCount(Keyspace keyspace, Ack ack, boolean onDisk) {
+    this.keyspace = keyspace;
+    this.ack = ack;
+    this.onDisk = onDisk;
+  }
+
+  /** Returns the count of the shard that has the fewest. */
+  long update(List<Status.Node> nodes) {
+    Map<Integer, Map<String, Status.Replica>> shards = new HashMap<>();
+    for (Status.Node node : nodes) {
+      for (Status.Replica replica : node.replicas()) {
+        shards
+            .computeIfAbsent(replica.shard(), _ -> new HashMap<>())
+            .put(node.id().name(), replica);
+      }
+    }
+    long least = Long.MAX_VALUE;
+    for (int shard = keyspace.first(); shard < keyspace.end(); shard++) {
+      Map<String, Status.Replica> byNode = shards.getOrDefault(shard, Map.of());
+      long now =
+          byNode.values().stream().max(BEST_INFORMED).map(best -> count(best, byNode)).orElse(0L);
+      long most = Math.max(now, counts.getOrDefault(shard, 0L));
+      counts.put(shard, most);
+      least = Math.min(least, most);
+    }
+    return least;
+  }
+
+  private long count(Status.Replica best, Map<String, Status.Replica> byNode) {
+    long voters = best.peers().stream().filter(Status.Peer::voter).count();
+    long byAck = ack == Ack.LEADER ? 0 : voters / 2;
+    if (best.role() != Status.Role.LEADER) {
+      return byAck;
+    }
+    Status.Replica first = firstReports.get(best.shard());
+    if (first == null || first.term() != best.term()) {
+      first = best;
+      firstReports.put(best.shard(), best);
+    }
+    long holders = 0;
+    for (Status.Peer peer : best.peers()) {
+      Status.Replica own = byNode.get(peer.node().name());
+      if (own != null
+          && own.role() != Status.Role.LEADER
+          && (peer.lag().orElse(1L) == 0
+              || (!onDisk
+                  && own.term() == first.term()
+                  && own.commitIndex() >= first.lastIndex()))) {
+        holders++;
+      }
+    }
+    return Math.max(byAck, holders);
+  }
+}
