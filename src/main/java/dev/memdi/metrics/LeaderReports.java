@@ -1,7 +1,5 @@
 package dev.memdi.metrics;
 
-import dev.memdi.api.ClusterView;
-import dev.memdi.placement.core.RequestOrigin;
 import dev.memdi.placement.core.ShardReport;
 import dev.memdi.placement.core.Space;
 import dev.memdi.raft.core.Progress;
@@ -9,10 +7,8 @@ import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.core.Role;
 import dev.memdi.raft.core.log.Configuration;
 import dev.memdi.raft.core.log.Member;
-import dev.memdi.raft.environment.RequestCounter;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class LeaderReports {
   private final int shard;
   private long term;
-  private RequestRates rates = new RequestRates(Map.of(), 0);
+  private RequestRate rate = new RequestRate(0, 0);
   private List<Object> standing = List.of();
   private long movedAt;
 
@@ -33,43 +29,20 @@ final class LeaderReports {
    * The first report of a term is empty, because the load is not known yet.
    *
    * @param size what one replica takes
-   * @param counted all requests so far, as {@link RequestCounter#byAddress} has them
+   * @param counted all requests so far
    */
   synchronized Optional<ShardReport> report(
-      RaftCore core,
-      Role.Leader leader,
-      Space size,
-      Map<String, Long> counted,
-      ClusterView view,
-      long now) {
+      RaftCore core, Role.Leader leader, Space size, long counted, long now) {
     if (core.term() != term) {
       term = core.term();
-      rates = new RequestRates(counted, now);
+      rate = new RequestRate(counted, now);
     } else {
-      rates.measure(counted, now);
+      rate.measure(counted, now);
     }
-    return rates.isKnown()
-        ? Optional.of(report(core, leader, size, origin(core.self().name(), view), now))
-        : Optional.empty();
+    return rate.isKnown() ? Optional.of(report(core, leader, size, now)) : Optional.empty();
   }
 
-  private RequestOrigin origin(String self, ClusterView view) {
-    if (!rates.isSteady()) {
-      return RequestOrigin.UNKNOWN;
-    }
-    String address = rates.busiest();
-    if (address.isEmpty()) {
-      return new RequestOrigin(self, rates.percent(address));
-    }
-    return view.nodes().stream()
-        .filter(node -> node.reachable() && node.address().equals(address))
-        .findFirst()
-        .map(node -> new RequestOrigin(node.id().name(), rates.percent(address)))
-        .orElse(new RequestOrigin(self, 0)); // it has left
-  }
-
-  private ShardReport report(
-      RaftCore core, Role.Leader leader, Space size, RequestOrigin origin, long now) {
+  private ShardReport report(RaftCore core, Role.Leader leader, Space size, long now) {
     Configuration configuration = core.configuration();
     List<String> voters = new ArrayList<>();
     List<String> answering = new ArrayList<>();
@@ -96,11 +69,11 @@ final class LeaderReports {
         shard,
         core.term(),
         size,
-        Math.round(rates.sum()),
+        rate.perSecond(),
         voters,
         answering,
         TimeUnit.NANOSECONDS.toMillis(now - movedAt),
-        origin);
+        rate.isSteady());
   }
 
   /** Counts only acknowledged chunks: a chunk may be sent again and again without effect. */

@@ -1,7 +1,6 @@
 package dev.memdi.metrics;
 
 import dev.memdi.api.Clock;
-import dev.memdi.api.ClusterView;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.NodeUsage;
@@ -324,14 +323,14 @@ final class ReplicaBoard implements StoreListener {
   }
 
   /** Adds this replica, and its shard if it leads that, to the node's report for the balancer. */
-  PlacementReport addTo(PlacementReport report, boolean onDisk, ClusterView view, long now) {
+  PlacementReport addTo(PlacementReport report, boolean onDisk, long now) {
     Seen last = seen;
     RequestCounter counter = requests;
     Space space = space(onDisk);
     return report.with(
         space,
         last != null && counter != null && last.core.role() instanceof Role.Leader leader
-            ? reports.report(last.core, leader, space, counter.byAddress(), view, now)
+            ? reports.report(last.core, leader, space, counter.total(), now)
             : Optional.empty());
   }
 

@@ -4,7 +4,6 @@ import dev.memdi.admin.LeaderlessReport;
 import dev.memdi.admin.NodeReport;
 import dev.memdi.admin.Readiness;
 import dev.memdi.api.Clock;
-import dev.memdi.api.ClusterView;
 import dev.memdi.api.EngineUsage;
 import dev.memdi.api.Finding;
 import dev.memdi.api.Findings;
@@ -421,12 +420,12 @@ public final class StatusBoard implements ReplicaListener, NodeReport, NodeStati
   }
 
   /** This node's report to the balancer. */
-  public PlacementReport placement(ClusterView view) {
+  public PlacementReport placement() {
     PlacementReport own = new PlacementReport(self.name(), Space.NONE, List.of());
     for (Shard each : shards.values()) {
-      own = each.replica().addTo(own, each.keyspace().isOnDisk(), view, clock.nanos());
+      own = each.replica().addTo(own, each.keyspace().isOnDisk(), clock.nanos());
     }
-    return catalog.replica().addTo(own, catalog.keyspace().isOnDisk(), view, clock.nanos());
+    return catalog.replica().addTo(own, catalog.keyspace().isOnDisk(), clock.nanos());
   }
 
   @Override

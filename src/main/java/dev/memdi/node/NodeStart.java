@@ -1,7 +1,6 @@
 package dev.memdi.node;
 
 import com.sun.management.OperatingSystemMXBean;
-import dev.memdi.api.ClusterView;
 import dev.memdi.api.EngineUsage;
 import dev.memdi.catalog.rebuild.GenerationRules;
 import dev.memdi.cluster.admission.AdmissionController;
@@ -111,8 +110,8 @@ public record NodeStart(
         IdentityOnDisk.of(system, settings));
   }
 
-  private NodeDescription describe(ClusterView view) {
-    PlacementReport report = board.placement(view);
+  private NodeDescription describe() {
+    PlacementReport report = board.placement();
     return new NodeDescription(settings.node().zone(), capacity(report.used()), report);
   }
 

@@ -65,7 +65,7 @@ public final class Balancer extends AbstractBehavior<Balancer.Command> {
    * The dependencies of a balancer.
    *
    * @param self the name of this node
-   * @param description describes this node, which sees that cluster
+   * @param description describes this node
    * @param keyspaces those whose shards are placed
    * @param replicas how many replicas each shard should have
    * @param router of the catalog's keyspace
@@ -73,7 +73,7 @@ public final class Balancer extends AbstractBehavior<Balancer.Command> {
   public record Parts(
       String self,
       Clock clock,
-      Function<ClusterView, NodeDescription> description,
+      Supplier<NodeDescription> description,
       Function<ClusterCatalog, List<Keyspace>> keyspaces,
       int replicas,
       Supplier<PlacementSettings> settings,
@@ -112,7 +112,7 @@ public final class Balancer extends AbstractBehavior<Balancer.Command> {
   private Behavior<Command> on(Command command) {
     switch (command) {
       case Describe(ActorRef<Command> replyTo) -> {
-        NodeDescription own = parts.description().apply(view);
+        NodeDescription own = parts.description().get();
         sender.send(replyTo, new Described(own), BalancerSerializer.sizeEstimate(own));
       }
       case Described(NodeDescription node) -> heard(node);
@@ -182,7 +182,7 @@ public final class Balancer extends AbstractBehavior<Balancer.Command> {
       }
     }
     awaited.add(parts.self());
-    heard(parts.description().apply(view));
+    heard(parts.description().get());
     Duration atRest = parts.settings().get().reportInterval();
     term.ifPresent(present -> askIn(present.isBusy() ? BUSY_INTERVAL : atRest));
   }

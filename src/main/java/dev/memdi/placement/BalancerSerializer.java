@@ -5,7 +5,6 @@ import dev.memdi.api.codec.ByteWriter;
 import dev.memdi.cluster.transport.ActorMessageSerializer;
 import dev.memdi.cluster.transport.RefCodec;
 import dev.memdi.placement.core.PlacementReport;
-import dev.memdi.placement.core.RequestOrigin;
 import dev.memdi.placement.core.ShardReport;
 import dev.memdi.placement.core.Space;
 import java.io.NotSerializableException;
@@ -78,8 +77,10 @@ public final class BalancerSerializer extends ActorMessageSerializer<Balancer.Re
       write(shard.voters(), out);
       write(shard.answering(), out);
       out.putVarint(shard.idleMillis());
-      out.putText(shard.origin().node());
-      out.putVarint(shard.origin().percent());
+      // Earlier releases read a node and its percentage of the requests. With 0 percent, they move
+      // leaders only by load. Without a node, they wait.
+      out.putText(shard.isLoadSteady() ? report.node() : "");
+      out.putVarint(0);
     }
   }
 
@@ -110,9 +111,15 @@ public final class BalancerSerializer extends ActorMessageSerializer<Balancer.Re
               names(in),
               names(in),
               amount(in),
-              new RequestOrigin(in.takeText(), (int) in.takeUpTo(100, "percent"))));
+              isLoadSteady(in)));
     }
     return new NodeDescription(zone, capacity, new PlacementReport(node, used, leads));
+  }
+
+  private static boolean isLoadSteady(ByteReader in) {
+    boolean hasNode = !in.takeText().isEmpty();
+    in.takeUpTo(100, "percent");
+    return hasNode;
   }
 
   private static Space space(ByteReader in) {

@@ -2,14 +2,9 @@ package dev.memdi.metrics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.memdi.api.ClusterView;
-import dev.memdi.api.NodeId;
-import dev.memdi.placement.core.RequestOrigin;
 import dev.memdi.placement.core.ShardReport;
 import dev.memdi.placement.core.Space;
 import dev.memdi.raft.core.Role;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -18,7 +13,6 @@ import org.junit.jupiter.api.Test;
 class LeaderReportsTest {
   private final LeaderReports reports = new LeaderReports(0);
   private final CopyingLeader leader = new CopyingLeader();
-  private ClusterView view = ClusterView.EMPTY;
 
   @BeforeEach
   void lead() {
@@ -32,12 +26,7 @@ class LeaderReportsTest {
       leader.afterASecond(i * chunks);
       report =
           reports.report(
-              leader.core,
-              (Role.Leader) leader.core.role(),
-              Space.NONE,
-              Map.of("", 10L * i, "10.0.0.9:25521", 90L * i),
-              view,
-              leader.now);
+              leader.core, (Role.Leader) leader.core.role(), Space.NONE, 100L * i, leader.now);
     }
     return report.orElseThrow();
   }
@@ -53,26 +42,15 @@ class LeaderReportsTest {
   }
 
   @Test
-  void requestsComeThroughTheNodeAtTheirAddress() {
-    view =
-        new ClusterView(
-            List.of(
-                new ClusterView.Node(
-                    new NodeId("edge", 1), "10.0.0.9:25521", Optional.empty(), true, false)));
-
+  void loadIsTheRequestsPerSecond() {
     ShardReport report = afterSeconds(40, 1);
 
     assertThat(report.load()).isEqualTo(100);
-    assertThat(report.origin()).isEqualTo(new RequestOrigin("edge", 90));
+    assertThat(report.isLoadSteady()).isTrue();
   }
 
   @Test
-  void aNewLeaderDoesNotKnowYetWhereRequestsComeFrom() {
-    assertThat(afterSeconds(20, 1).origin()).isEqualTo(RequestOrigin.UNKNOWN);
-  }
-
-  @Test
-  void aNodeThatHasLeftIsNoOrigin() {
-    assertThat(afterSeconds(40, 1).origin().percent()).isZero();
+  void loadOfANewLeaderIsNotSteady() {
+    assertThat(afterSeconds(20, 1).isLoadSteady()).isFalse();
   }
 }

@@ -1,11 +1,9 @@
 package dev.memdi.metrics;
 
-import dev.memdi.api.ClusterView;
 import dev.memdi.placement.core.ShardReport;
 import dev.memdi.placement.core.Space;
 import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.core.Role;
-import java.util.Map;
 import java.util.Optional;
 
 /** What a replica reports to the balancer, for the simulation of whole clusters. */
@@ -19,7 +17,7 @@ public final class SimulatedReports {
   /** The report of its shard, if the replica leads that. */
   public Optional<ShardReport> report(RaftCore core, Space size, long now) {
     return core.role() instanceof Role.Leader leader
-        ? reports.report(core, leader, size, Map.of("", core.commit()), ClusterView.EMPTY, now)
+        ? reports.report(core, leader, size, core.commit(), now)
         : Optional.empty();
   }
 }

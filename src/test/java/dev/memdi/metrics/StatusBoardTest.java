@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.memdi.api.Burst;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Clock;
-import dev.memdi.api.ClusterView;
 import dev.memdi.api.Durability;
 import dev.memdi.api.EngineUsage;
 import dev.memdi.api.Finding;
@@ -420,7 +419,7 @@ class StatusBoardTest {
     long disk = stores.diskBytes();
     assertThat(disk).isGreaterThan(1000);
     assertThat(memory.used()).isZero();
-    assertThat(board.placement(ClusterView.EMPTY).used()).isEqualTo(new Space(0, disk));
+    assertThat(board.placement().used()).isEqualTo(new Space(0, disk));
     var stored = new EngineUsage.Stored("default", "sim", disk);
     assertThat(board.engine())
         .contains(new EngineUsage(SELF.name(), 7, disk, 8, 9, false, List.of(stored)));

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.placement.core.PlacementReport;
-import dev.memdi.placement.core.RequestOrigin;
 import dev.memdi.placement.core.ShardReport;
 import dev.memdi.placement.core.Space;
 import java.io.NotSerializableException;
@@ -36,22 +35,32 @@ class BalancerSerializerTest {
   @Test
   void messagesComeBack() throws NotSerializableException {
     comesBack(new Balancer.Describe(KIT.createTestProbe(Balancer.Command.class).getRef()));
-    comesBack(described(new RequestOrigin("b", 90)));
-    comesBack(described(RequestOrigin.UNKNOWN));
+    comesBack(described(true));
+    comesBack(described(false));
   }
 
-  private static Balancer.Described described(RequestOrigin origin) {
+  private static Balancer.Described described(boolean isSteady) {
     Space size = new Space(5, 6);
     ShardReport shard =
-        new ShardReport(3, 7, size, 1_000, List.of("a", "b"), List.of("a"), 12, origin);
+        new ShardReport(3, 7, size, 1_000, List.of("a", "b"), List.of("a"), 12, isSteady);
     return new Balancer.Described(
         new NodeDescription(
             "east", new Space(50, 60), new PlacementReport("a", size, List.of(shard))));
   }
 
   @Test
+  void reportEndsWithANodeAndAPercentageAsInEarlierReleases() throws NotSerializableException {
+    byte[] bytes = serializer.toBinary(described(true));
+    assertThat(bytes).endsWith(12, 1, 'a', 0);
+
+    bytes[bytes.length - 2] = 'b';
+    bytes[bytes.length - 1] = 90;
+    assertThat(serializer.fromBinary(bytes, "a2")).isEqualTo(described(true));
+  }
+
+  @Test
   void otherManifestsAreRefused() {
-    byte[] bytes = serializer.toBinary(described(RequestOrigin.UNKNOWN));
+    byte[] bytes = serializer.toBinary(described(false));
 
     assertThatThrownBy(() -> serializer.fromBinary(bytes, "a1"))
         .isInstanceOf(NotSerializableException.class);

@@ -14,7 +14,6 @@ import dev.memdi.catalog.entry.NodeEntries;
 import dev.memdi.catalog.entry.TestCatalogs;
 import dev.memdi.placement.core.DefaultPlacement;
 import dev.memdi.placement.core.PlacementReport;
-import dev.memdi.placement.core.RequestOrigin;
 import dev.memdi.placement.core.ShardReport;
 import dev.memdi.placement.core.Space;
 import java.util.List;
@@ -100,7 +99,7 @@ class BalancerTermTest {
                       List.copyOf(voters),
                       voters.stream().filter(living::contains).toList(),
                       0,
-                      RequestOrigin.UNKNOWN))
+                      /* isLoadSteady= */ false))
               : List.of();
       term.heard(
           new NodeDescription(

@@ -14,7 +14,6 @@ import dev.memdi.metrics.SimulatedReports;
 import dev.memdi.placement.NodeDescription;
 import dev.memdi.placement.SimulatedBalancer;
 import dev.memdi.placement.core.PlacementReport;
-import dev.memdi.placement.core.RequestOrigin;
 import dev.memdi.placement.core.ShardReport;
 import dev.memdi.placement.core.Space;
 import dev.memdi.sim.engine.SimNode;
@@ -244,7 +243,7 @@ final class Balancers {
                 one.voters(),
                 one.answering(),
                 PACE * one.idleMillis(),
-                new RequestOrigin(one.voters().getFirst(), 0)));
+                /* isLoadSteady= */ true));
   }
 
   private Space size(int shard) {

@@ -33,7 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Function;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
@@ -172,7 +172,7 @@ public record CatalogActors(
   }
 
   private static Balancer.Parts balancerParts(
-      NodeParts parts, Function<ClusterView, NodeDescription> description, Router router) {
+      NodeParts parts, Supplier<NodeDescription> description, Router router) {
     ClusterSettings cluster = parts.settings().cluster();
     return new Balancer.Parts(
         parts.self().id().name(),

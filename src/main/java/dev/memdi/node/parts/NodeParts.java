@@ -21,7 +21,6 @@ import dev.memdi.store.StoreRules;
 import dev.memdi.store.capacity.DataMemory;
 import java.util.Optional;
 import java.util.function.DoubleSupplier;
-import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -66,7 +65,7 @@ public record NodeParts(
     boolean hasCatalog,
     Optional<CatalogFiles> catalogFiles,
     GenerationRules generations,
-    Optional<Function<ClusterView, NodeDescription>> description,
+    Optional<Supplier<NodeDescription>> description,
     KeyspaceEngines engines) {
   /** The name of the system actor that is the parent of a node's actors. */
   public static final String GUARDIAN = "memdi";

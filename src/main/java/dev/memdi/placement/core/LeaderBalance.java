@@ -4,40 +4,19 @@ import dev.memdi.placement.core.CatalogNode.State;
 import dev.memdi.placement.core.Decision.Reassign;
 import dev.memdi.placement.core.ShardAssignment.Reason;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 
 /**
- * Finds the shard whose leader it is best to change. All nodes should have as much to do, and
- * requests should come in at the node that leads their shard. A node that is away stays the one
- * that should lead: the shard elects another for that time.
+ * Finds the shard whose leader it is best to change, so that all nodes have as much to do. A node
+ * that is away stays the one that should lead: the shard elects another for that time.
  *
- * <p>Both purposes are one sum: half the squares of the nodes' loads, less {@link #DRAW} times the
- * mean load times the load of each shard that is held where its requests come in. Every change
- * makes the sum smaller. A shard that nothing holds yet may leave that node for the sake of load,
- * and come back. Then it is held, so the changes end.
+ * <p>Every change reduces the sum of the squares of the nodes' loads, so the changes end.
  */
 final class LeaderBalance {
   /** The load of leading a shard without any request, so that idle shards are spread as well. */
   private static final long IDLE_LOAD = 100;
 
-  /**
-   * The extra load that a node may carry because requests arrive there, in mean loads. If all
-   * requests come through one of three nodes, that node leads two thirds of the load.
-   */
-  private static final double DRAW = 1.5;
-
-  /** The percentage of requests that must come through a node for the leader to follow them. */
-  private static final int CLEAR_MAJORITY = 67;
-
-  /** The requests per second that are worth a change. */
-  private static final long LEAST_FOLLOWED = 10;
-
   private final Situation situation;
   private final double mean;
-
-  /** The nodes through which most requests for some shards come that others lead. */
-  private final Set<String> edges = new TreeSet<>();
 
   private LeaderBalance(Situation situation) {
     this.situation = situation;
@@ -48,10 +27,6 @@ final class LeaderBalance {
       if (leader != null) {
         leader.lead(loadOf(shard));
       }
-      shard
-          .report()
-          .filter(report -> isFromElsewhere(shard, report))
-          .ifPresent(report -> edges.add(report.origin().node()));
     }
     this.mean = (double) sum / Math.max(1, situation.nodes.size());
   }
@@ -68,7 +43,7 @@ final class LeaderBalance {
       if (giver == null
           || !shard.leader().equals(giver.name()) // it is away, or an operator has chosen another
           || !shard.isLeaderRested()
-          || !isOriginKnown(shard)) {
+          || !isLoadSteady(shard)) {
         continue;
       }
       for (String name : shard.assigned()) {
@@ -76,12 +51,7 @@ final class LeaderBalance {
         if (receiver == null || receiver == giver || !mayLead(shard, receiver)) {
           continue;
         }
-        double left =
-            giver.load()
-                - receiver.load()
-                - loadOf(shard)
-                + draw(shard, receiver)
-                - draw(shard, giver);
+        double left = giver.load() - receiver.load() - loadOf(shard);
         double gain = left * loadOf(shard);
         if (left > mean / 10 && gain > bestGain) {
           bestGain = gain;
@@ -94,11 +64,10 @@ final class LeaderBalance {
 
   private Reassign change(PlacedShard shard, PlacedNode receiver) {
     ShardAssignment before = shard.assignment();
-    Reason why = draw(shard, receiver) > 0 ? Reason.REQUESTS : Reason.LEADERS;
     return new Reassign(
         shard.number(),
         before,
-        before.changed(before.nodes(), receiver.name(), why, situation.now));
+        before.changed(before.nodes(), receiver.name(), Reason.LEADERS, situation.now));
   }
 
   private boolean mayLead(PlacedShard shard, PlacedNode node) {
@@ -106,40 +75,9 @@ final class LeaderBalance {
     return node.node.state() == State.IN && situation.rules.mayLead(answers);
   }
 
-  /** After an election, it takes some time to know where the requests come in. */
-  private static boolean isOriginKnown(PlacedShard shard) {
-    return shard.report().map(report -> report.origin().isKnown()).orElse(true);
-  }
-
-  /**
-   * The extra load that the node may carry because this shard's requests arrive there.
-   *
-   * <p>Requests that go straight to a leader do not tie it to its node, since such clients follow
-   * the leaders. So requests hold a leader only if it has followed them, or if its node also gets
-   * requests for shards that others lead.
-   */
-  private double draw(PlacedShard shard, PlacedNode node) {
-    if (shard.report().isEmpty() || node.node.state() != State.IN) {
-      return 0;
-    }
-    ShardReport report = shard.report().get();
-    if (!report.origin().node().equals(node.name())) {
-      return 0;
-    }
-    int percent = report.origin().percent();
-    boolean isDrawn =
-        shard.assignment().lead().equals(node.name())
-            ? (shard.assignment().why() == Reason.REQUESTS || edges.contains(node.name()))
-                && situation.rules.keepsLeader(percent)
-            : isFromElsewhere(shard, report);
-    return isDrawn ? DRAW * mean : 0;
-  }
-
-  /** Whether most requests come through one node that does not lead the shard. */
-  private static boolean isFromElsewhere(PlacedShard shard, ShardReport report) {
-    return !report.origin().node().equals(shard.assignment().lead())
-        && report.origin().percent() >= CLEAR_MAJORITY
-        && report.load() >= LEAST_FOLLOWED;
+  /** After an election, it takes some time to measure the load. */
+  private static boolean isLoadSteady(PlacedShard shard) {
+    return shard.report().map(ShardReport::isLoadSteady).orElse(true);
   }
 
   private static long loadOf(PlacedShard shard) {

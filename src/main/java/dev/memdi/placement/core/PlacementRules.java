@@ -109,14 +109,4 @@ public interface PlacementRules {
   default boolean mayLead(boolean answers) {
     return answers;
   }
-
-  /**
-   * A leader stays where most of the requests come in. Otherwise load balancing would move it away
-   * again.
-   *
-   * @param percent how many of 100 come through the leader's node
-   */
-  default boolean keepsLeader(int percent) {
-    return percent >= 50;
-  }
 }

@@ -28,7 +28,7 @@ public record ShardAssignment(
     SPACE,
     /** Another node had less to do as a leader. */
     LEADERS,
-    /** Most requests came through another node, so that one leads. */
+    /** Only earlier releases write this: most requests came through the new leader. */
     REQUESTS,
     /** The receiver made no progress, so the move was cancelled. */
     STALLED,

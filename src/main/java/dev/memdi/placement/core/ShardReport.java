@@ -12,7 +12,7 @@ import java.util.List;
  * @param answering the members, learners included, that answer the leader, and the leader itself
  * @param idleMillis for how long an assigned node has made no progress towards becoming a voter; 0
  *     if all are voters
- * @param origin where most of the requests come in
+ * @param isLoadSteady whether the leader has measured the load for long enough to act on it
  */
 public record ShardReport(
     int shard,
@@ -22,7 +22,7 @@ public record ShardReport(
     List<String> voters,
     List<String> answering,
     long idleMillis,
-    RequestOrigin origin) {
+    boolean isLoadSteady) {
   public ShardReport {
     voters = List.copyOf(voters);
     answering = List.copyOf(answering);

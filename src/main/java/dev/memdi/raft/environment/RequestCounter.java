@@ -1,21 +1,14 @@
 package dev.memdi.raft.environment;
 
 import dev.memdi.api.Operation;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
-import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/**
- * Counts the requests that a replica gets, by the node through which they come. The replicator
- * counts; any thread reads.
- */
+/** Counts the requests that a replica gets. The replicator counts; any thread reads. */
 public final class RequestCounter {
   private final LongSupplier directReads;
-  private final Map<Address, AtomicLong> counts = new ConcurrentHashMap<>();
+  private final AtomicLong count = new AtomicLong();
 
   /**
    * @param directReads the number of reads that were answered without the actors
@@ -24,11 +17,7 @@ public final class RequestCounter {
     this.directReads = directReads;
   }
 
-  /**
-   * @param from an actor of the node that has sent the requests
-   */
   public void add(ActorRef<?> from, long requests) {
-    AtomicLong count = counts.computeIfAbsent(from.path().address(), _ -> new AtomicLong());
     count.lazySet(count.getPlain() + requests); // there is one writer
   }
 
@@ -44,17 +33,8 @@ public final class RequestCounter {
     };
   }
 
-  /** All requests so far, by the {@code host:port} of the node; those of this node under "". */
-  public Map<String, Long> byAddress() {
-    Map<String, Long> all = new HashMap<>();
-    all.put("", directReads.getAsLong());
-    counts.forEach((address, count) ->
-        all.merge(
-            address.hasGlobalScope()
-                ? address.getHost().orElseThrow() + ":" + address.getPort().orElseThrow()
-                : "",
-            count.get(),
-            Long::sum));
-    return all;
+  /** All requests so far. */
+  public long total() {
+    return count.get() + directReads.getAsLong();
   }
 }

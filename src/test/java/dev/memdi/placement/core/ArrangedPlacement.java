@@ -163,19 +163,6 @@ enum ArrangedPlacement {
         .filter(shard -> shard.assignment().lead().equals(node(0)))
         .forEach(shard -> world.shards.get(shard.number()).load = 50_000);
     world.runToRest();
-  }),
-
-  ALL_REQUESTS_COME_THROUGH_ONE_NODE(bug -> {
-    PlacementSimulation world = rested(cluster(1, bug, 3, 1, 8, GIB, true));
-    for (ModelShard shard : world.shards.values()) {
-      shard.load = 1_000;
-      shard.edge = node(1);
-      shard.percent = 100;
-    }
-    world.runToRest();
-    LeaderChecks.check(world);
-    int leads = world.nodes.get(node(1)).leads.size();
-    PlacementCheck.LEADERS_FOLLOW_REQUESTS.that(leads == 5, "%d of 8 leaders", leads);
   });
 
   private final Consumer<PlacementBug> story;

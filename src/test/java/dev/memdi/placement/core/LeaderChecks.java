@@ -26,15 +26,7 @@ final class LeaderChecks {
       for (String other : world.assigned(shard.number)) {
         double more = loads.get(leader) - loads.get(other) - own;
         PlacementCheck.NO_NODE_LEADS_TOO_MUCH.that(
-            more < 1.75, "shard %d stays on %s: %s", shard.number, leader, loads);
-        boolean follows = shard.edge.equals(other) && shard.percent >= 67 && shard.load >= 20;
-        PlacementCheck.LEADERS_FOLLOW_REQUESTS.that(
-            leader.equals(other) || !follows || more < -1.25,
-            "shard %d stays on %s, and its requests come through %s: %s",
-            shard.number,
-            leader,
-            other,
-            loads);
+            more < 0.25, "shard %d stays on %s: %s", shard.number, leader, loads);
       }
     }
   }

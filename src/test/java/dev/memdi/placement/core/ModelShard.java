@@ -17,12 +17,6 @@ final class ModelShard {
   long size;
   long load;
 
-  /** Through which node most requests come, if not through all alike. */
-  String edge = "";
-
-  /** How many of 100 come through {@link #edge}. */
-  int percent;
-
   long term = 1;
   final List<String> voters = new ArrayList<>();
 
@@ -161,6 +155,6 @@ final class ModelShard {
         voters,
         answering,
         voters.containsAll(assigned) ? 0 : now - gainedAt,
-        new RequestOrigin(edge.isEmpty() ? leader.orElseThrow() : edge, percent));
+        /* isLoadSteady= */ true);
   }
 }

@@ -150,16 +150,6 @@ final class PlacementBugs {
             }
           });
 
-  static final PlacementBug REVERTS_LEADERS =
-      PlacementBug.of(
-          "moves leaders back that have followed requests",
-          new PlacementRules() {
-            @Override
-            public boolean keepsLeader(int percent) {
-              return false;
-            }
-          });
-
   static final PlacementBug LETS_GO_AT_ONCE =
       PlacementBug.of(
           "removes a node before its replicas are elsewhere",
@@ -198,7 +188,6 @@ final class PlacementBugs {
         SAYS_NOTHING,
         FORGETS_ZONES,
         PREFERS_THE_DEAD,
-        REVERTS_LEADERS,
         LETS_GO_AT_ONCE,
         NEVER_LETS_GO);
   }

@@ -92,10 +92,6 @@ class PlacementBugsTest {
             ArrangedPlacement.LOAD_CHANGES_WHILE_A_NODE_IS_DOWN,
             PlacementCheck.LEADERSHIP_GOES_TO_LIVING_NODES),
         new Caught(
-            PlacementBugs.REVERTS_LEADERS,
-            ArrangedPlacement.ALL_REQUESTS_COME_THROUGH_ONE_NODE,
-            PlacementCheck.EACH_RUN_COMES_TO_REST),
-        new Caught(
             PlacementBugs.LETS_GO_AT_ONCE,
             ArrangedPlacement.ONE_OF_FOUR_NODES_IS_REMOVED,
             PlacementCheck.NO_NODE_GOES_WITH_WHAT_COULD_MOVE),

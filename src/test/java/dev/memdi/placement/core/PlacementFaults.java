@@ -9,9 +9,9 @@ import java.util.Random;
 
 /**
  * What happens to a simulated cluster in an hour or so: nodes join, die, restart and drain, zones
- * fail, nodes lie, clients go elsewhere, and operators give commands. In every run the balancer
- * changes while moves are under way. A majority of a shard never dies for good, because no balancer
- * could help then.
+ * fail, nodes lie, loads change, and operators give commands. In every run the balancer changes
+ * while moves are under way. A majority of a shard never dies for good, because no balancer could
+ * help then.
  */
 final class PlacementFaults {
   private static final int FAULTS = 12;
@@ -90,7 +90,7 @@ final class PlacementFaults {
       case 7 -> zoneFails();
       case 8 -> any().ifPresent(node -> world.nodes.get(node).takesNothing = true);
       case 9 -> new OperatorMove(world).give();
-      case 10 -> requestsMove();
+      case 10 -> loadsChange();
       default -> {
         if (world.shards.size() > 3) {
           world.dropShard(List.copyOf(world.shards.keySet()).get(random.nextInt(3)));
@@ -99,14 +99,10 @@ final class PlacementFaults {
     }
   }
 
-  /** All requests for some shards come through one node from now on. */
-  private void requestsMove() {
-    String edge = any().orElse("");
+  private void loadsChange() {
     for (ModelShard shard : world.shards.values()) {
       if (random.nextBoolean()) {
         shard.load = random.nextInt(10_000);
-        shard.edge = edge;
-        shard.percent = 100;
       }
     }
   }

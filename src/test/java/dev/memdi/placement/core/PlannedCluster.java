@@ -55,9 +55,8 @@ class PlannedCluster {
   void tell(int shard, List<String> voters, long idleSeconds) {
     List<String> answering = voters.stream().filter(v -> !silent.containsKey(v)).toList();
     Space size = space(SIZE);
-    RequestOrigin none = new RequestOrigin(voters.getFirst(), 0);
     told.put(
-        shard, new ShardReport(shard, 1, size, 0, voters, answering, idleSeconds * 1_000, none));
+        shard, new ShardReport(shard, 1, size, 0, voters, answering, idleSeconds * 1_000, true));
   }
 
   /** The leader of each shard no longer hears that node. */

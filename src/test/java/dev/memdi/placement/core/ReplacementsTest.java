@@ -161,7 +161,7 @@ class ReplacementsTest extends PlannedCluster {
             List.of("c", "d", "e"),
             List.of("d"),
             0,
-            RequestOrigin.UNKNOWN));
+            /* isLoadSteady= */ false));
 
     assertThat(((Reassign) next()).shard()).isEqualTo(1);
   }

@@ -3,17 +3,16 @@ package dev.memdi.placement.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.testing.TestProfile;
-import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** Leaders follow requests within limits, and come to rest. */
-class RequestsMoveTest {
+/** Leaders spread by their load, and come to rest. */
+class ChangingLoadTest {
   private static final long SEEDS = Long.getLong("placement.seeds", TestProfile.count(6, 60));
 
   @Test
-  void leadersComeToRestWhereverRequestsComeIn() {
-    int followed = 0;
+  void leadersComeToRestAfterLoadsChange() {
+    int changes = 0;
     for (long seed = 0; seed < SEEDS; seed++) {
       Random draws = new Random(~seed);
       int nodes = 3 + draws.nextInt(4);
@@ -29,7 +28,7 @@ class RequestsMoveTest {
       world.reports.noise = 0.02;
       try {
         for (int i = 0; i < 3; i++) {
-          moveRequests(world, draws);
+          changeLoads(world, draws);
           world.runToRest();
           LeaderChecks.check(world);
           staysAtRest(world);
@@ -37,24 +36,20 @@ class RequestsMoveTest {
       } catch (PlacementCheck.Failed e) {
         throw e.in("seed %d, %d nodes".formatted(seed, nodes));
       }
-      followed +=
+      changes +=
           (int)
               world.decisions.stream()
-                  .filter(change -> change.after().why() == ShardAssignment.Reason.REQUESTS)
+                  .filter(change -> change.after().why() == ShardAssignment.Reason.LEADERS)
                   .count();
     }
-    assertThat(followed).isGreaterThan((int) SEEDS);
+    assertThat(changes).isGreaterThan((int) SEEDS);
   }
 
-  /** Most requests come through a few nodes, and some shards have far more than others. */
-  private static void moveRequests(PlacementSimulation world, Random draws) {
-    List<String> nodes = List.copyOf(world.nodes.keySet());
-    int edges = 1 + draws.nextInt(nodes.size());
+  /** Some shards have far more requests than others. */
+  private static void changeLoads(PlacementSimulation world, Random draws) {
     int doublings = draws.nextInt(16);
     for (ModelShard shard : world.shards.values()) {
       shard.load = draws.nextInt(5) == 0 ? 0 : draws.nextInt(20 << doublings);
-      shard.edge = nodes.get(draws.nextInt(edges));
-      shard.percent = 34 + draws.nextInt(67);
     }
   }
 
