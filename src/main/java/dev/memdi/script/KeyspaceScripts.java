@@ -90,15 +90,18 @@ public final class KeyspaceScripts implements Scripts {
     ScriptRequest request = request(step);
     Bytes word = step.words().get(1);
     int home = homeOf(step.keys());
+    Optional<String> named = bySha ? sha(word) : Optional.empty();
+    Optional<Long> renewedAt = named.flatMap(sha -> scripts.renewedAt(keys, sha, home));
     CompiledScript script =
         bySha
-            ? sha(word)
-                .flatMap(sha -> scripts.find(keys, sha, home))
+            ? named
+                .flatMap(sha -> scripts.find(keys, sha, home, renewedAt.isPresent()))
                 .orElseThrow(
                     () -> new CommandException("NOSCRIPT No matching script. Please use EVAL."))
             : lua.compile(word);
     Outcome outcome = lua.eval(script, request, keys);
-    if (outcome instanceof Outcome.Done) {
+    if (outcome instanceof Outcome.Done
+        && (renewedAt.isEmpty() || ScriptTexts.isRenewalDue(renewedAt.get(), step.epochMillis()))) {
       scripts.used(keys, script, home, step.epochMillis());
     }
     return outcome;

@@ -25,7 +25,9 @@ final class RedisLibrary {
           running()
               .function("replicate_commands", (_, _) -> true)
               .function("breakpoint", (_, _) -> false) // there is no debugger
-              .function("debug", (_, _) -> LuaValues.NONE));
+              .function("debug", (_, _) -> LuaValues.NONE),
+          "KEYS",
+          "ARGV");
   static final LuaTable OF_FUNCTIONS = globals(running());
   static final LuaTable OF_LOADING =
       new LuaLibrary()
@@ -38,10 +40,14 @@ final class RedisLibrary {
 
   private RedisLibrary() {}
 
-  private static LuaTable globals(LuaLibrary redis) {
-    return ExtensionLibraries.addTo(StandardLibrary.globals())
-        .value("redis", redis.build())
-        .build();
+  /** Each run sets the globals {@code ofRun}. They get a place now, so its copy need not grow. */
+  private static LuaTable globals(LuaLibrary redis, String... ofRun) {
+    LuaLibrary all =
+        ExtensionLibraries.addTo(StandardLibrary.globals()).value("redis", redis.build());
+    for (String name : ofRun) {
+      all = all.value(name, false);
+    }
+    return all.build();
   }
 
   private static LuaLibrary always() {

@@ -66,7 +66,12 @@ final class ScriptRun {
   }
 
   LuaTable strings(List<Bytes> words) {
-    return values().array(words.stream().map(ReplyValue::bulk).toList());
+    CommandValues values = values();
+    LuaTable table = lua.newTable(words.size(), 0);
+    for (int i = 0; i < words.size(); i++) {
+      table.set(i + 1, values.of(ReplyValue.bulk(words.get(i))));
+    }
+    return table;
   }
 
   /**

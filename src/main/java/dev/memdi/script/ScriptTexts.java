@@ -38,24 +38,31 @@ final class ScriptTexts {
     this.recent = Database.hiddenInEachShard(RECENT, shards);
   }
 
+  /** When a shard last renewed a script; empty if it is not among its recent ones. */
+  Optional<Long> renewedAt(ScriptKeys keys, String sha, int home) {
+    return new ReservedHash(keys, recent.get(home)).get(USE, sha).map(ScriptTexts::timeOf);
+  }
+
   /** Looks in other shards only if the home lacks the script. That sends the request to shard 0. */
-  Optional<CompiledScript> find(ScriptKeys keys, String sha, int home) {
-    return holder(keys, sha, home)
-        .flatMap(hash -> lua.cached(sha).or(() -> hash.get(TEXT, sha).map(lua::compile)));
+  Optional<CompiledScript> find(ScriptKeys keys, String sha, int home, boolean isAtHome) {
+    Optional<ReservedHash> holder =
+        isAtHome ? Optional.of(new ReservedHash(keys, recent.get(home))) : anyHolder(keys, sha);
+    return holder.flatMap(hash -> lua.cached(sha).or(() -> hash.get(TEXT, sha).map(lua::compile)));
   }
 
   boolean exists(ScriptKeys keys, String sha) {
-    return holder(keys, sha, 0).isPresent();
+    return renewedAt(keys, sha, 0).isPresent() || anyHolder(keys, sha).isPresent();
   }
 
-  private Optional<ReservedHash> holder(ScriptKeys keys, String sha, int home) {
-    ReservedHash own = new ReservedHash(keys, recent.get(home));
-    return own.get(USE, sha).isPresent()
-        ? Optional.of(own)
-        : Stream.concat(Stream.of(ScriptCommand.LOADED), recent.stream())
-            .map(key -> new ReservedHash(keys, key))
-            .filter(hash -> hash.get(USE, sha).isPresent())
-            .findFirst();
+  private Optional<ReservedHash> anyHolder(ScriptKeys keys, String sha) {
+    return Stream.concat(Stream.of(ScriptCommand.LOADED), recent.stream())
+        .map(key -> new ReservedHash(keys, key))
+        .filter(hash -> hash.get(USE, sha).isPresent())
+        .findFirst();
+  }
+
+  static boolean isRenewalDue(long renewedAt, long epochMillis) {
+    return epochMillis - renewedAt > RENEWAL_MILLIS;
   }
 
   /** Keeps a script until a flush; returns false if there is no room. */
@@ -78,7 +85,7 @@ final class ScriptTexts {
     if (use.isEmpty()) {
       evict(hash, script.text().length(), epochMillis);
       hash.edit(new ElementEdit.Put(List.of(use(script, epochMillis), text(script)), true));
-    } else if (epochMillis - timeOf(use.get()) > RENEWAL_MILLIS) {
+    } else if (isRenewalDue(timeOf(use.get()), epochMillis)) {
       hash.edit(new ElementEdit.Put(List.of(use(script, epochMillis)), true));
     } else {
       return;

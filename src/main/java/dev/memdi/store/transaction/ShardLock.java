@@ -19,13 +19,14 @@ import java.util.stream.Stream;
 public final class ShardLock {
   private final BatchId id;
   private final Set<Key> keys;
-  private final Set<Bytes> names = new HashSet<>(); // MOVE does not name its other database
+  private final Set<Bytes> names; // MOVE does not name its other database
   private final boolean whole;
 
   public ShardLock(BatchId id, Collection<Key> keys, boolean whole) {
     this.id = id;
     this.keys = Collections.unmodifiableSet(new LinkedHashSet<>(keys));
     this.whole = whole;
+    this.names = HashSet.newHashSet(keys.size());
     keys.forEach(key -> names.add(Database.name(key)));
   }
 
