@@ -91,6 +91,9 @@ public record ClusterView(List<Node> nodes) {
     /** The lowest level of a node whose followers commit and answer the writes that it forwards. */
     public static final int FOLLOWER_COMMITS = 7;
 
+    /** The lowest level of a node that can read a {@link SetRun}. */
+    public static final int SET_RUNS = 7;
+
     /** The level of this version. */
     public static final int LATEST = FOLLOWER_COMMITS;
 

@@ -21,12 +21,14 @@ public final class HashSlot {
   private HashSlot() {}
 
   public static int of(Key key) {
-    Bytes bytes = key.bytes();
-    int open = indexOf(bytes, (byte) '{', 0);
-    int close = endOfTag(bytes, open);
-    int from = close < 0 ? 0 : open + 1;
-    int to = close < 0 ? bytes.length() : close;
-    return crc(bytes.array(), from, to) % SLOTS;
+    return of(key.bytes().array(), 0, key.bytes().length());
+  }
+
+  /** The slot of the key that is in an array from {@code from} on and before {@code to}. */
+  public static int of(byte[] bytes, int from, int to) {
+    int open = indexOf(bytes, '{', from, to);
+    int close = endOfTag(bytes, open, to);
+    return crc(bytes, close < 0 ? from : open + 1, close < 0 ? to : close) % SLOTS;
   }
 
   /** Takes four bytes at a time, since their table lookups do not depend on each other. */
@@ -50,7 +52,8 @@ public final class HashSlot {
    * Whether all keys with this prefix share one slot, because the prefix contains a whole hash tag.
    */
   public static boolean isShared(Bytes prefix) {
-    return endOfTag(prefix, indexOf(prefix, (byte) '{', 0)) >= 0;
+    byte[] bytes = prefix.array();
+    return endOfTag(bytes, indexOf(bytes, '{', 0, bytes.length), bytes.length) >= 0;
   }
 
   /**
@@ -62,14 +65,14 @@ public final class HashSlot {
   }
 
   /** The end of the tag that begins at {@code open}, or a negative number if there is none. */
-  private static int endOfTag(Bytes bytes, int open) {
-    int close = open < 0 ? -1 : indexOf(bytes, (byte) '}', open + 1);
+  private static int endOfTag(byte[] bytes, int open, int to) {
+    int close = open < 0 ? -1 : indexOf(bytes, '}', open + 1, to);
     return close > open + 1 ? close : -1;
   }
 
-  private static int indexOf(Bytes bytes, byte wanted, int from) {
-    for (int i = from; i < bytes.length(); i++) {
-      if (bytes.at(i) == wanted) {
+  private static int indexOf(byte[] bytes, char wanted, int from, int to) {
+    for (int i = from; i < to; i++) {
+      if (bytes[i] == wanted) {
         return i;
       }
     }

@@ -29,7 +29,7 @@ public sealed interface Operation {
 
   /** An operation that may change keys, and is replicated in the log. */
   sealed interface Write extends Operation
-      permits Change, SetMany, Batch, Steps, Exec, Coordination {}
+      permits Change, SetMany, Batch, Steps, Exec, Coordination, SetRun {}
 
   /** A write of a single key. */
   sealed interface Change extends Write permits Set, Delete, Increment, Append {

@@ -29,6 +29,7 @@ public final class OperationSize {
       case Operation.Append append ->
           BASE + append.key().bytes().length() + append.suffix().length();
       case Operation.SetMany many -> BASE + sum(many.sets(), OperationSize::of);
+      case SetRun run -> BASE + run.sizeInBytes();
       case Operation.Exec exec -> of(exec.steps());
       case Operation.Coordination(Bytes message) -> BASE + message.length();
       case Operation.Fetch(Bytes query) -> BASE + query.length();

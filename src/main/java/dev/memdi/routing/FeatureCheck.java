@@ -10,6 +10,7 @@ import dev.memdi.api.Keyspace;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
+import dev.memdi.api.SetRun;
 import dev.memdi.api.Step;
 import java.util.List;
 import java.util.Optional;
@@ -50,6 +51,7 @@ public final class FeatureCheck {
       case Operation.Call call -> Math.max(ClusterView.Node.COMMANDS, call.call().level());
       case Operation.Exec _, Operation.Coordination _, Operation.Fetch _ ->
           ClusterView.Node.TRANSACTIONS;
+      case SetRun _ -> ClusterView.Node.SET_RUNS;
       case Operation.UnchangedSince _ -> ClusterView.Node.UNCHANGED_SINCE;
       case Operation.ReadEach(List<Operation.Read> reads) ->
           reads.stream().mapToInt(FeatureCheck::level).max().orElse(0);

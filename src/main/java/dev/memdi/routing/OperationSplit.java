@@ -3,6 +3,7 @@ package dev.memdi.routing;
 import dev.memdi.api.HashSlot;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
+import dev.memdi.api.SetRun;
 import dev.memdi.routing.OutcomeCollector.Part;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,7 +47,7 @@ record OperationSplit(int shards) {
       case Operation.Contains contains -> whole(contains, contains.key());
       case Operation.Change change -> whole(change, change.key());
       case Operation.Batch batch -> whole(batch, batch.keys().getFirst());
-      case Operation.Exec _, Operation.Coordination _, Operation.Fetch _ ->
+      case Operation.Exec _, Operation.Coordination _, SetRun _, Operation.Fetch _ ->
           throw new IllegalArgumentException("the keys of this operation do not tell its shard");
       case Operation.Steps steps -> whole(steps, steps.keys().getFirst());
     };

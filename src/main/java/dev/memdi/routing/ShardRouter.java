@@ -17,6 +17,7 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
+import dev.memdi.api.SetRun;
 import dev.memdi.api.Step;
 import dev.memdi.api.WriteBounds.Room;
 import dev.memdi.command.registry.DataCommands;
@@ -206,6 +207,7 @@ public final class ShardRouter implements Router {
           FeatureCheck.ofCluster(this, operation).or(() -> Optional.of(new Refusal.CrossShard()));
       case Operation.Coordination _, Operation.Fetch _ ->
           Optional.of(new Refusal.Invalid("only a coordinator may send this"));
+      case SetRun _ -> Optional.of(new Refusal.Invalid("only the Redis server may send this"));
       case Operation.Read _, Operation.Change _, Operation.SetMany _ -> Optional.empty();
     };
   }

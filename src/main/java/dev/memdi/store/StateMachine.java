@@ -9,6 +9,7 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
+import dev.memdi.api.SetRun;
 import dev.memdi.api.codec.BurstDecoder;
 import dev.memdi.api.codec.LoggedCommand;
 import dev.memdi.store.eviction.KeyAccesses;
@@ -41,6 +42,7 @@ public final class StateMachine implements WaitedKeys.Source {
   private final Sessions sessions;
   private final History history;
   private final WriteExecutor executor;
+  private final SetRunExecutor runs;
   private final Participant participant;
   private long appliedIndex;
   private long stamp;
@@ -78,6 +80,7 @@ public final class StateMachine implements WaitedKeys.Source {
     this.sessions = new Sessions(rules);
     this.history = new History(historyBytes, 1, rules);
     this.executor = new WriteExecutor(rules, table, history);
+    this.runs = new SetRunExecutor(table, executor);
     this.participant = new Participant(rules, sessions, executor);
   }
 
@@ -110,8 +113,9 @@ public final class StateMachine implements WaitedKeys.Source {
     for (int i = 0; i < bursts.size(); i++) {
       BurstDecoder commands = new BurstDecoder(bursts.get(i));
       while (commands.hasNext()) {
-        apply(commands.next(), index, i, outcomes);
-        index++;
+        LoggedCommand command = commands.next();
+        apply(command, index, i, outcomes);
+        index += command.indices();
         accesses().fit(table);
       }
     }
@@ -155,6 +159,9 @@ public final class StateMachine implements WaitedKeys.Source {
   }
 
   private Outcome execute(LoggedCommand.Client client, long index) {
+    if (client.write() instanceof SetRun run) {
+      return runs.execute(run, client.bounds(), index, stamp);
+    }
     return client.write() instanceof Operation.Coordination message
         ? participant.apply(message, client.bounds().room(), index, stamp)
         : executor.execute(client.write(), client.bounds(), index, stamp);

@@ -9,6 +9,7 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Result;
+import dev.memdi.api.SetRun;
 import dev.memdi.api.Step;
 import dev.memdi.api.WriteBounds;
 import dev.memdi.table.StoredValue;
@@ -74,6 +75,7 @@ final class WriteExecutor {
           case Operation.Batch batch -> batch(batch);
           case Operation.Steps many -> steps.execute(many);
           case Operation.Exec _, Operation.Coordination _ -> NEEDS_COORDINATOR;
+          case SetRun _ -> throw new IllegalArgumentException("a run is several writes");
         };
     if (!(write instanceof Operation.Steps)) { // each step is checked by itself
       outcome = transaction.withRoom(outcome, before);
@@ -236,7 +238,7 @@ final class WriteExecutor {
       }
       case Operation.Batch batch -> batch.keys().forEach(this::removeIfDue);
       case Operation.Steps many -> many.keys().forEach(this::removeIfDue);
-      case Operation.Exec _, Operation.Coordination _ -> {}
+      case Operation.Exec _, Operation.Coordination _, SetRun _ -> {}
     }
   }
 

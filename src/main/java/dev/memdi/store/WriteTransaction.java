@@ -207,7 +207,8 @@ final class WriteTransaction {
     return put(key, content.as(key.bytes(), index, deadline), causes);
   }
 
-  private @Nullable StoredValue put(Key key, StoredValue after, List<Cause> causes) {
+  /** Stores a cell that has this key and this revision. Returns the previous value. */
+  @Nullable StoredValue put(Key key, StoredValue after, List<Cause> causes) {
     StoredValue before = table.put(key.bytes().array(), after);
     twice |= before != null && before.revision() == index;
     changes.add(new Change(key, before, after, causes));

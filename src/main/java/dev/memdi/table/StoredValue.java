@@ -2,6 +2,7 @@ package dev.memdi.table;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.CollectionType;
+import dev.memdi.api.SetRun;
 import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
 import java.util.Arrays;
@@ -31,6 +32,14 @@ public final class StoredValue {
   /** Creates the entry for {@code key} with what was written as its value. */
   public static StoredValue of(Bytes key, ByteWriter value, long revision, long deadline) {
     return new StoredValue(Cell.pack(key.array(), value.array(), value.size(), revision, deadline));
+  }
+
+  /** Creates the entry for the set at that position of a run. */
+  public static StoredValue of(SetRun run, int at, long revision) {
+    int length = run.keyLength(at) + run.valueLength(at);
+    byte[] cell = Cell.blank(run.keyLength(at), run.valueLength(at), revision, NO_DEADLINE);
+    System.arraycopy(run.array(), run.keyAt(at), cell, cell.length - length, length);
+    return new StoredValue(cell);
   }
 
   /**

@@ -11,6 +11,7 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
+import dev.memdi.api.SetRun;
 import dev.memdi.api.Step;
 import java.math.BigDecimal;
 import java.time.Duration;
@@ -288,7 +289,7 @@ final class BruteForce {
     }
     Result told = outcome instanceof Outcome.Done done ? done.result() : null;
     return switch (call.operation()) {
-      case Operation.Exec _, Operation.Coordination _, Operation.Fetch _ ->
+      case Operation.Exec _, Operation.Coordination _, SetRun _, Operation.Fetch _ ->
           throw new IllegalArgumentException("not modelled");
       case Operation.Get get -> looks(world, get.key(), true, told, call, until);
       case Operation.GetVersions versions ->
@@ -782,7 +783,7 @@ final class BruteForce {
     List<Operation.Check> checks = new ArrayList<>();
     List<Operation.Change> changes = new ArrayList<>();
     switch (call.operation()) {
-      case Operation.Exec _, Operation.Coordination _, Operation.Fetch _ ->
+      case Operation.Exec _, Operation.Coordination _, SetRun _, Operation.Fetch _ ->
           throw new IllegalArgumentException("not modelled");
       case Operation.Change change -> changes.add(change);
       case Operation.SetMany many -> changes.addAll(many.sets());

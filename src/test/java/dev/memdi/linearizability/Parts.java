@@ -6,6 +6,7 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
+import dev.memdi.api.SetRun;
 import dev.memdi.api.Step;
 import dev.memdi.store.transaction.PendingRevisions;
 import java.util.ArrayList;
@@ -36,7 +37,7 @@ final class Parts {
   /** Returns the parts of a write that was done. {@code result} is null if it got no response. */
   List<CallPart> of(Operation.Write write, @Nullable Result result) {
     return switch (write) {
-      case Operation.Exec _, Operation.Coordination _ ->
+      case Operation.Exec _, Operation.Coordination _, SetRun _ ->
           throw new IllegalArgumentException("not modelled");
       case Operation.Change change -> List.of(change(change, result));
       case Operation.SetMany many -> changes(many.sets(), result);

@@ -9,6 +9,7 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
+import dev.memdi.api.SetRun;
 import dev.memdi.api.Step;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -48,7 +49,7 @@ public final class PlainStore {
     TreeMap<Key, Entry> before = new TreeMap<>(entries);
     try {
       return switch (operation) {
-        case Operation.Exec _, Operation.Coordination _, Operation.Fetch _ ->
+        case Operation.Exec _, Operation.Coordination _, SetRun _, Operation.Fetch _ ->
             throw new IllegalArgumentException("not modelled");
         case Operation.Read read -> read(read);
         case Operation.Change change -> change(change, revision);

@@ -5,6 +5,7 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Result;
+import dev.memdi.api.SetRun;
 import dev.memdi.api.Step;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +29,7 @@ final class ResultShape {
 
   private static boolean fits(Operation operation, Result result) {
     return switch (operation) {
-      case Operation.Exec _, Operation.Coordination _, Operation.Fetch _ ->
+      case Operation.Exec _, Operation.Coordination _, SetRun _, Operation.Fetch _ ->
           throw new IllegalArgumentException("not modelled");
       case Operation.Call _ -> throw new IllegalArgumentException("commands are not modelled");
       case Operation.Get get -> isLook(result);

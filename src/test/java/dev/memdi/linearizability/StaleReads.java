@@ -6,6 +6,7 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
+import dev.memdi.api.SetRun;
 import dev.memdi.api.Step;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -51,7 +52,7 @@ final class StaleReads {
     }
     Result result = call.outcome().orElse(null) instanceof Outcome.Done done ? done.result() : null;
     switch (write) {
-      case Operation.Exec _, Operation.Coordination _ ->
+      case Operation.Exec _, Operation.Coordination _, SetRun _ ->
           throw new IllegalArgumentException("not modelled");
       case Operation.Change change -> note(call, List.of(change), result);
       case Operation.SetMany many -> note(call, many.sets(), result);

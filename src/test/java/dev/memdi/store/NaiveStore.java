@@ -11,6 +11,7 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
+import dev.memdi.api.SetRun;
 import dev.memdi.api.Step;
 import dev.memdi.api.codec.LoggedCommand;
 import java.math.BigDecimal;
@@ -125,7 +126,7 @@ final class NaiveStore {
 
   private Result perform(Operation.Write write) {
     return switch (write) {
-      case Operation.Exec _, Operation.Coordination _ ->
+      case Operation.Exec _, Operation.Coordination _, SetRun _ ->
           throw new IllegalArgumentException("not modelled");
       case Operation.Set(Key key, Bytes bytes, Expiry expiry, Condition condition) -> {
         Value old = require(key, condition);

@@ -117,7 +117,11 @@ public final class BurstDecoder implements Iterator<LoggedCommand> {
             yield new LoggedCommand.Client(incarnation, floor, sequence, write, bounds);
           }
         };
-    if (--left == 0) {
+    left -= command.indices();
+    if (left < 0) {
+      throw new MalformedBytesException("a run has more writes than its burst");
+    }
+    if (left == 0) {
       in.expectEnd();
     }
     return command;

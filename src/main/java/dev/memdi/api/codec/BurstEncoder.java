@@ -4,6 +4,7 @@ import dev.memdi.api.Burst;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
+import dev.memdi.api.SetRun;
 import dev.memdi.api.WriteBounds;
 import java.util.Map;
 
@@ -74,7 +75,7 @@ public final class BurstEncoder {
     out.putSigned(sequence - previous);
     OperationCodec.writeWrite(write, out);
     previous = sequence;
-    count++;
+    count += SetRun.indicesOf(write);
   }
 
   public int count() {

@@ -1,6 +1,7 @@
 package dev.memdi.api.codec;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.SetRun;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
@@ -151,6 +152,17 @@ public final class ByteReader {
     int length = takeCount("bytes");
     at += length;
     return new ByteReader(array, at - length, length);
+  }
+
+  /** Reads a byte string as a run, without a copy. */
+  SetRun takeRun() {
+    int length = takeCount("bytes");
+    at += length;
+    try {
+      return SetRun.wrap(array, at - length, at);
+    } catch (IllegalArgumentException e) {
+      throw new MalformedBytesException("a run of sets is malformed before offset " + at);
+    }
   }
 
   /** Reads all that is left into {@code target}, from {@code offset} on. */

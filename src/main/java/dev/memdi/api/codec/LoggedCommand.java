@@ -2,11 +2,16 @@ package dev.memdi.api.codec;
 
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
+import dev.memdi.api.SetRun;
 import dev.memdi.api.WriteBounds;
 import java.util.Map;
 
 /** A command in a {@link dev.memdi.api.Burst}, applied to a shard's state. Takes one log index. */
 public sealed interface LoggedCommand {
+  /** The number of log indices that it takes. */
+  default int indices() {
+    return this instanceof Client client ? SetRun.indicesOf(client.write()) : 1;
+  }
 
   /**
    * A client's write.

@@ -13,6 +13,7 @@ import dev.memdi.api.Operation.Increment;
 import dev.memdi.api.Operation.SetMany;
 import dev.memdi.api.Operation.Steps;
 import dev.memdi.api.Revision;
+import dev.memdi.api.SetRun;
 import dev.memdi.api.Step;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,6 +32,7 @@ public final class OperationCodec {
   private static final int STEPS = 7;
   static final int EXEC = 8;
   static final int COORDINATION = 9;
+  private static final int SET_RUN = 10;
 
   private OperationCodec() {}
 
@@ -63,6 +65,11 @@ public final class OperationCodec {
         for (Operation.Set set : many.sets()) {
           SetCodec.write(set, out);
         }
+      }
+      case SetRun run -> {
+        out.putByte(SET_RUN);
+        out.putVarint(run.sizeInBytes());
+        out.putRaw(run.array(), run.start(), run.sizeInBytes());
       }
       case Batch batch -> {
         out.putByte(BATCH);
@@ -146,6 +153,7 @@ public final class OperationCodec {
         }
         yield new SetMany(sets);
       }
+      case SET_RUN -> in.takeRun();
       case BATCH -> takeBatch(in);
       case STEPS -> takeSteps(in);
       case EXEC -> new Operation.Exec(takeSteps(in), in.takeBoolean());

@@ -22,10 +22,14 @@ import dev.memdi.edge.resp.protocol.WireRequest;
 import dev.memdi.routing.BlockingCall;
 import dev.memdi.routing.ExecRouting;
 import dev.memdi.routing.Router;
+import dev.memdi.routing.guard.PlainSets;
+import dev.memdi.routing.guard.SetRuns;
 import io.netty.channel.ChannelHandlerContext;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -48,11 +52,15 @@ final class CommandPipeline {
   /** A batch takes no more requests when its immediate replies have this many bytes. */
   private static final int LARGE = 1 << 20;
 
+  private static final Supplier<Reply> OK = () -> Reply.OK;
+
   private final RespBackend backend;
   private final Client client;
   private final RequestQueue inbox;
   private final ChannelHandlerContext context;
   private final Runnable whenDone;
+  private final SetRuns runs;
+  private final Command set;
   private final long maxBatchBytes;
   private final BatchSize batchSize = new BatchSize();
   private boolean busy; // a batch is being executed
@@ -68,11 +76,14 @@ final class CommandPipeline {
       RespBackend backend,
       Client client,
       RequestQueue inbox,
+      SetRuns runs,
       ChannelHandlerContext context,
       Runnable whenDone) {
     this.backend = backend;
     this.client = client;
     this.inbox = inbox;
+    this.runs = runs;
+    this.set = backend.commands().named("set").orElseThrow();
     this.context = context;
     this.whenDone = whenDone;
     this.record = new BatchRecord(backend, client, 0);
@@ -102,14 +113,54 @@ final class CommandPipeline {
     throw Errors.of(new Outcome.Unknown("the node has stopped"));
   }
 
-  /** Starts the next batch. The queue must not be empty. */
+  /** Starts the next batch if it has only plain {@code SET}s, and these can stay bytes. */
+  boolean startPlainSets() {
+    PlainSets sets = inbox.plainSets(batchSize.limit(), usualCommands);
+    if (sets == null
+        || !CommandDispatcher.runsUnchanged(set, client, backend)
+        || (sets.count() > 1 && backend.settings().node().resp().orderedWrites())) {
+      return false;
+    }
+    CommandBatch.Options options = client.options();
+    if (!runs.submit(
+        client.router(),
+        client.database(),
+        sets,
+        options.ack(),
+        options.timeout(),
+        this::finishPlainSets)) {
+      return false;
+    }
+    busy = true;
+    unanswered = sets.count();
+    record = new BatchRecord(backend, client, 0);
+    record.addAll(set, sets);
+    client.stats().recordCommand(set.name(), backend.clock().epochMillis());
+    inbox.remove(sets);
+    return true;
+  }
+
+  private void finishPlainSets(List<Outcome> unlessAllDone) {
+    List<Supplier<Reply>> replies =
+        unlessAllDone.isEmpty()
+            ? Collections.nCopies(unanswered, OK)
+            : unlessAllDone.stream()
+                .<Supplier<Reply>>map(outcome -> () -> Reply.of(new StepAnswers(outcome).ok()))
+                .toList();
+    finishBatch(newWriter(), replies, unanswered);
+  }
+
+  private ReplyWriter newWriter() {
+    return new ReplyWriter(client.version(), usualBytes).counting(backend.clients().errors());
+  }
+
+  /** Starts the next batch. The queue must have a request. */
   void startBatch() {
     busy = true;
     record = new BatchRecord(backend, client, usualCommands);
     CommandBatch batch = new CommandBatch(client.router(), client.options());
     Router.@Nullable Glance[] glances = new Router.Glance[client.router().shards()];
-    ReplyWriter out =
-        new ReplyWriter(client.version(), usualBytes).counting(backend.clients().errors());
+    ReplyWriter out = newWriter();
     List<Supplier<Reply>> waiting = new ArrayList<>(); // all replies from the first pending one on
     WriteOrder order = new WriteOrder(client, backend);
     long now = backend.clock().epochMillis();
@@ -289,8 +340,12 @@ final class CommandPipeline {
 
   /** Runs {@code work} on the channel's thread; drops it if the server has stopped. */
   static void onThread(ChannelHandlerContext context, Runnable work) {
+    onThread(context.executor(), work);
+  }
+
+  static void onThread(Executor loop, Runnable work) {
     try {
-      context.executor().execute(work);
+      loop.execute(work);
     } catch (RejectedExecutionException e) {
       LOG.debug("dropped a reply, since the server has stopped", e);
     }

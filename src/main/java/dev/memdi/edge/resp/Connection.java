@@ -15,6 +15,7 @@ import dev.memdi.edge.resp.protocol.ConnectionActivity;
 import dev.memdi.edge.resp.protocol.Reply;
 import dev.memdi.edge.resp.protocol.ReplyWriter;
 import dev.memdi.edge.resp.protocol.RequestQueue;
+import dev.memdi.routing.guard.SetRuns;
 import dev.memdi.tls.ClientTls;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
@@ -25,6 +26,7 @@ import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.DuplexChannel;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -92,7 +94,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
             () -> close(context));
     client = opened;
     CommandPipeline commands =
-        new CommandPipeline(backend, opened, inbox, context, () -> afterBatch(context));
+        new CommandPipeline(
+            backend, opened, inbox, runsOf(context.executor()), context, () -> afterBatch(context));
     pipeline = commands;
     gracefulClose = new GracefulClose(context, inbox, commands, opened);
     backend.clients().add(opened);
@@ -111,6 +114,13 @@ final class Connection extends ChannelInboundHandlerAdapter {
     backend.tracking().close(client());
     backend.clients().remove(client());
     super.channelInactive(context);
+  }
+
+  private SetRuns runsOf(Executor thread) {
+    long pendingBytes = backend.settings().limits().sessionPendingBytes();
+    return backend
+        .setRuns()
+        .computeIfAbsent(thread, loop -> new SetRuns(work -> onThread(loop, work), pendingBytes));
   }
 
   private static String text(Object address) {
@@ -257,7 +267,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
     if (waits || inbox.isClosed() || !context.channel().isActive()) {
       return;
     }
-    if (!inbox.isEmpty()) {
+    if (pipeline().startPlainSets()) {
+      return;
+    }
+    if (inbox.hasRequest()) {
       pipeline().startBatch();
     } else if (inbox.protocolError().isPresent()) {
       refuse(context, inbox.protocolError().get());

@@ -54,6 +54,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.apache.pekko.Done;
@@ -148,7 +149,8 @@ public final class RespEdge {
             new Tracking(routers, threads.next()),
             new TuningParameters(),
             new Cursors(CURSOR_BYTES, self.incarnation()),
-            new SessionNumbers(new SecureRandom(), clock.nanos()));
+            new SessionNumbers(new SecureRandom(), clock.nanos()),
+            new ConcurrentHashMap<>());
     FunctionCounter.builder("memdi.resp.requests", backend.clients(), Clients::requests)
         .description("Requests of clients of the Redis protocol, and of Java clients")
         .register(meters);

@@ -8,6 +8,7 @@ import dev.memdi.api.ElementEdit;
 import dev.memdi.api.ElementQuery;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
+import dev.memdi.api.SetRun;
 import dev.memdi.api.Step;
 import dev.memdi.leaderless.core.version.KeyTable;
 import dev.memdi.leaderless.core.version.TableKeys;
@@ -30,7 +31,7 @@ final class ElementNeeds {
 
   private static Stream<Step> steps(Operation.Write write) {
     return switch (write) {
-      case Operation.Exec _, Operation.Coordination _ ->
+      case Operation.Exec _, Operation.Coordination _, SetRun _ ->
           throw new IllegalArgumentException("there is no coordinator without leaders");
       case Operation.Steps all -> all.steps().stream().flatMap(ElementNeeds::parts);
       case Operation.Batch batch -> parts(new Step.Together(batch));

@@ -7,6 +7,7 @@ import dev.memdi.api.ElementEdit;
 import dev.memdi.api.Expiry;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Request;
+import dev.memdi.api.SetRun;
 import dev.memdi.api.Step;
 
 /** The path that a request takes through the {@link Coordinator}. */
@@ -49,7 +50,11 @@ enum RequestKind {
    */
   static boolean needsSequencer(Operation operation) {
     return switch (operation) {
-      case Operation.Read _, Operation.Increment _, Operation.Exec _, Operation.Coordination _ ->
+      case Operation.Read _,
+          Operation.Increment _,
+          Operation.Exec _,
+          Operation.Coordination _,
+          SetRun _ ->
           false;
       case Operation.Append _, Operation.Batch _ -> true;
       case Operation.Set set -> isConditional(set.condition());

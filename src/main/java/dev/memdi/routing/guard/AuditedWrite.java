@@ -9,6 +9,7 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Result;
+import dev.memdi.api.SetRun;
 import dev.memdi.api.Step;
 import dev.memdi.command.KeySpec;
 import dev.memdi.command.registry.DataCommands;
@@ -36,7 +37,7 @@ record AuditedWrite(
       case Operation.Batch batch -> record(keys(batch), ending(outcome));
       case Operation.Steps steps -> record(steps, outcome);
       case Operation.Exec exec -> record(exec.steps(), outcome);
-      case Operation.Coordination _ -> {}
+      case Operation.Coordination _, SetRun _ -> {}
     }
     whenDone.accept(outcome);
   }

@@ -110,6 +110,30 @@ public final class GuardedRouter implements Router {
     return rights.areUnlimited() ? Optional.empty() : refusal(rights, rights.refuse(steps));
   }
 
+  /**
+   * The router behind this guard, if the caller may do all these sets and they need no audit
+   * record. Otherwise null: {@link #submit} then refuses and records each by itself.
+   */
+  @Nullable Router unguardedFor(PlainSets sets) {
+    if (audit.includesWrites() || !allDatabases) {
+      return null;
+    }
+    KeyRights rights = rights();
+    boolean writesAll = rights.write().isAll();
+    Limits inForce = limits.get();
+    for (int i = 0; i < sets.count(); i++) {
+      boolean mayBeReserved =
+          sets.nameLength(i) > 0 && sets.array()[sets.nameAt(i)] == Database.MARK.at(0);
+      if (sets.nameLength(i) > inForce.key()
+          || sets.valueLength(i) > inForce.value()
+          || (mayBeReserved && sets.name(i).startsWith(Database.MARK))
+          || !(writesAll || rights.writable().matches(sets.name(i)))) {
+        return null;
+      }
+    }
+    return router;
+  }
+
   /** Why the caller may read no key that starts with {@code prefix}; empty if it may read some. */
   public Optional<Refusal> refuseAll(Bytes prefix) {
     KeyRights rights = rights();

@@ -12,6 +12,7 @@ import dev.memdi.api.Database;
 import dev.memdi.api.ElementEdit;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
+import dev.memdi.api.SetRun;
 import dev.memdi.api.Step;
 import dev.memdi.command.registry.DataCommands;
 import dev.memdi.command.registry.ScriptCommand;
@@ -73,7 +74,8 @@ record KeyRights(
       case Operation.Change change -> changing(change);
       case Operation.SetMany many -> firstOf(many.sets(), this::changing);
       case Operation.Exec exec -> refuse(exec.steps());
-      case Operation.Coordination _, Operation.Fetch _ -> denied(Verb.WRITE, new Key(Bytes.EMPTY));
+      case Operation.Coordination _, SetRun _, Operation.Fetch _ ->
+          denied(Verb.WRITE, new Key(Bytes.EMPTY));
       case Operation.Batch batch ->
           firstOf(batch.checks(), this::checking)
               .or(() -> firstOf(batch.changes(), this::changing));

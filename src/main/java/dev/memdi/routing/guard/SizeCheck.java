@@ -9,6 +9,7 @@ import dev.memdi.api.ElementEdit;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.SetRun;
 import dev.memdi.api.Step;
 import dev.memdi.config.Limits;
 import java.util.List;
@@ -54,6 +55,7 @@ public final class SizeCheck {
       case Operation.Exec exec -> operation(exec.steps(), limits);
       case Operation.Coordination _, Operation.Fetch _ ->
           new Refusal.Invalid("only a coordinator may send this");
+      case SetRun _ -> new Refusal.Invalid("only the Redis server may send this");
       case Operation.ReadEach each -> first(each.reads(), limits, SizeCheck::operation);
       case Operation.Read read -> first(read.keys(), limits, SizeCheck::key);
       case Operation.Change change -> change(change, limits);

@@ -19,6 +19,7 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
+import dev.memdi.api.SetRun;
 import dev.memdi.api.Step;
 import dev.memdi.edge.http.data.ManualClock;
 import dev.memdi.routing.Router;
@@ -323,7 +324,7 @@ public final class InMemoryRouter implements Router {
 
   private Result write(Operation.Write write) {
     return switch (write) {
-      case Operation.Exec _, Operation.Coordination _ ->
+      case Operation.Exec _, Operation.Coordination _, SetRun _ ->
           throw new IllegalArgumentException("not modelled");
       case Operation.Change change -> of(change.key()).apply(List.of(), List.of(change)).getFirst();
       case Operation.SetMany many ->

@@ -7,7 +7,9 @@ import dev.memdi.edge.resp.client.Client;
 import dev.memdi.edge.resp.plan.CommandBatch;
 import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Reply;
+import dev.memdi.edge.resp.protocol.SetScanner;
 import dev.memdi.edge.resp.protocol.WireRequest;
+import dev.memdi.routing.guard.PlainSets;
 import dev.memdi.statistics.NodeStatistics;
 import dev.memdi.statistics.RequestTally;
 import java.util.ArrayList;
@@ -34,6 +36,7 @@ public final class BatchRecord {
   private final Client client;
   private final RequestTally tally;
   private WireRequest[] requests;
+  private @Nullable PlainSets sets; // in place of the requests
   private int count;
   private @Nullable Command first;
   private @Nullable Command @Nullable [] commands; // null while all are the first
@@ -64,6 +67,17 @@ public final class BatchRecord {
     requests[count++] = request;
   }
 
+  /** Adds the only requests of this batch. */
+  public void addAll(Command set, PlainSets all) {
+    first = set;
+    sets = all;
+    count = all.count();
+  }
+
+  private WireRequest request(int at) {
+    return sets == null ? requests[at] : SetScanner.request(sets, at);
+  }
+
   private void grow() {
     requests = Arrays.copyOf(requests, 2 * count + 1);
     commands = commands == null ? null : Arrays.copyOf(commands, requests.length);
@@ -76,7 +90,7 @@ public final class BatchRecord {
 
   private void set(int at, @Nullable Command command) {
     if (commands == null) {
-      commands = new Command[requests.length];
+      commands = new Command[Math.max(count, requests.length)];
       Arrays.fill(commands, first);
     }
     commands[at] = command;
@@ -117,7 +131,7 @@ public final class BatchRecord {
     Command command = command(at);
     if (command != null) {
       // a script can return any error, and must not hide from monitors that way
-      if (!command.takes(requests[at].words().size())
+      if (!command.takes(request(at).words().size())
           || (REJECTION.matcher(line).lookingAt() && !command.isIn(Category.SCRIPTING))) {
         backend.statistics().of(command).rejected().increment();
         set(at, null);
@@ -139,7 +153,7 @@ public final class BatchRecord {
       for (int i = 0; i < count; i++) {
         Command command = command(i);
         if (command != null && !command.has(Command.Flag.ADMIN)) {
-          shown.add(ShownCommand.of(command, requests[i].words(), client));
+          shown.add(ShownCommand.of(command, request(i).words(), client));
         }
         boolean last = i + 1 == count || databaseAt.applyAsInt(i + 1) != databaseAt.applyAsInt(i);
         if (last && !shown.isEmpty()) {
@@ -180,6 +194,7 @@ public final class BatchRecord {
       }
     }
     requests = NO_REQUESTS; // an idle connection must not hold them
+    sets = null;
   }
 
   /** Removes all calls of a command, and returns their number. */
@@ -209,7 +224,7 @@ public final class BatchRecord {
       Command command = command(i);
       if (command != null && !command.has(Command.Flag.SKIP_SLOWLOG)) {
         if (slow.isSlow(share) || (i == cause && slow.isSlow(nanos))) {
-          ShownCommand shown = ShownCommand.of(command, requests[i].words(), client);
+          ShownCommand shown = ShownCommand.of(command, request(i).words(), client);
           slow.log(second, slow.isSlow(share) ? share : nanos, shown.shortened());
         }
         if (i == cause && slow.isSpike(nanos)) {
@@ -221,7 +236,8 @@ public final class BatchRecord {
 
   /** Ranks commands that Redis does not call fast first, and then by the bytes that they move. */
   private long suspicion(int at) {
-    long bytes = requests[at].weight() + (at == longestReply ? longestBytes : 0);
+    long weight = sets == null ? requests[at].weight() : sets.end(at) - sets.nameAt(at);
+    long bytes = weight + (at == longestReply ? longestBytes : 0);
     Command command = command(at);
     return command != null ? bytes + (command.has(Command.Flag.FAST) ? 0 : 1L << 40) : -1;
   }

@@ -40,6 +40,15 @@ public final class CommandDispatcher {
     return tracked(checkedPlan(found, request, client, backend), found, client);
   }
 
+  /** Whether a valid call of this command would be executed as it is, whatever its keys are. */
+  public static boolean runsUnchanged(Command command, Client client, RespBackend backend) {
+    return client.node().meets(command.needs())
+        && client.tracker() == null
+        && client.transaction().isEmpty()
+        && !client.isSubscribed()
+        && !backend.redirection().isOn();
+  }
+
   /** The plan for a client with {@code CLIENT TRACKING}; for others it stays as it is. */
   static Plan tracked(Plan plan, Optional<Command> found, Client client) {
     Tracker tracker = client.tracker();

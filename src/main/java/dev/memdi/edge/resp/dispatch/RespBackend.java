@@ -14,6 +14,9 @@ import dev.memdi.edge.resp.cluster.Redirection;
 import dev.memdi.edge.resp.cluster.Topology;
 import dev.memdi.edge.resp.pubsub.KeyspaceEvents;
 import dev.memdi.edge.resp.pubsub.Subscriptions;
+import dev.memdi.routing.guard.SetRuns;
+import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.Executor;
 
 /**
  * The services and settings that all commands share. The store, the cluster and the channels are
@@ -38,7 +41,8 @@ public record RespBackend(
     Tracking tracking,
     TuningParameters tuning,
     Cursors cursors,
-    SessionNumbers sessions) {
+    SessionNumbers sessions,
+    ConcurrentMap<Executor, SetRuns> setRuns) {
   /** The current settings. */
   public Settings settings() {
     return live.get();

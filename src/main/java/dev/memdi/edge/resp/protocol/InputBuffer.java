@@ -16,6 +16,7 @@ final class InputBuffer {
   byte[] array = NONE;
   int from;
   int to;
+  private boolean lent; // the bytes before "from" are still in use
 
   int length() {
     return to - from;
@@ -30,6 +31,7 @@ final class InputBuffer {
     int length = more.readableBytes();
     if (isEmpty()) {
       array = new byte[length];
+      lent = false;
       from = 0;
       to = 0;
     } else if (length > array.length - to) {
@@ -47,9 +49,10 @@ final class InputBuffer {
     int kept = length();
     long needed = (long) kept + length;
     byte[] target =
-        needed <= array.length / 2 ? array : new byte[(int) Math.min(2 * needed, LONGEST)];
+        !lent && needed <= array.length / 2 ? array : new byte[(int) Math.min(2 * needed, LONGEST)];
     System.arraycopy(array, from, target, 0, kept);
     array = target;
+    lent = false;
     from = 0;
     to = kept;
   }
@@ -59,6 +62,12 @@ final class InputBuffer {
     byte[] taken = Arrays.copyOfRange(array, from, from + length);
     from += length;
     return taken;
+  }
+
+  /** Removes the bytes before {@code end}, which stay unchanged in the present array. */
+  void lend(int end) {
+    from = end;
+    lent = true;
   }
 
   void clear() {

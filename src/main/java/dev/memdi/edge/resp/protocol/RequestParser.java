@@ -59,7 +59,7 @@ final class RequestParser {
 
   /** Removes the next request from {@code in}; null if it is incomplete. */
   @Nullable WireRequest next(InputBuffer in) throws ProtocolException {
-    WireRequest whole = missing == 0 && searched == 0 ? takeWhole(in) : null;
+    WireRequest whole = isBetweenRequests() ? takeWhole(in) : null;
     return whole != null ? whole : takePiecewise(in);
   }
 
@@ -109,7 +109,12 @@ final class RequestParser {
     return WireRequest.of(Arrays.asList(taken), bytes);
   }
 
-  private static boolean isLineEnd(byte[] array, int at) {
+  /** Whether no part of the next request has been parsed. */
+  boolean isBetweenRequests() {
+    return missing == 0 && searched == 0;
+  }
+
+  static boolean isLineEnd(byte[] array, int at) {
     return array[at] == '\r' && array[at + 1] == '\n';
   }
 

@@ -1,6 +1,7 @@
 package dev.memdi.edge.resp.protocol;
 
 import dev.memdi.config.Settings;
+import dev.memdi.routing.guard.PlainSets;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -33,6 +34,8 @@ public final class RequestQueue {
   private final AtomicLong unparsed = new AtomicLong();
 
   private final BooleanSupplier isUnauthenticated;
+  private final long maxDeferred;
+  private boolean deferred; // the input begins with a plain SET, and may need no parsing
   private boolean pausing; // parsing waits for a request that may sign the client in
   private boolean behind; // the unparsed bytes may contain complete requests
   private @Nullable String protocolError;
@@ -60,6 +63,7 @@ public final class RequestQueue {
             isUnauthenticated);
     this.maxWaiting = settings.node().resp().inFlightBytes();
     this.maxUnparsed = settings.limits().sessionPendingBytes();
+    this.maxDeferred = Math.min(maxWaiting, maxUnparsed / 4);
   }
 
   /** Adds input; ignores it after a protocol error or after {@link #close}. */
@@ -71,18 +75,57 @@ public final class RequestQueue {
     if (behind) {
       countUnparsed();
     } else {
-      parse();
+      deferOrParse();
     }
     if (budget.isTooMuch()) {
       protocolError = "ERR the requests of all clients take too much memory: try again later";
       unread.clear();
       behind = false;
+      deferred = false;
       countUnparsed();
     }
   }
 
+  private void deferOrParse() {
+    deferred =
+        SetScanner.beginsSet(unread.array, unread.from, unread.to)
+            && queue.isEmpty()
+            && parser.isBetweenRequests()
+            && unread.length() <= maxDeferred
+            && !pausing
+            && !isUnauthenticated.getAsBoolean();
+    if (deferred) {
+      countUnparsed();
+    } else {
+      parse();
+    }
+  }
+
+  /** The next requests if they are all plain {@code SET}s, at most {@code limit}; else null. */
+  public @Nullable PlainSets plainSets(int limit, int expected) {
+    return deferred ? SetScanner.scan(unread, limit, expected) : null;
+  }
+
+  /** Removes the requests that {@link #plainSets} has just returned. */
+  public void remove(PlainSets sets) {
+    unread.lend(sets.end(sets.count() - 1) + 2);
+    deferOrParse();
+  }
+
+  /**
+   * Whether there is a {@link #first} request. Parses the input that was kept for {@link
+   * #plainSets}.
+   */
+  public boolean hasRequest() {
+    if (deferred) {
+      parse();
+    }
+    return !queue.isEmpty();
+  }
+
   /** Parses requests until too many of them wait. */
   private void parse() {
+    deferred = false;
     try {
       boolean oneByOne = isUnauthenticated.getAsBoolean();
       WireRequest next = pausing ? null : parser.next(unread);
@@ -100,21 +143,23 @@ public final class RequestQueue {
       unread.clear();
     }
     behind = isFull() && !unread.isEmpty();
-    begun.setOpaque(parser.parsed());
     countUnparsed();
   }
 
   private void countUnparsed() {
-    long more = unread.length() - unparsed.getPlain();
+    // Deferred input counts as parsed, which spares the counter that all threads share.
+    int bytes = deferred ? 0 : unread.length();
+    begun.setOpaque(deferred ? unread.length() : parser.parsed());
+    long more = bytes - unparsed.getPlain();
     if (more != 0) {
       unparsedOfAll.addAndGet(more);
-      unparsed.setOpaque(unread.length());
+      unparsed.setOpaque(bytes);
     }
     countAll();
   }
 
   private void countAll() {
-    budget.holds(closed ? 0 : waiting.getPlain() + begun.getPlain() + unread.length());
+    budget.holds(closed ? 0 : waiting.getPlain() + begun.getPlain() + unparsed.getPlain());
   }
 
   private void addWaiting(long bytes) {
@@ -132,10 +177,10 @@ public final class RequestQueue {
   }
 
   public boolean isEmpty() {
-    return queue.isEmpty();
+    return queue.isEmpty() && !deferred;
   }
 
-  /** The next request; the queue must not be empty. */
+  /** The next request; ask {@link #hasRequest} first. */
   public WireRequest first() {
     return queue.element();
   }
@@ -187,6 +232,7 @@ public final class RequestQueue {
   /** Drops all waiting requests and all later input. */
   public void close() {
     closed = true;
+    deferred = false;
     queue.clear();
     waiting.setOpaque(0);
     unread.clear();

@@ -1,0 +1,67 @@
+package dev.memdi.routing.guard;
+
+import dev.memdi.api.Bytes;
+import java.util.Arrays;
+
+/** The names and values of a pipeline's sets, as positions in the bytes that a client has sent. */
+public final class PlainSets {
+  private static final int FIELDS = 4;
+
+  private final byte[] array;
+  private int[] places;
+  private int count;
+
+  /** Shares {@code array}, whose sets must not change afterwards. */
+  public PlainSets(byte[] array, int expected) {
+    this.array = array;
+    this.places = new int[FIELDS * Math.max(1, expected)];
+  }
+
+  public void add(int nameAt, int nameLength, int valueAt, int valueLength) {
+    int at = FIELDS * count++;
+    if (at == places.length) {
+      places = Arrays.copyOf(places, 2 * at);
+    }
+    places[at] = nameAt;
+    places[at + 1] = nameLength;
+    places[at + 2] = valueAt;
+    places[at + 3] = valueLength;
+  }
+
+  public int count() {
+    return count;
+  }
+
+  public byte[] array() {
+    return array;
+  }
+
+  public int nameAt(int set) {
+    return places[FIELDS * set];
+  }
+
+  int nameLength(int set) {
+    return places[FIELDS * set + 1];
+  }
+
+  int valueAt(int set) {
+    return places[FIELDS * set + 2];
+  }
+
+  int valueLength(int set) {
+    return places[FIELDS * set + 3];
+  }
+
+  /** The position behind the value of a set. */
+  public int end(int set) {
+    return valueAt(set) + valueLength(set);
+  }
+
+  public Bytes name(int set) {
+    return Bytes.wrap(Arrays.copyOfRange(array, nameAt(set), nameAt(set) + nameLength(set)));
+  }
+
+  public Bytes value(int set) {
+    return Bytes.wrap(Arrays.copyOfRange(array, valueAt(set), end(set)));
+  }
+}

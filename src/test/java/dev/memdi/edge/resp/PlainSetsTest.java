@@ -1,0 +1,224 @@
+package dev.memdi.edge.resp;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.typesafe.config.ConfigFactory;
+import dev.memdi.Memdi;
+import dev.memdi.access.AuditLog;
+import dev.memdi.access.Caller;
+import dev.memdi.access.FixedAccess;
+import dev.memdi.access.Origin;
+import dev.memdi.api.Ack;
+import dev.memdi.api.Assurance;
+import dev.memdi.api.Bytes;
+import dev.memdi.api.ClusterView;
+import dev.memdi.api.Consistency;
+import dev.memdi.api.Database;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Refusal;
+import dev.memdi.api.Request;
+import dev.memdi.api.Result;
+import dev.memdi.api.SetRun;
+import dev.memdi.command.Words;
+import dev.memdi.config.Settings;
+import dev.memdi.routing.ForwardingRouter;
+import dev.memdi.routing.Router;
+import dev.memdi.routing.Routers;
+import dev.memdi.routing.guard.GuardedRouter;
+import dev.memdi.routing.guard.PlainSets;
+import dev.memdi.routing.guard.SetRuns;
+import dev.memdi.testing.SharedClusters;
+import dev.memdi.testing.SharesClusters;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** When plain sets travel as runs, and what their clients see. */
+@Tag("cluster")
+@SharesClusters
+class PlainSetsTest {
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
+  private static final Settings SETTINGS = Settings.from(ConfigFactory.load());
+
+  private final Memdi node = SharedClusters.oneNode().node(0);
+  private final FixedAccess access =
+      new FixedAccess().withAnonymous("read,write", "subscribe", "status,operate,manage");
+  private final List<Operation> sent = new CopyOnWriteArrayList<>();
+  private final Queue<Runnable> loop = new ArrayDeque<>();
+  private final SetRuns runs = new SetRuns(loop::add, 1 << 20);
+  private final List<List<Outcome>> answers = new ArrayList<>();
+  private volatile int level = ClusterView.Node.LATEST;
+  private volatile @Nullable Outcome scripted;
+  private final Router router =
+      new ForwardingRouter() {
+        @Override
+        protected Router delegate() {
+          return node.routers().byDefault();
+        }
+
+        @Override
+        public int level() {
+          return level;
+        }
+
+        @Override
+        public void submit(int shard, Request request, Consumer<Outcome> whenDone) {
+          sent.add(request.operation());
+          Outcome outcome = scripted;
+          if (outcome == null) {
+            delegate().submit(shard, request, whenDone);
+          } else {
+            whenDone.accept(outcome);
+          }
+        }
+      };
+
+  @Test
+  void runsReachTheirShardsDatabaseStatisticsAndMonitors() {
+    int port = serve("");
+    try (RawRespClient client = new RawRespClient(port);
+        RawRespClient monitor = new RawRespClient(port)) {
+      assertThat(client.call("SELECT", "3")).isEqualTo("+OK");
+      assertThat(monitor.call("MONITOR")).isEqualTo("+OK");
+      String[] keys = {"run:a", "run:b", "run:c", "run:{d}", "run:{}e"};
+
+      assertThat(set(client, keys)).containsOnly("OK");
+
+      assertThat(sent).isNotEmpty().allMatch(SetRun.class::isInstance);
+      for (String key : keys) {
+        assertThat(monitor.read()).contains("[3 ").endsWith("\"SET\" \"" + key + "\" \"v\"");
+        assertThat(client.call("GETDEL", key)).isEqualTo("v");
+      }
+      assertThat(client.call("INFO", "commandstats")).contains("cmdstat_set:calls=5,");
+    }
+  }
+
+  @Test
+  void forbiddenSetFailsAlone() {
+    try (RawRespClient client = new RawRespClient(serve("memdi.limits.key = 1KiB"))) {
+      String reserved = Words.latin1(Database.prefix(1)) + "k";
+      assertThat(set(client, "run:a", reserved)).containsExactly("OK", "ERR");
+      assertThat(set(client, "k".repeat(1025), "run:a")).containsExactly("ERR", "OK");
+      access.withAnonymous("write default/run:");
+      assertThat(set(client, "run:a", "other")).containsExactly("OK", "NOPERM");
+      assertThat(sent).noneMatch(SetRun.class::isInstance);
+
+      assertThat(set(client, "run:a")).containsExactly("OK");
+      assertThat(sent.getLast()).isInstanceOf(SetRun.class);
+    }
+  }
+
+  @Test
+  void mixedClusterAndOrderedWritesTakeTheGeneralPath() {
+    try (RawRespClient client = new RawRespClient(serve("memdi.node.resp.ordered-writes = on"))) {
+      assertThat(set(client, "run:a", "run:b")).containsOnly("OK");
+      level = ClusterView.Node.SET_RUNS - 1;
+      assertThat(set(client, "run:a")).containsOnly("OK");
+      assertThat(sent).isNotEmpty().noneMatch(SetRun.class::isInstance);
+    }
+  }
+
+  @Test
+  void eachSetGetsItsOwnError() {
+    try (RawRespClient client = new RawRespClient(serve(""))) {
+      scripted = secondOfThreeRefused();
+      assertThat(set(client, "{a}1", "{a}2", "{a}3")).containsExactly("OK", "OOM", "OK");
+      scripted = new Outcome.Unknown("no answer");
+      assertThat(set(client, "a", "b")).containsExactly("UNKNOWN", "UNKNOWN");
+      assertThat(client.call("INFO", "commandstats")).contains("rejected_calls=1,failed_calls=2");
+    }
+  }
+
+  @Test
+  void pipelinesOfOneTurnShareARunIfTheyAskForTheSameAck() {
+    scripted = secondOfThreeRefused();
+    for (Ack ack : List.of(Ack.QUORUM, Ack.QUORUM, Ack.QUORUM, Ack.DISK)) {
+      assertThat(submit(AuditLog.NONE, ack)).isTrue();
+    }
+    while (!loop.isEmpty()) {
+      loop.remove().run();
+    }
+
+    assertThat(sent).map(run -> SetRun.indicesOf((SetRun) run)).containsExactly(3, 1);
+    assertThat(answers)
+        .map(one -> one.getFirst() instanceof Outcome.Done)
+        .containsExactly(true, false, true, true);
+  }
+
+  @Test
+  void auditedSetsAndAcksOfTheLeaderJoinNoRun() {
+    AuditLog ofWrites =
+        new AuditLog() {
+          @Override
+          public void record(Caller caller, String action, String target, Outcome outcome) {}
+
+          @Override
+          public boolean includesWrites() {
+            return true;
+          }
+
+          @Override
+          public List<Entry> denials() {
+            return List.of();
+          }
+        };
+
+    assertThat(submit(ofWrites, Ack.QUORUM)).isFalse();
+    assertThat(submit(AuditLog.NONE, Ack.LEADER)).isFalse();
+  }
+
+  @Test
+  void clientMayNotSendARun() {
+    SetRun.Builder builder = new SetRun.Builder();
+    builder.add(Bytes.EMPTY, new byte[2], 0, 1, 1, 1);
+    List<Outcome> outcomes = new ArrayList<>();
+
+    guard(AuditLog.NONE)
+        .submit(
+            0,
+            new Request(builder.build(), Ack.QUORUM, Consistency.LINEARIZABLE, TIMEOUT),
+            outcomes::add);
+
+    assertThat(outcomes).singleElement().isInstanceOf(Outcome.Refused.class);
+    assertThat(sent).isEmpty();
+  }
+
+  private boolean submit(AuditLog audit, Ack ack) {
+    PlainSets sets = new PlainSets(new byte[2], 1);
+    sets.add(0, 1, 1, 1);
+    return runs.submit(guard(audit), 0, sets, ack, TIMEOUT, answers::add);
+  }
+
+  private GuardedRouter guard(AuditLog audit) {
+    return new GuardedRouter(
+            router, access.anonymous(new Origin("resp", "test")), audit, SETTINGS::limits)
+        .allDatabases();
+  }
+
+  private static Outcome secondOfThreeRefused() {
+    Result done = new Result.Counted(1);
+    return new Outcome.Done(
+        new Result.Many(List.of(done, new Result.Failed(Refusal.Busy.FULL), done)),
+        new Assurance.Acknowledged(Ack.QUORUM));
+  }
+
+  private int serve(String settings) {
+    return RespNode.serve(node, settings, new Routers(List.of(router)), access);
+  }
+
+  /** Returns the first word of each reply. */
+  private static List<String> set(RawRespClient client, String... keys) {
+    return client.pipeline(Stream.of(keys).map(key -> List.of("SET", key, "v")).toList()).stream()
+        .map(reply -> reply.text().replaceFirst(" .*", ""))
+        .toList();
+  }
+}

@@ -1,0 +1,96 @@
+package dev.memdi.edge.resp.protocol;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.typesafe.config.ConfigFactory;
+import dev.memdi.config.Settings;
+import dev.memdi.routing.guard.PlainSets;
+import io.netty.buffer.Unpooled;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import net.jqwik.api.Example;
+import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
+
+class SetScannerTest {
+  private static final Settings SETTINGS = Settings.from(ConfigFactory.load());
+
+  @Property(tries = 2000)
+  void findsWhatTheParserFindsHoweverTheInputIsCut(@ForAll long seed) {
+    Random random = new Random(seed);
+    byte[] input = input(random);
+    RequestQueue parsed = queue();
+    parsed.append(Unpooled.wrappedBuffer(input));
+    List<WireRequest> expected = new ArrayList<>();
+    while (parsed.hasRequest()) {
+      expected.add(parsed.first());
+      parsed.removeFirst();
+    }
+
+    RequestQueue scanned = queue();
+    List<Supplier<WireRequest>> found = new ArrayList<>(); // later input must not change them
+    int at = 0;
+    while (at < input.length || !scanned.isEmpty()) {
+      int length = Math.min(random.nextInt(90), input.length - at);
+      scanned.append(Unpooled.wrappedBuffer(input, at, length));
+      at += length;
+      for (int batches = random.nextInt(4); batches > 0; batches--) {
+        take(scanned, found);
+      }
+    }
+
+    assertThat(found.stream().map(Supplier::get).toList()).isEqualTo(expected);
+    assertThat(scanned.protocolError()).isEqualTo(parsed.protocolError());
+  }
+
+  @Example
+  void setsStayInOneBatchWithTheCommandBehindThem() {
+    RequestQueue inbox = queue();
+    inbox.append(Unpooled.copiedBuffer(request("sEt", "k", "v"), StandardCharsets.US_ASCII));
+    assertThat(inbox.plainSets(10, 0)).isNotNull();
+
+    inbox.append(Unpooled.copiedBuffer(request("DEL", "a", "b"), StandardCharsets.US_ASCII));
+    assertThat(inbox.plainSets(10, 0)).isNull();
+  }
+
+  private static void take(RequestQueue inbox, List<Supplier<WireRequest>> found) {
+    PlainSets sets = inbox.plainSets(3, 0);
+    if (sets != null) {
+      inbox.remove(sets);
+      for (int i = 0; i < sets.count(); i++) {
+        int set = i;
+        found.add(() -> SetScanner.request(sets, set));
+      }
+    } else if (inbox.hasRequest()) {
+      WireRequest request = inbox.first();
+      found.add(() -> request);
+      inbox.removeFirst();
+    }
+  }
+
+  private static byte[] input(Random random) {
+    StringBuilder text = new StringBuilder();
+    for (int i = random.nextInt(30); i >= 0; i--) {
+      String command = random.nextInt(20) == 0 ? "DEL" : random.nextBoolean() ? "SET" : "set";
+      text.append(
+          request(command, "k".repeat(random.nextInt(12)), "$\r\n".repeat(random.nextInt(5))));
+    }
+    if (random.nextBoolean()) {
+      text.setCharAt(random.nextInt(text.length()), "*$-09\r\nx".charAt(random.nextInt(8)));
+    }
+    return text.toString().getBytes(StandardCharsets.US_ASCII);
+  }
+
+  private static String request(String command, String key, String value) {
+    return "*3\r\n$3\r\n%s\r\n$%d\r\n%s\r\n$%d\r\n%s\r\n"
+        .formatted(command, key.length(), key, value.length(), value);
+  }
+
+  private static RequestQueue queue() {
+    return new RequestQueue(() -> SETTINGS, new AtomicLong(), InputBudget.ofHeap(), () -> false);
+  }
+}
