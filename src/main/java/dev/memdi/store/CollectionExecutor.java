@@ -11,6 +11,7 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Result;
+import dev.memdi.store.history.Causes;
 import dev.memdi.table.ElementReader;
 import dev.memdi.table.Elements;
 import dev.memdi.table.FieldDeadlines;

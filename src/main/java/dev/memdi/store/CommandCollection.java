@@ -11,6 +11,7 @@ import dev.memdi.api.Result;
 import dev.memdi.api.SizeEstimate;
 import dev.memdi.command.CollectionView;
 import dev.memdi.command.CommandException;
+import dev.memdi.store.history.Causes;
 import dev.memdi.table.BPlusTree;
 import dev.memdi.table.ElementReader;
 import dev.memdi.table.Elements;

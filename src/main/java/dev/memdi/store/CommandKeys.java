@@ -18,6 +18,7 @@ import dev.memdi.command.Keys;
 import dev.memdi.command.registry.DataCommands;
 import dev.memdi.engine.EngineException;
 import dev.memdi.store.eviction.KeyAccesses;
+import dev.memdi.store.history.Causes;
 import dev.memdi.table.OrderedCells;
 import dev.memdi.table.StoredValue;
 import java.util.HashMap;

@@ -4,6 +4,7 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Cause;
 import dev.memdi.api.CollectionType;
 import dev.memdi.api.Key;
+import dev.memdi.store.history.Causes;
 import dev.memdi.table.Elements;
 import dev.memdi.table.FieldDeadlines;
 import dev.memdi.table.StoredValue;

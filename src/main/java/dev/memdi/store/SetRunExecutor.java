@@ -5,6 +5,7 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Result;
 import dev.memdi.api.SetRun;
 import dev.memdi.api.WriteBounds;
+import dev.memdi.store.history.Causes;
 import dev.memdi.table.StoredValue;
 import dev.memdi.table.Table;
 import java.util.ArrayList;

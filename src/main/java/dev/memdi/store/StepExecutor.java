@@ -15,6 +15,7 @@ import dev.memdi.api.SizeEstimate;
 import dev.memdi.api.Step;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.registry.DataCommands;
+import dev.memdi.store.history.Causes;
 import dev.memdi.table.StoredValue;
 import java.math.BigDecimal;
 import java.time.Duration;

@@ -12,6 +12,7 @@ import dev.memdi.api.Result;
 import dev.memdi.api.SetRun;
 import dev.memdi.api.Step;
 import dev.memdi.api.WriteBounds;
+import dev.memdi.store.history.Causes;
 import dev.memdi.table.StoredValue;
 import dev.memdi.table.WritableTable;
 import java.time.Duration;
