@@ -182,8 +182,7 @@ public final class Cell {
 
   /** Compares the cell's key with another. */
   public static int compare(byte[] cell, byte[] key) {
-    int at = keyAt(cell);
-    return Arrays.compareUnsigned(cell, at, at + keyLength(cell), key, 0, key.length);
+    return KeyOrder.compare(cell, keyAt(cell), keyLength(cell), key, key.length);
   }
 
   /** Compares the keys of two cells. */
@@ -200,8 +199,7 @@ public final class Cell {
 
   /** Compares the first {@code length} bytes of a key and of the cell's key. */
   static int compareStart(byte[] key, byte[] cell, int length) {
-    int at = keyAt(cell);
-    return Arrays.compareUnsigned(key, 0, length, cell, at, at + length);
+    return -KeyOrder.compare(cell, keyAt(cell), length, key, length);
   }
 
   /** The length of the common prefix of two cells' keys. */

@@ -1,7 +1,10 @@
 package dev.memdi.table;
 
 import dev.memdi.api.Bytes;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -31,6 +34,9 @@ public abstract class Elements {
   /** The heap for a large element's own cell, besides its name and value. */
   private static final int UNPACKED = 64;
 
+  private static final VarHandle NUMBER =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+
   /** The key of an element in the tree. */
   public static byte[] key(long number, int part, Bytes name) {
     byte[] key = new byte[PREFIX + name.length()];
@@ -43,8 +49,12 @@ public abstract class Elements {
   /** The name of the element of an entry. */
   public static Bytes nameOf(StoredValue stored) {
     byte[] cell = stored.cell();
-    int at = Cell.keyAt(cell) + PREFIX;
-    return Bytes.wrap(Arrays.copyOfRange(cell, at, Cell.valueAt(cell)));
+    return Bytes.wrap(Arrays.copyOfRange(cell, nameAt(stored), Cell.valueAt(cell)));
+  }
+
+  /** The position of an element's name in its cell. */
+  public static int nameAt(StoredValue stored) {
+    return Cell.keyAt(stored.cell()) + PREFIX;
   }
 
   /** The number of the collection in the key of an element. */
@@ -133,8 +143,6 @@ public abstract class Elements {
   }
 
   private static void putNumber(long number, byte[] key) {
-    for (int i = 0; i < Long.BYTES; i++) {
-      key[i] = (byte) (number >>> (Long.SIZE - Byte.SIZE * (i + 1)));
-    }
+    NUMBER.set(key, 0, number);
   }
 }

@@ -143,10 +143,8 @@ final class PackedLeaf extends TreeNode {
         int from = inCell ? Cell.keyAt(bytes) + matched : offset(at) + width(header);
         int to = inCell ? Cell.valueAt(bytes) : from + suffix(header);
         int same =
-            from < to && matched < key.length && bytes[from] != key[matched]
-                ? 0
-                : Arrays.mismatch(bytes, from, to, key, matched, key.length);
-        if (same < 0) {
+            KeyOrder.common(bytes, from, key, matched, Math.min(to - from, key.length - matched));
+        if (from + same == to && matched + same == key.length) {
           return Long.MIN_VALUE | at;
         }
         int common = matched + same;
@@ -170,7 +168,7 @@ final class PackedLeaf extends TreeNode {
     int from = offset(position) + width(header);
     return has(header, KEY_IN_CELL)
         ? Cell.compare(large(position), key)
-        : Arrays.compareUnsigned(data, from, from + suffix(header), key, 0, key.length);
+        : KeyOrder.compare(data, from, suffix(header), key, key.length);
   }
 
   private byte[] large(int position) {
@@ -179,7 +177,10 @@ final class PackedLeaf extends TreeNode {
 
   /** The cell of an entry, whose shared prefix is in {@code prefix} from {@code from} on. */
   private byte[] cell(int position, byte[] prefix, int from) {
-    int header = header(position);
+    return cell(position, header(position), prefix, from);
+  }
+
+  private byte[] cell(int position, int header, byte[] prefix, int from) {
     if (has(header, IN_CELL)) {
       return large(position);
     }
@@ -413,8 +414,10 @@ final class PackedLeaf extends TreeNode {
   /** {@code prefix} begins with what the first entry shares. */
   private boolean scan(int position, int end, byte[] prefix, BPlusTree.Visitor visitor) {
     byte[] cell = prefix;
-    for (int at = position; index(at) < end; at = next(at, header(at))) {
-      cell = cell(at, cell, at == position ? 0 : Cell.keyAt(cell));
+    for (int at = position; index(at) < end; ) {
+      int header = header(at);
+      cell = cell(at, header, cell, at == position ? 0 : Cell.keyAt(cell));
+      at = next(at, header);
       if (!visitor.visit(StoredValue.at(cell))) {
         return false;
       }

@@ -103,7 +103,8 @@ public final class StoredValue {
 
   /** A copy of the value. */
   public Bytes value() {
-    return Bytes.wrap(Arrays.copyOfRange(cell, Cell.valueAt(cell), cell.length));
+    int at = Cell.valueAt(cell);
+    return at == cell.length ? Bytes.EMPTY : Bytes.wrap(Arrays.copyOfRange(cell, at, cell.length));
   }
 
   /** Reads the value without a copy. */
