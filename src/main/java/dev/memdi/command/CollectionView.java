@@ -37,6 +37,11 @@ public interface CollectionView {
    */
   void changed(Cause cause);
 
+  /** Visits names as parts of an array, which it must neither change nor keep. */
+  interface NameVisitor {
+    boolean visit(byte[] array, int from, int to);
+  }
+
   /**
    * Elements by name. A range is from {@code from} on and before {@code to}; null is the end of the
    * part. On a storage engine, a rank takes a scan from the nearer end.
@@ -55,6 +60,9 @@ public interface CollectionView {
     /** Visits a range until the visitor returns false. The visitor must change no element. */
     void scan(
         @Nullable Bytes from, @Nullable Bytes to, boolean backward, Predicate<Element> visitor);
+
+    /** Like {@link #scan}, without copies of the elements. */
+    void scanNames(@Nullable Bytes from, @Nullable Bytes to, boolean backward, NameVisitor visitor);
 
     /** Random elements, which depend on the seed alone. */
     List<Element> sample(long seed, long count, boolean distinct);

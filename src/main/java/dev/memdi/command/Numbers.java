@@ -8,6 +8,7 @@ import java.util.Optional;
 /** Parses numbers as Redis does: a plus sign, leading zeros and spaces are invalid. */
 public final class Numbers {
   private static final int LONGEST = 20;
+  private static final int SAFE_DIGITS = 18; // these never overflow
   private static final int LONGEST_DECIMAL = 2 * Step.AddDecimal.WHOLE + 16;
 
   private Numbers() {}
@@ -16,6 +17,14 @@ public final class Numbers {
   public static Optional<Long> integer(Bytes word) {
     if (word.isEmpty() || word.length() > LONGEST) {
       return Optional.empty();
+    }
+    long small = 0;
+    int digits = 0;
+    while (digits < word.length() && word.at(digits) >= '0' && word.at(digits) <= '9') {
+      small = 10 * small + word.at(digits++) - '0';
+    }
+    if (digits == word.length() && digits <= SAFE_DIGITS && (digits == 1 || word.at(0) != '0')) {
+      return Optional.of(small);
     }
     String text = Words.latin1(word);
     try {

@@ -13,6 +13,7 @@ import dev.memdi.command.CollectionView;
 import dev.memdi.command.CommandException;
 import dev.memdi.store.history.Causes;
 import dev.memdi.table.BPlusTree;
+import dev.memdi.table.Cell;
 import dev.memdi.table.ElementReader;
 import dev.memdi.table.Elements;
 import dev.memdi.table.FieldDeadlines;
@@ -178,11 +179,29 @@ final class CommandCollection implements CollectionView {
     @Override
     public void scan(
         @Nullable Bytes from, @Nullable Bytes to, boolean backward, Predicate<Element> visitor) {
+      scanCells(from, to, backward, stored -> visitor.test(element(stored)));
+    }
+
+    @Override
+    public void scanNames(
+        @Nullable Bytes from, @Nullable Bytes to, boolean backward, NameVisitor visitor) {
+      scanCells(
+          from,
+          to,
+          backward,
+          stored -> {
+            int nameAt = Elements.nameAt(stored);
+            keys.spendOn(stored.cell().length - nameAt);
+            return visitor.visit(stored.cell(), nameAt, Cell.valueAt(stored.cell()));
+          });
+    }
+
+    private void scanCells(
+        @Nullable Bytes from, @Nullable Bytes to, boolean backward, BPlusTree.Visitor each) {
       keys.spend(1);
       if (isNothing(from, to)) {
         return;
       }
-      BPlusTree.Visitor each = stored -> visitor.test(element(stored));
       if (backward) {
         scannable().scanBackward(first(from), end(to), each);
       } else {

@@ -3,7 +3,6 @@ package dev.memdi.command.sortedset;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.command.Doubles;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
@@ -15,14 +14,15 @@ public record Scored(Bytes member, double score) {
 
   /** The members, or pairs of a member and its score. */
   static ReplyValue reply(List<Scored> all, boolean withScores) {
-    List<ReplyValue> items = new ArrayList<>(withScores ? 2 * all.size() : all.size());
+    ReplyValue[] items = new ReplyValue[withScores ? 2 * all.size() : all.size()];
+    int at = 0;
     for (Scored each : all) {
-      items.add(ReplyValue.bulk(each.member));
+      items[at++] = ReplyValue.bulk(each.member);
       if (withScores) {
-        items.add(Doubles.reply(each.score));
+        items[at++] = Doubles.reply(each.score);
       }
     }
-    return withScores ? ReplyValue.pairs(items) : ReplyValue.array(items);
+    return withScores ? ReplyValue.pairs(List.of(items)) : ReplyValue.array(items);
   }
 
   ReplyValue pair() {

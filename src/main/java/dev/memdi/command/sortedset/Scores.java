@@ -50,18 +50,23 @@ public final class Scores {
 
   /** The score at the start of these bytes. */
   public static double decode(Bytes form) {
-    int header = header(form);
-    long code = code(form, header);
-    long whole = code / 2;
-    long fraction = code % 2 == 0 ? 0 : read(form, 1 + codeBytes(header), fractionBytes(whole));
-    double magnitude = Double.longBitsToDouble(bits((double) whole) + fraction);
-    return form.at(0) < 0 ? magnitude : -magnitude;
+    return decode(form.array(), 0);
   }
 
-  /** The length of the score at the start of these bytes. */
-  static int length(Bytes form) {
-    int header = header(form);
-    long code = code(form, header);
+  static double decode(byte[] form, int start) {
+    int header = header(form, start);
+    long code = code(form, start, header);
+    long whole = code / 2;
+    long fraction =
+        code % 2 == 0 ? 0 : read(form, start, 1 + codeBytes(header), fractionBytes(whole));
+    double magnitude = Double.longBitsToDouble(bits((double) whole) + fraction);
+    return form[start] < 0 ? magnitude : -magnitude;
+  }
+
+  /** The length of the score at that position. */
+  static int length(byte[] form, int start) {
+    int header = header(form, start);
+    long code = code(form, start, header);
     return 1 + codeBytes(header) + (code % 2 == 0 ? 0 : fractionBytes(code / 2));
   }
 
@@ -72,15 +77,15 @@ public final class Scores {
         : encode(Math.nextUp(score));
   }
 
-  private static int header(Bytes form) {
-    return (int) read(form, 0, 1) - ZERO;
+  private static int header(byte[] form, int start) {
+    return (int) read(form, start, 0, 1) - ZERO;
   }
 
-  private static long code(Bytes form, int header) {
+  private static long code(byte[] form, int start, int header) {
     if (header == HUGE) {
       return 1; // all 8 bytes follow, as for a score below 1
     }
-    return header < SHORT_CODES ? header : read(form, 1, codeBytes(header));
+    return header < SHORT_CODES ? header : read(form, start, 1, codeBytes(header));
   }
 
   private static int codeBytes(int header) {
@@ -107,11 +112,11 @@ public final class Scores {
     }
   }
 
-  private static long read(Bytes form, int from, int count) {
-    int sign = form.at(0) < 0 ? 0 : -1;
+  private static long read(byte[] form, int start, int from, int count) {
+    int sign = form[start] < 0 ? 0 : -1;
     long number = 0;
     for (int at = from; at < from + count; at++) {
-      number = (number << Byte.SIZE) | ((form.at(at) ^ sign) & 0xFF);
+      number = (number << Byte.SIZE) | ((form[start + at] ^ sign) & 0xFF);
     }
     return number;
   }

@@ -142,12 +142,20 @@ public final class SortedSetView {
     }
     List<Scored> found = new ArrayList<>();
     long[] skipped = {0};
-    scan(
-        range,
-        reverse,
-        each ->
-            skipped[0]++ < offset
-                || (found.add(scored(each, range.byName())) && found.size() < limit));
+    if (range.byName()) {
+      scan(
+          range,
+          reverse,
+          each -> skipped[0]++ < offset || (found.add(scored(each, true)) && found.size() < limit));
+      return found;
+    }
+    CollectionView.NameVisitor visitor =
+        (array, from, to) ->
+            skipped[0]++ < offset || (found.add(scored(array, from, to)) && found.size() < limit);
+    byScore.scanNames(range.from(), range.to(), reverse, visitor);
+    isLarge |= skipped[0] > 0;
+    scanIfSmall(
+        range, reverse, each -> visitor.visit(each.name().array(), 0, each.name().length()));
     return found;
   }
 
@@ -260,6 +268,10 @@ public final class SortedSetView {
               isLarge |= !range.byName();
               return visitor.test(each);
             });
+    scanIfSmall(range, reverse, visitor);
+  }
+
+  private void scanIfSmall(MemberRange range, boolean reverse, Predicate<Element> visitor) {
     if (!range.byName() && !isLarge()) {
       for (Bytes name : reverse ? sorted().reversed() : sorted()) {
         if (range.contains(name) && !visitor.test(new Element(name, Bytes.EMPTY))) {
@@ -302,8 +314,13 @@ public final class SortedSetView {
     Bytes name = element.name();
     return isByName
         ? new Scored(name, Scores.decode(element.value()))
-        : new Scored(
-            Bytes.wrap(Arrays.copyOfRange(name.array(), Scores.length(name), name.length())),
-            Scores.decode(name));
+        : scored(name.array(), 0, name.length());
+  }
+
+  /** Decodes a name of part 1. */
+  private static Scored scored(byte[] array, int from, int to) {
+    return new Scored(
+        Bytes.wrap(Arrays.copyOfRange(array, from + Scores.length(array, from), to)),
+        Scores.decode(array, from));
   }
 }

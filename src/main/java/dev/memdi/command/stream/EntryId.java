@@ -109,7 +109,10 @@ record EntryId(long millis, long sequence) {
   }
 
   Bytes word() {
-    return Bytes.utf8(Long.toUnsignedString(millis) + "-" + Long.toUnsignedString(sequence));
+    return Bytes.utf8(
+        (millis | sequence) >= 0
+            ? millis + "-" + sequence
+            : Long.toUnsignedString(millis) + "-" + Long.toUnsignedString(sequence));
   }
 
   ReplyValue reply() {

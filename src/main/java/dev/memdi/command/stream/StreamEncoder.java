@@ -1,6 +1,9 @@
 package dev.memdi.command.stream;
 
 import dev.memdi.api.Bytes;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 import java.util.Arrays;
 
 /**
@@ -13,6 +16,9 @@ import java.util.Arrays;
 final class StreamEncoder {
   static final int LARGEST_SHORT = 247;
 
+  private static final VarHandle LONG =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+
   private byte[] bytes = new byte[48];
   private int size;
 
@@ -24,9 +30,8 @@ final class StreamEncoder {
     }
     int length = Long.BYTES - Long.numberOfLeadingZeros(number) / Byte.SIZE;
     bytes[size++] = (byte) (LARGEST_SHORT + length);
-    for (int i = length - 1; i >= 0; i--) {
-      bytes[size++] = (byte) (number >>> (i * Byte.SIZE));
-    }
+    LONG.set(bytes, size, number << (Long.SIZE - length * Byte.SIZE));
+    size += length;
     return this;
   }
 
@@ -46,8 +51,11 @@ final class StreamEncoder {
     return this;
   }
 
+  /** Returns what was written, and starts again. */
   Bytes done() {
-    return Bytes.wrap(Arrays.copyOf(bytes, size));
+    Bytes written = Bytes.wrap(Arrays.copyOf(bytes, size));
+    size = 0;
+    return written;
   }
 
   private void reserve(int more) {

@@ -152,13 +152,13 @@ final class StreamView {
       first = id;
       schemas.clear();
     }
-    StreamEncoder names = new StreamEncoder();
+    StreamEncoder out = new StreamEncoder();
     for (int i = 0; i < fields.size(); i += 2) {
-      names.string(fields.get(i));
+      out.string(fields.get(i));
     }
-    Bytes schema = names.done();
+    Bytes schema = out.done();
     int number = numberOf(schema);
-    StreamEncoder out = new StreamEncoder().number(number);
+    out.number(number);
     if (number == 0) {
       out.string(schema);
     }
@@ -167,7 +167,7 @@ final class StreamView {
     }
     Bytes entry = out.rest(fields.getLast()).done();
     keys.checkLength(key, entry.length()); // a larger entry might not fit into any reply
-    entries.put(id.packed(), entry);
+    entries.put(out.id(id).done(), entry);
     last = id;
     length++;
     added++;

@@ -51,7 +51,7 @@ class ScoresTest {
       Bytes form = Scores.encode(score);
       Bytes name = form.concat(Bytes.wrap(new byte[] {-1, -1}));
       assertThat(Scores.decode(name)).isEqualTo(score);
-      assertThat(Scores.length(name)).isEqualTo(form.length());
+      assertThat(Scores.length(name.array(), 0)).isEqualTo(form.length());
       assertThat(form).isGreaterThanOrEqualTo(least);
       least = Scores.behind(score);
       assertThat(name).isLessThan(least);
