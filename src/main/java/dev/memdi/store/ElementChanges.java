@@ -20,7 +20,7 @@ final class ElementChanges {
   private static final int COUNT_BITS = 20;
 
   private final Elements elements;
-  private final List<Change> changes = new ArrayList<>();
+  private List<Change> changes = new ArrayList<>();
   private final TreeSet<Long> lost = new TreeSet<>();
   private long index;
   private int created;
@@ -36,6 +36,11 @@ final class ElementChanges {
 
   ElementChanges(Elements elements) {
     this.elements = elements;
+  }
+
+  /** See {@link WriteTransaction#begin}. */
+  void renew() {
+    changes = new ArrayList<>(changes);
   }
 
   void begin(long atIndex) {

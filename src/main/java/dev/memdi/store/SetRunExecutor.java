@@ -1,5 +1,6 @@
 package dev.memdi.store;
 
+import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Result;
@@ -10,6 +11,7 @@ import dev.memdi.table.StoredValue;
 import dev.memdi.table.Table;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Executes a {@link SetRun}, with the same effect as its writes would have one by one. */
 final class SetRunExecutor {
@@ -27,19 +29,29 @@ final class SetRunExecutor {
         || table.nextDeadline() <= stamp) {
       return executeAsSteps(run, bounds, firstIndex, stamp);
     }
+    // Three short loops are faster than one. Each store into the tree passes a memory fence of the
+    // collector, which would wait for the writes to new cells and to the history.
+    List<Key> keys = run.keys();
+    StoredValue[] cells = new StoredValue[keys.size()];
+    long index = firstIndex - 1;
+    for (int i = 0, at = run.start(); i < cells.length; i++, at = run.next(at)) {
+      index += run.beginsWrite(at) ? 1 : 0;
+      cells[i] = StoredValue.of(run, at, index);
+    }
+    @Nullable StoredValue[] replaced = new StoredValue[cells.length];
+    for (int i = 0; i < cells.length; i++) {
+      replaced[i] = table.put(keys.get(i).bytes().array(), cells[i]);
+    }
     WriteTransaction transaction = writes.transaction();
-    int sets = 0;
-    int at = run.start();
-    for (long index = firstIndex; at < run.end(); index++) {
-      transaction.begin(bounds, index, stamp);
-      do {
-        transaction.put(run.key(at), StoredValue.of(run, at, index), Causes.SET);
-        sets++;
-        at = run.next(at);
-      } while (at < run.end() && !run.beginsWrite(at));
+    int set = 0;
+    for (long revision = firstIndex; revision <= index; revision++) {
+      transaction.begin(bounds, revision, stamp);
+      for (; set < cells.length && cells[set].revision() == revision; set++) {
+        transaction.stored(keys.get(set), replaced[set], cells[set], Causes.SET);
+      }
       transaction.publish();
     }
-    return WriteTransaction.done(new Result.Counted(sets));
+    return WriteTransaction.done(new Result.Counted(cells.length));
   }
 
   /** Takes the general path, since a set may be refused or may replace an expired key. */

@@ -38,7 +38,7 @@ final class WriteTransaction {
   private final WritableTable table;
   private final @Nullable MergedTable merged; // the same table, if it has several shards
   private final History history;
-  private final ArrayList<Change> changes = new ArrayList<>();
+  private ArrayList<Change> changes = new ArrayList<>();
   private final ElementChanges elements;
 
   private final KeyAccesses accesses = new KeyAccesses();
@@ -65,8 +65,17 @@ final class WriteTransaction {
     this.elements = new ElementChanges(table.elements());
   }
 
+  /**
+   * Begins a write. Each burst has its own object for the bounds, and gets new lists: with G1, each
+   * reference that is stored into an old object costs a memory fence.
+   */
+  @SuppressWarnings("ReferenceEquality") // a needless renewal does no harm
   void begin(WriteBounds within, long atIndex, long atStamp) {
-    bounds = within;
+    if (bounds != within) {
+      bounds = within;
+      changes = new ArrayList<>(changes);
+      elements.renew();
+    }
     index = atIndex;
     stamp = atStamp;
     ttlsFrom = atStamp;
@@ -162,11 +171,19 @@ final class WriteTransaction {
   }
 
   @Nullable StoredValue get(Key key) {
-    StoredValue stored = table.get(key);
+    Change last = lastChangeIfOf(key);
+    StoredValue stored = last == null ? table.get(key) : last.after;
     if (stored != null && accesses.isOn()) {
       used.add(key);
     }
     return stored;
+  }
+
+  /** Pipelines often change one collection many times. A merged table must see each use. */
+  private @Nullable Change lastChangeIfOf(Key key) {
+    return merged == null && !changes.isEmpty() && changes.getLast().key.equals(key)
+        ? changes.getLast()
+        : null;
   }
 
   KeyAccesses accesses() {
@@ -207,17 +224,32 @@ final class WriteTransaction {
     return put(key, content.as(key.bytes(), index, deadline), causes);
   }
 
-  /** Stores a cell that has this key and this revision. Returns the previous value. */
-  @Nullable StoredValue put(Key key, StoredValue after, List<Cause> causes) {
+  private @Nullable StoredValue put(Key key, StoredValue after, List<Cause> causes) {
     StoredValue before = table.put(key.bytes().array(), after);
+    stored(key, before, after, causes);
+    return before;
+  }
+
+  /** Notes a cell of this revision that is in the table already. */
+  void stored(Key key, @Nullable StoredValue before, StoredValue after, List<Cause> causes) {
     twice |= before != null && before.revision() == index;
     changes.add(new Change(key, before, after, causes));
-    return before;
   }
 
   /** Creates or changes the key of a collection. */
   void putCollection(Key key, CollectionType type, long number, long deadline, List<Cause> causes) {
-    put(key, StoredValue.collection(key.bytes(), type, number, index, deadline), causes);
+    Change last = lastChangeIfOf(key);
+    StoredValue stored = last == null ? null : last.after;
+    if (stored != null
+        && stored.isCollection()
+        && stored.number() == number
+        && stored.deadline() == deadline
+        && stored.revision() == index
+        && !stored.hasFieldDeadlines()) {
+      stored(key, stored, stored, causes);
+    } else {
+      put(key, StoredValue.collection(key.bytes(), type, number, index, deadline), causes);
+    }
   }
 
   /** Removes a key that exists. */
@@ -279,12 +311,16 @@ final class WriteTransaction {
       changes.forEach(this::publish);
     } else if (!changes.isEmpty()) {
       Map<Key, KeyChanges> byKey = new LinkedHashMap<>();
+      KeyChanges recent = null;
       for (Change change : changes) {
-        KeyChanges before = byKey.get(change.key);
-        if (before == null) {
-          byKey.put(change.key, new KeyChanges(change));
+        if (recent == null || !recent.last.key.equals(change.key)) {
+          recent = byKey.get(change.key);
+        }
+        if (recent == null) {
+          recent = new KeyChanges(change);
+          byKey.put(change.key, recent);
         } else {
-          before.add(change);
+          recent.add(change);
         }
       }
       byKey.values().forEach(whole -> history.add(event(whole.last), whole.causes));
@@ -315,7 +351,9 @@ final class WriteTransaction {
     void add(Change change) {
       last = change;
       causes = causes instanceof ArrayList<Cause> own ? own : new ArrayList<>(causes);
-      causes.addAll(change.causes);
+      for (int i = 0; i < change.causes.size(); i++) { // addAll would copy them first
+        causes.add(change.causes.get(i));
+      }
     }
   }
 
