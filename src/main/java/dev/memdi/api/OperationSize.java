@@ -86,7 +86,11 @@ public final class OperationSize {
   }
 
   private static int ofNames(List<Bytes> names) {
-    return sum(names, name -> BASE + name.length());
+    int sum = 0;
+    for (int i = 0; i < names.size(); i++) {
+      sum += BASE + names.get(i).length();
+    }
+    return sum;
   }
 
   public static int ofReads(List<NumberedRead> reads) {

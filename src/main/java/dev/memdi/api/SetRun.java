@@ -109,13 +109,13 @@ public final class SetRun implements Operation.Write {
     return (int) INT.get(array, at + Integer.BYTES);
   }
 
-  public Key key(int at) {
+  private Key key(int at) {
     return new Key(Bytes.wrap(Arrays.copyOfRange(array, keyAt(at), keyAt(at) + keyLength(at))));
   }
 
   @Override
   public List<Key> keys() {
-    List<Key> keys = new ArrayList<>();
+    List<Key> keys = new ArrayList<>(2 * writes);
     for (int at = from; at < to; at = next(at)) {
       keys.add(key(at));
     }

@@ -56,7 +56,8 @@ public final class SizeEstimate {
           case ReplyValue.Aggregate all -> {
             long sum = 0;
             for (int i = 0; i < all.items().size(); i++) {
-              sum += of(all.items().get(i));
+              ReplyValue item = all.items().get(i);
+              sum += item instanceof ReplyValue.Bulk bulk ? TINY + bulk.bytes().length() : of(item);
             }
             yield sum;
           }

@@ -325,7 +325,10 @@ final class CommandPipeline {
    */
   private @Nullable Outcome glance(
       List<Step> steps, CommandBatch.Options options, Router.@Nullable Glance[] glances) {
-    Operation.Read read = steps.size() == 1 ? CommandBatch.readOf(steps.getFirst()) : null;
+    Operation.Read read =
+        steps.size() == 1 && CommandBatch.isRead(steps.getFirst())
+            ? CommandBatch.readOf(steps.getFirst())
+            : null;
     if (read == null) {
       return null;
     }

@@ -38,8 +38,11 @@ final class WriteOrder {
         || client.transaction().isPresent()) {
       return true;
     }
-    Call call = new Call(command, words, client, backend);
     boolean waits = ordersAll || mayFeedWorkers(command);
+    if (waits && !ordersAll && unplaced.isEmpty() && shards.isEmpty()) {
+      return true;
+    }
+    Call call = new Call(command, words, client, backend);
     if (waits && overtakes(call)) {
       return false;
     }

@@ -95,6 +95,13 @@ public final class SizeCheck {
   }
 
   private static @Nullable Refusal call(CommandCall call, Limits limits) {
+    int longest = 0;
+    for (int i = 0; i < call.words().size(); i++) {
+      longest = Math.max(longest, call.words().get(i).length());
+    }
+    if (longest <= Math.min(limits.key(), limits.value())) {
+      return null;
+    }
     return either(
         first(call.keys(), limits, SizeCheck::key), first(call.words(), limits, SizeCheck::value));
   }

@@ -102,7 +102,9 @@ public final class ClientStats {
    * late.
    */
   public void recordCommand(String begun, long now) {
-    command.setOpaque(begun);
+    if (!begun.equals(command.getPlain())) { // a store would cost a memory fence of the collector
+      command.setOpaque(begun);
+    }
     commandAt.setOpaque(now);
   }
 

@@ -105,7 +105,7 @@ public final class BatchRecord {
   public Reply replyTo(Plan.Keyed keyed, StepAnswers answers) {
     for (int i = 0; i < answers.size(); i++) {
       Step step = keyed.steps().get(i);
-      if (CommandBatch.readOf(step instanceof Step.AsOf timed ? timed.step() : step) != null) {
+      if (CommandBatch.isRead(step instanceof Step.AsOf timed ? timed.step() : step)) {
         read(answers.outcome(i));
       }
     }

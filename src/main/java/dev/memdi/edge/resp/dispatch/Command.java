@@ -32,9 +32,16 @@ public record Command(
     String summary,
     Mode mode,
     Action action) {
-  public Command {
-    flags = Collections.unmodifiableSet(flags); // a copy would lose the order of the enum
-    categories = Collections.unmodifiableSet(categories);
+  // Each request asks these sets. A wrapper around the fields would make the calls megamorphic.
+
+  @Override
+  public Set<Flag> flags() {
+    return Collections.unmodifiableSet(flags);
+  }
+
+  @Override
+  public Set<Category> categories() {
+    return Collections.unmodifiableSet(categories);
   }
 
   /** The flags of Redis' command table, in its order. */

@@ -237,10 +237,13 @@ public final class CommandBatch {
     if (step instanceof Step.Make make) {
       return make.change().key();
     }
+    if (step instanceof Step.Call(CommandCall call, _)) {
+      return call.key(call.keyPositions().getFirst());
+    }
     return step instanceof Step.Look look ? look.key() : step.keys().getFirst();
   }
 
-  private static boolean isRead(Step step) {
+  public static boolean isRead(Step step) {
     return step instanceof Step.Look
         || step instanceof Step.Peek
         || step instanceof Step.Inspect

@@ -86,9 +86,27 @@ public final class ReplyWriter {
   }
 
   public void bulk(Bytes bytes) {
-    line('$', bytes.length());
-    put(bytes.array());
-    end();
+    int size = bytes.length();
+    if (size >= 100) {
+      line('$', bytes.length());
+      put(bytes.array());
+      end();
+      return;
+    }
+    makeRoom(size + "$99\r\n\r\n".length());
+    byte[] out = array;
+    int at = length;
+    out[at++] = '$';
+    if (size >= 10) {
+      out[at++] = (byte) ('0' + size / 10);
+    }
+    out[at++] = (byte) ('0' + size % 10);
+    out[at++] = '\r';
+    out[at++] = '\n';
+    System.arraycopy(bytes.array(), 0, out, at, size);
+    out[at + size] = '\r';
+    out[at + size + 1] = '\n';
+    length = at + size + 2;
   }
 
   /** Writes the reply of a command on keys. */
@@ -130,7 +148,11 @@ public final class ReplyWriter {
       if (nested && i % 2 == 0) {
         array(2);
       }
-      value(items.get(i));
+      if (items.get(i) instanceof ReplyValue.Bulk item) { // the switch is too large to be inlined
+        bulk(item.bytes());
+      } else {
+        value(items.get(i));
+      }
     }
   }
 

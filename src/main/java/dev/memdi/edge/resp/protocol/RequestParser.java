@@ -106,7 +106,7 @@ final class RequestParser {
       return null;
     }
     in.from = at;
-    return WireRequest.of(Arrays.asList(taken), bytes);
+    return WireRequest.of(List.of(taken), bytes);
   }
 
   /** Whether no part of the next request has been parsed. */

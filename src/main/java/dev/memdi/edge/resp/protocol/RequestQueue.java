@@ -25,7 +25,7 @@ public final class RequestQueue {
   private final AtomicLong unparsedOfAll;
   private final long maxUnparsedOfAll;
   private final InputBudget.Part budget;
-  private final Deque<WireRequest> queue = new ArrayDeque<>();
+  private Deque<WireRequest> queue = new ArrayDeque<>();
   private final InputBuffer unread = new InputBuffer();
 
   // sizes in bytes; written by the connection's thread, read by any
@@ -129,6 +129,9 @@ public final class RequestQueue {
     try {
       boolean oneByOne = isUnauthenticated.getAsBoolean();
       WireRequest next = pausing ? null : parser.next(unread);
+      if (next != null && queue.isEmpty() && !unread.isEmpty()) {
+        queue = new ArrayDeque<>(); // with G1, each addition to an old one costs a memory fence
+      }
       while (next != null) {
         queue.add(next);
         pausing = oneByOne;

@@ -23,6 +23,14 @@ class ReplyWriterTest {
   }
 
   @Test
+  void bulkHasItsLengthInAnyNumberOfDigits() {
+    for (int length = 0; length < 300; length++) {
+      String text = "x".repeat(length);
+      assertThat(written(2, Reply.bulk(text))).isEqualTo("$" + length + "\r\n" + text + "\r\n");
+    }
+  }
+
+  @Test
   void resp3TypesFallBackInResp2() {
     assertThat(written(2, Reply.NULL)).isEqualTo("$-1\r\n");
     assertThat(written(3, Reply.NULL)).isEqualTo("_\r\n");
