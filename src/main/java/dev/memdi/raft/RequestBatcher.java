@@ -169,7 +169,7 @@ final class RequestBatcher {
             environment.clock().nanos())) {
       write.rejectTo().tell(new RejectedBurst(shard, write.number(), new Reason.Busy()));
     } else {
-      requests.add(write.replyTo(), write.burst().count());
+      requests.add(write.burst().count());
       flushLater();
     }
   }
@@ -226,7 +226,7 @@ final class RequestBatcher {
     for (NumberedRead one : read.reads()) {
       count += RequestCounter.weight(one.read());
     }
-    requests.add(read.replyTo(), count);
+    requests.add(count);
     read(new ReadQueue.OfEdge(read, pressure.reads));
   }
 

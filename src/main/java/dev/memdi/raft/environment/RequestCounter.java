@@ -3,7 +3,6 @@ package dev.memdi.raft.environment;
 import dev.memdi.api.Operation;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
-import org.apache.pekko.actor.typed.ActorRef;
 
 /** Counts the requests that a replica gets. The replicator counts; any thread reads. */
 public final class RequestCounter {
@@ -17,7 +16,7 @@ public final class RequestCounter {
     this.directReads = directReads;
   }
 
-  public void add(ActorRef<?> from, long requests) {
+  public void add(long requests) {
     count.lazySet(count.getPlain() + requests); // there is one writer
   }
 

@@ -75,7 +75,7 @@ record RemovedWrite(
                 false,
                 state));
       }
-      revision[0]++;
+      revision[0] += command.indices();
     });
   }
 
