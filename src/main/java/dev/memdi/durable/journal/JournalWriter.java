@@ -5,7 +5,9 @@ import dev.memdi.durable.disk.Disk;
 import dev.memdi.durable.disk.JournalDirectory;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -40,7 +42,7 @@ final class JournalWriter extends AbstractActor {
   static final class WriteGroup {
     private final Executor plugin;
     private final List<JournalRequest.Write> writes = new ArrayList<>();
-    private final List<Runnable> answers = new ArrayList<>();
+    private final Map<Answer<Done>, Runnable> answers = new LinkedHashMap<>();
 
     /**
      * @param plugin runs the answers
@@ -57,8 +59,8 @@ final class JournalWriter extends AbstractActor {
     void add(List<EventsCodec.Encoded> events, boolean mayWait, Answer<Done> answer) {
       Answer<Done> together =
           Answer.of(
-              done -> answered(() -> answer.succeed(done)),
-              why -> answered(() -> answer.fail(why)));
+              done -> answered(answer, () -> answer.succeed(done)),
+              why -> answered(answer, () -> answer.fail(why)));
       writes.add(new JournalRequest.Write(events, mayWait, together));
     }
 
@@ -66,10 +68,10 @@ final class JournalWriter extends AbstractActor {
       return writes;
     }
 
-    private void answered(Runnable answer) {
-      answers.add(answer);
-      if (answers.size() == writes.size()) {
-        plugin.execute(() -> answers.forEach(Runnable::run));
+    /** The first outcome counts: a turn may still fail after it has confirmed its writes. */
+    private void answered(Answer<Done> answer, Runnable outcome) {
+      if (answers.putIfAbsent(answer, outcome) == null && answers.size() == writes.size()) {
+        plugin.execute(() -> answers.values().forEach(Runnable::run));
       }
     }
   }

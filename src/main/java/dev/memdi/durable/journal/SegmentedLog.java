@@ -114,8 +114,9 @@ final class SegmentedLog {
               swap(swap);
               return;
             }
-            if (take(request)) {
-              settling.add(request);
+            settling.add(request); // first, so that it fails with the others if the disk refuses it
+            if (!take(request)) {
+              settling.removeLast();
             }
           }
           finish();

@@ -91,6 +91,15 @@ class SegmentedLogTest {
   }
 
   @Test
+  void aLargeWriteIsAnsweredWhenTheDiskRefusesIt() throws IOException {
+    var roomy = new LogDriver(disk, 1 << 20);
+    roomy.write("a", 1, "one").get();
+    disk.writesFail = true;
+    assertThat(roomy.write("a", 2, "x".repeat(300_000)).failure())
+        .hasMessageContaining("can't write to the journal");
+  }
+
+  @Test
   void bytesOfAFailedFsyncAreNeverReadAgain() throws IOException {
     log.write("a", 1, "one").get();
     disk.slow = true;
