@@ -17,10 +17,18 @@ public final class FollowerCount {
       Comparator.comparing((Status.Replica replica) -> replica.role() == Status.Role.LEADER)
           .thenComparingLong(Status.Replica::term);
 
+  /**
+   * A leader's log since its first report.
+   *
+   * @param added at least this many entries follow {@code first}. The indices can't show it, since
+   *     an entry may skip some
+   */
+  private record LeaderLog(long term, long first, long last, long added) {}
+
   private final Keyspace keyspace;
   private final Ack ack;
   private final boolean onDisk;
-  private final Map<Integer, Status.Replica> firstReports = new HashMap<>(); // of the leaders
+  private final Map<Integer, LeaderLog> logs = new HashMap<>();
   private final Map<Integer, Long> counts = new HashMap<>();
 
   /**
@@ -62,20 +70,21 @@ public final class FollowerCount {
     if (best.role() != Status.Role.LEADER) {
       return byAck;
     }
-    Status.Replica first = firstReports.get(best.shard());
-    if (first == null || first.term() != best.term()) {
-      first = best;
-      firstReports.put(best.shard(), best);
+    long last = best.lastIndex();
+    LeaderLog log = logs.get(best.shard());
+    if (log == null || log.term() != best.term()) {
+      log = new LeaderLog(best.term(), last, last, 0);
+    } else if (last > log.last()) {
+      log = new LeaderLog(log.term(), log.first(), last, log.added() + 1);
     }
+    logs.put(best.shard(), log);
     long holders = 0;
     for (Status.Peer peer : best.peers()) {
       Status.Replica own = byNode.get(peer.node().name());
       if (own != null
           && own.role() != Status.Role.LEADER
-          && (peer.lag().orElse(1L) == 0
-              || (!onDisk
-                  && own.term() == first.term()
-                  && own.commitIndex() >= first.lastIndex()))) {
+          && (peer.lag().orElse(Long.MAX_VALUE) <= log.added()
+              || (!onDisk && own.term() == log.term() && own.commitIndex() >= log.first()))) {
         holders++;
       }
     }

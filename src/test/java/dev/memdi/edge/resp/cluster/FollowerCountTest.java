@@ -34,12 +34,21 @@ class FollowerCountTest {
   }
 
   @Test
-  void onDiskAFollowerMustHaveBeenWithoutLag() {
+  void onDiskAFollowersCommitIndexDoesNotCount() {
     FollowerCount count = new FollowerCount(ONE_SHARD, Ack.QUORUM, true);
     assertThat(count.update(reports(1, 10, 5))).isEqualTo(1);
     assertThat(count.update(reports(1, 20, 15))).isEqualTo(1);
     assertThat(count.update(reports(1, 30, 30))).isEqualTo(2);
     assertThat(count.update(reports(1, 40, 35))).isEqualTo(2);
+  }
+
+  @Test
+  void onDiskAFollowerThatAlwaysLagsCountsInTheEnd() {
+    FollowerCount count = new FollowerCount(ONE_SHARD, Ack.QUORUM, true);
+    assertThat(count.update(reports(1, 10, 8))).isEqualTo(1);
+    assertThat(count.update(reports(1, 11, 9))).isEqualTo(1);
+    assertThat(count.update(reports(1, 11, 9))).isEqualTo(1);
+    assertThat(count.update(reports(1, 12, 10))).isEqualTo(2);
   }
 
   /** The leader's log ends at {@code last}, and those of both followers at {@code commit}. */
