@@ -6,7 +6,7 @@ import dev.memdi.api.SetRun;
 import dev.memdi.api.WriteBounds;
 import java.util.Map;
 
-/** A command in a {@link dev.memdi.api.Burst}, applied to a shard's state. Takes one log index. */
+/** A command in a {@link dev.memdi.api.Burst}, applied to a shard's state. */
 public sealed interface LoggedCommand {
   /** The number of log indices that it takes. */
   default int indices() {
