@@ -52,8 +52,6 @@ final class CommandPipeline {
   /** A batch takes no more requests when its immediate replies have this many bytes. */
   private static final int LARGE = 1 << 20;
 
-  private static final Supplier<Reply> OK = () -> Reply.OK;
-
   private final RespBackend backend;
   private final Client client;
   private final RequestQueue inbox;
@@ -143,7 +141,7 @@ final class CommandPipeline {
   private void finishPlainSets(List<Outcome> unlessAllDone) {
     List<Supplier<Reply>> replies =
         unlessAllDone.isEmpty()
-            ? Collections.nCopies(unanswered, OK)
+            ? Collections.nCopies(unanswered, () -> Reply.OK)
             : unlessAllDone.stream()
                 .<Supplier<Reply>>map(outcome -> () -> Reply.of(new StepAnswers(outcome).ok()))
                 .toList();
