@@ -84,6 +84,10 @@ class CreatedKeyspacesTest extends OperatedCluster {
         .hasRootCauseMessage(
             "the quota of the keyspace is used up: delete keys, or raise the quota");
     get(store.set(KEY, Bytes.utf8("w")));
+    for (int i = 0; i < 90; i++) { // through the leader and both followers
+      assertThat(get(store(i % 3, "small").delete(KEY))).isTrue();
+      get(store(i % 3, "small").set(KEY, VALUE));
+    }
     assertThat(get(store.delete(KEY))).isTrue();
     get(store.set(other, VALUE));
 

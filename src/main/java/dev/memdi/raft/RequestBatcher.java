@@ -164,7 +164,7 @@ final class RequestBatcher {
     } else if (isStalled()
         || !writes.add(
             write,
-            followers.of(write.burst(), core()),
+            isRoomLimited() ? null : followers.of(write.burst(), core()),
             pendingBytes() + pressure.entries.bytes(),
             environment.clock().nanos())) {
       write.rejectTo().tell(new RejectedBurst(shard, write.number(), new Reason.Busy()));
@@ -172,6 +172,16 @@ final class RequestBatcher {
       requests.add(write.burst().count());
       flushLater();
     }
+  }
+
+  /**
+   * A leader judges room by its own table. So it must have applied a write before its client sends
+   * the next, and no follower may answer.
+   */
+  private boolean isRoomLimited() {
+    return environment.use().limitsData()
+        || (shard < Keyspaces.SYSTEM_SHARD
+            && environment.memory().roomInLog(shard) != WriteBounds.Room.FREE);
   }
 
   private Replicator.Write markIfNoRoom(Replicator.Write asked) {

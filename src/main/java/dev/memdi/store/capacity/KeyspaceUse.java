@@ -172,6 +172,11 @@ public final class KeyspaceUse {
     return quota.limitsData() && fill() >= 1;
   }
 
+  /** Whether the quota limits bytes or keys. */
+  public boolean limitsData() {
+    return quota.limitsData();
+  }
+
   /** The part of its quota that the keyspace uses; 0 without one. */
   double fill() {
     Quota limits = quota;
