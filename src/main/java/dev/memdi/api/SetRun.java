@@ -16,13 +16,17 @@ import org.jspecify.annotations.Nullable;
  * <p>A run consists of {@linkplain #asSteps writes}, one for each pipeline. Each write takes its
  * own log index and revision, but all share one sequence number and one outcome. The result is
  * {@link Result.Counted} if all sets were done. Otherwise it is {@link Result.Many}, with {@link
- * Result.Failed} in the place of each refused set.
+ * Result.Failed} in the place of each refused set. If a run of several writes meets a lock, it does
+ * nothing, and the result is {@link #LOCKED}.
  *
  * <pre>
  *   { key length 4 bytes, with the highest bit if a write begins | value length 4 bytes | key | value }+
  * </pre>
  */
 public final class SetRun implements Operation.Write {
+  /** The edge must send each write by itself, so that only those with locked keys wait. */
+  public static final Result LOCKED = new Result.Counted(0);
+
   private static final VarHandle INT =
       MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
   private static final int HEADER = 2 * Integer.BYTES;
@@ -120,6 +124,19 @@ public final class SetRun implements Operation.Write {
       keys.add(key(at));
     }
     return keys;
+  }
+
+  /** A run for each write, in order. */
+  public List<SetRun> split() {
+    List<SetRun> all = new ArrayList<>(writes);
+    for (int begin = from, at = from; at < to; ) {
+      at = next(at);
+      if (at == to || beginsWrite(at)) {
+        all.add(new SetRun(array, begin, at, 1));
+        begin = at;
+      }
+    }
+    return all;
   }
 
   /** The writes that have the same effect as this run, in order. */

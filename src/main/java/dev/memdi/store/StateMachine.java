@@ -133,7 +133,8 @@ public final class StateMachine implements WaitedKeys.Source {
   private void apply(LoggedCommand command, long index, int burst, OutcomeListener outcomes) {
     switch (command) {
       case LoggedCommand.Client client
-          when isLocked(client.write())
+          when client.indices() == 1
+              && isLocked(client.write())
               && !sessions.isSettled(client.incarnation(), client.sequence()) ->
           outcomes.held(burst, client);
       case LoggedCommand.Client client -> {
@@ -160,7 +161,9 @@ public final class StateMachine implements WaitedKeys.Source {
 
   private Outcome execute(LoggedCommand.Client client, long index) {
     if (client.write() instanceof SetRun run) {
-      return runs.execute(run, client.bounds(), index, stamp);
+      return client.indices() > 1 && isLocked(run)
+          ? WriteTransaction.done(SetRun.LOCKED)
+          : runs.execute(run, client.bounds(), index, stamp);
     }
     return client.write() instanceof Operation.Coordination message
         ? participant.apply(message, client.bounds().room(), index, stamp)

@@ -17,6 +17,9 @@ import dev.memdi.api.codec.BurstDecoder;
 import dev.memdi.api.codec.BurstEncoder;
 import dev.memdi.api.codec.MalformedBytesException;
 import dev.memdi.command.registry.DataCommands;
+import dev.memdi.store.transaction.BatchId;
+import dev.memdi.store.transaction.CommitMessage;
+import dev.memdi.store.transaction.TransactionCodec;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HexFormat;
@@ -72,6 +75,32 @@ class SetRunPropertyTest {
         .isEqualTo(general.state.changes(Bytes.EMPTY, 1, 1 << 20));
     assertThat(fast.state.footprint()).isEqualTo(general.state.footprint());
     assertThat(fast.state.nextDeadline()).isEqualTo(general.state.nextDeadline());
+  }
+
+  @Example
+  void lockHoldsOnlyTheWritesOfItsKeys() {
+    TestShard shard = new TestShard();
+    BatchId id = new BatchId(0, 1, 1);
+    var lock = new CommitMessage.Lock(id, List.of(TestShard.key("a")), false);
+    shard.entry(TestShard.burst(9, 1, 1, TransactionCodec.operation(lock)));
+    SetRun.Builder builder = new SetRun.Builder();
+    for (byte name : new byte[] {'a', 'b'}) {
+      builder.beginWrite();
+      builder.add(Bytes.EMPTY, new byte[] {name, 'v'}, 0, 1, 1, 1);
+    }
+    SetRun run = builder.build();
+    Burst whole = TestShard.burst(RUNS, 1, 1, run);
+
+    assertThat(shard.entry(whole)).containsExactly(WriteTransaction.done(SetRun.LOCKED));
+    assertThat(shard.entry(TestShard.burst(RUNS, 1, 2, run.split().getFirst()))).isEmpty();
+    assertThat(shard.state.keys()).isZero();
+    assertThat(shard.entry(TestShard.burst(RUNS, 1, 3, run.split().getLast())))
+        .containsExactly(WriteTransaction.done(new Result.Counted(1)));
+
+    var release = new CommitMessage.Release(id, Optional.empty());
+    shard.entry(TestShard.burst(9, 1, 2, TransactionCodec.operation(release)));
+    shard.entry(whole);
+    assertThat(shard.state.keys()).as("a late repetition of the whole run does nothing").isOne();
   }
 
   @Example

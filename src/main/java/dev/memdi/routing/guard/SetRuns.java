@@ -110,25 +110,26 @@ public final class SetRuns {
       int largest = 0;
       for (int i = 0; i < sets.count(); i++) {
         int shard = pipeline.shardOf(i);
+        SetRun.Builder builder = builders.get(shard);
         Run run = runs[shard];
         if (run == null) {
-          run = new Run(builders.get(shard));
+          run = new Run(this, shard, 0);
           runs[shard] = run;
         }
         if (run.pipelines.isEmpty() || run.pipelines.getLast() != pipeline) {
           run.pipelines.add(pipeline);
-          run.builder.beginWrite();
+          builder.beginWrite();
           pipeline.missing++;
         }
         pipeline.places[i] = run.sets++;
-        run.builder.add(
+        builder.add(
             prefix,
             sets.array(),
             sets.nameAt(i),
             sets.nameLength(i),
             sets.valueAt(i),
             sets.valueLength(i));
-        largest = Math.max(largest, run.builder.sizeInBytes());
+        largest = Math.max(largest, builder.sizeInBytes());
       }
       return largest;
     }
@@ -137,26 +138,51 @@ public final class SetRuns {
       for (int shard = 0; shard < runs.length; shard++) {
         Run run = runs[shard];
         if (run != null) {
-          router.submit(
-              shard,
-              new Request(run.builder.build(), ack, Consistency.LINEARIZABLE, timeout),
-              outcome -> loop.execute(() -> run.end(outcome)));
+          run.submit(builders.get(shard).build());
         }
       }
     }
   }
 
   private final class Run {
-    final SetRun.Builder builder;
+    final Turn turn;
+    final int shard;
+    final int firstPlace; // above 0 in a part of a run that was split
     final List<Pipeline> pipelines = new ArrayList<>();
     int sets;
     @Nullable Outcome outcome;
 
-    Run(SetRun.Builder builder) {
-      this.builder = builder;
+    Run(Turn turn, int shard, int firstPlace) {
+      this.turn = turn;
+      this.shard = shard;
+      this.firstPlace = firstPlace;
     }
 
-    void end(Outcome ofAll) {
+    void submit(SetRun run) {
+      turn.router.submit(
+          shard,
+          new Request(run, turn.ack, Consistency.LINEARIZABLE, turn.timeout),
+          ofAll -> loop.execute(() -> end(run, ofAll)));
+    }
+
+    void submitEach(List<SetRun> writes) {
+      int place = 0;
+      for (int i = 0; i < writes.size(); i++) {
+        Pipeline pipeline = pipelines.get(i);
+        Run part = new Run(turn, shard, place);
+        part.pipelines.add(pipeline);
+        pipeline.runs = pipeline.runs.clone();
+        pipeline.runs[shard] = part;
+        part.submit(writes.get(i));
+        place += writes.get(i).keys().size();
+      }
+    }
+
+    void end(SetRun run, Outcome ofAll) {
+      if (ofAll instanceof Outcome.Done done && done.result().equals(SetRun.LOCKED)) {
+        submitEach(run.split());
+        return;
+      }
       outcome = ofAll;
       boolean allDone = ofAll instanceof Outcome.Done(Result.Counted _, _);
       for (Pipeline pipeline : pipelines) {
@@ -169,7 +195,7 @@ public final class SetRuns {
 
     Outcome outcomeAt(int place) {
       return outcome instanceof Outcome.Done(Result.Many(List<Result> results), _)
-              && results.get(place) instanceof Result.Failed(Refusal refusal)
+              && results.get(place - firstPlace) instanceof Result.Failed(Refusal refusal)
           ? new Outcome.Refused(refusal)
           : Objects.requireNonNull(outcome);
     }
@@ -177,9 +203,9 @@ public final class SetRuns {
 
   private static final class Pipeline {
     final PlainSets sets;
-    final @Nullable Run[] runs;
     final Consumer<List<Outcome>> whenDone;
     final int[] places; // of each set in its run
+    @Nullable Run[] runs; // by shard; shared with the turn until a run is split
     int missing; // runs without an outcome
     boolean allDone = true;
 

@@ -155,6 +155,30 @@ class PlainSetsTest {
   }
 
   @Test
+  void runThatMeetsALockIsSentAgainWriteByWrite() {
+    scripted = new Outcome.Done(SetRun.LOCKED, new Assurance.Acknowledged(Ack.QUORUM));
+    PlainSets sets = new PlainSets(new byte[2], 3);
+    for (int i = 0; i < 3; i++) {
+      sets.add(0, 1, 1, 1);
+    }
+    assertThat(submit(AuditLog.NONE, Ack.QUORUM)).isTrue();
+    assertThat(runs.submit(guard(AuditLog.NONE), 0, sets, Ack.QUORUM, TIMEOUT, answers::add))
+        .isTrue();
+    loop.remove().run();
+
+    scripted = secondOfThreeRefused();
+    while (!loop.isEmpty()) {
+      loop.remove().run();
+    }
+
+    assertThat(sent).map(run -> run.keys().size()).containsExactly(4, 1, 3);
+    assertThat(answers)
+        .flatMap(outcomes -> outcomes)
+        .map(Outcome.Done.class::isInstance)
+        .containsExactly(true, true, false, true);
+  }
+
+  @Test
   void auditedSetsAndAcksOfTheLeaderJoinNoRun() {
     AuditLog ofWrites =
         new AuditLog() {
