@@ -18,14 +18,15 @@ works: disk      writes on the disks of a majority: memdi by the Redis protocol,
        etcd      writes in memory: memdi (quorum) by the Redis protocol and gRPC, etcd on tmpfs by gRPC, a bare replication
        grpc      only gRPC beside etcd, in less time: writes on disk, then reads; grpc-memory: writes in memory
        wait      writes in memory beside a Redis primary with two replicas, each SET followed by WAIT 1
-       hazelcast the same beside three Hazelcast members with one synchronous backup
+       shards    writes to all eight shards beside writes to one that another node leads; shards-memory: the same in memory
+       hazelcast writes in memory beside three Hazelcast members with one synchronous backup
        one       one node of memdi, one Redis: GET and SET, 50 connections, pipelines of 1, 16, 64
        types     the same with LPUSH, LPOP, HSET, SADD, ZADD, ZRANGE and XADD, pipelines of 1 and 16
        loops     one node with 2, 4, 8 ... event loops, as far as there are cores, beside one with a single loop
        http      put and get by HTTP: memdi (three nodes), a bare Pekko HTTP route over a map, etcd's JSON gateway
 
-Needs (Debian's names) wrk, redis-tools, redis-server, etcd-server, and for Hazelcast
-`mvn -Ppeers validate`, which fetches its jar. draw.py makes a picture of the result.
+Needs (Debian's names) wrk, redis-tools, redis-server, etcd-server, Linux, and for wait and hazelcast
+`mvn -Ppeers validate`, which fetches Hazelcast's jar. draw.py makes a picture of the result.
 """
 import argparse, functools, json, os, shutil, signal, statistics, subprocess, tempfile, time
 
@@ -42,6 +43,24 @@ class Contender:
 
     def __init__(self, name, system, ask):
         self.name, self.system, self.ask = name, system, ask
+
+
+def cpu_ticks():
+    """Of all cores; the last is the time that the host of a virtual machine has stolen."""
+    with open("/proc/stat") as stat:
+        return [int(ticks) for ticks in stat.readline().split()[1:9]]
+
+
+def undisturbed(measure):
+    """Measures once more if the host has stolen over 5 % of the CPU time, whatever the result was."""
+    rows = []
+    for _ in range(2):
+        before, row = cpu_ticks(), measure()
+        spent = [now - then for now, then in zip(cpu_ticks(), before)]
+        rows.append(dict(row, stolen_percent=round(100 * spent[-1] / max(1, sum(spent)))))
+        if rows[-1]["stolen_percent"] <= 5:
+            break
+    return min(rows, key=lambda row: row["stolen_percent"])
 
 
 def by_redis_benchmark(port, command):
@@ -115,7 +134,7 @@ class Run:
                     if is_switch:
                         contender.ask(*levels[0], 1)
                     for level in levels:
-                        result = contender.ask(*level, self.seconds)
+                        result = undisturbed(lambda: contender.ask(*level, self.seconds))
                         found[contender.name].setdefault("%dx%d" % level, []).append(result)
                 except (OSError, SystemExit) as reason:
                     print("%s, without %s: %s" % (name, contender.name, reason), flush=True)
@@ -194,6 +213,16 @@ def grpc_memory(run, folder, tmpfs):
     memdi, peer = run.memdi(folder, False), Etcd(tmpfs)
     yield memdi, peer
     run.work("grpc, memory", by_grpc(run, memdi, peer, "put"), run.levels)
+
+
+def shards(run, folder, tmpfs, durable=True):
+    memdi = run.memdi(folder, durable)
+    yield [memdi]
+    forwarded = lambda c, p, s: redis_benchmark(
+        memdi.resp, ["SET", memdi.led_tag(by_first=False) + ":__rand_int__", SET[2]], c, p, s)
+    run.work("shards, " + ("disk" if durable else "memory"),
+             [Contender("memdi", memdi, by_redis_benchmark(memdi.resp, SET)), Contender("one shard", memdi, forwarded)],
+             run.levels)
 
 
 def wait(run, folder, tmpfs):
@@ -292,7 +321,8 @@ def http(run, folder, tmpfs):
                         Contender("etcd's gateway", peer, asks(peer, theirs))], run.levels[:3])
 
 
-WORKS = {"disk": disk, "reads": reads, "etcd": etcd, "wait": wait, "hazelcast": hazelcast, "http": http,
+WORKS = {"disk": disk, "shards": shards, "reads": reads, "etcd": etcd, "wait": wait,
+         "shards-memory": functools.partial(shards, durable=False), "hazelcast": hazelcast, "http": http,
          "one": one, "types": types, "loops": loops, "grpc": grpc, "grpc-memory": grpc_memory}
 
 
@@ -340,6 +370,8 @@ def main():
     parser.add_argument("--out", help="a file for the result")
     args = parser.parse_args()
     missing = [tool for tool in ("wrk", "redis-benchmark", "redis-server", "etcd") if not shutil.which(tool)]
+    if {"wait", "hazelcast"} & set(args.only.split(",")) and not os.path.isdir(os.path.join(ROOT, "target", "peers")):
+        missing.append("the jar that `mvn -Ppeers validate` fetches")
     if missing:
         raise SystemExit("bench/peers.py needs " + ", ".join(missing))
     os.makedirs(os.path.join(ROOT, "target"), exist_ok=True)
