@@ -15,8 +15,8 @@ WORKDIR /opt/memdi
 COPY --from=build /memdi/target/lib lib
 COPY --from=build /memdi/target/memdi.jar .
 COPY conf/container.conf conf/container-start conf/container-health conf/jvm.options conf/
-# A cache of what the JVM loads and of which code is hot: nodes start in about half the time, and are
-# fast earlier. It fits this JVM, these options and these files only; the JVM passes over one that does
+# A cache of the classes that the JVM loads: nodes start faster.
+# It fits this JVM, these options and these files only; the JVM passes over one that does
 # not fit, or is not there. conf/jvm.options keeps machine code out of it, so it fits any CPU.
 RUN java @conf/jvm.options -XX:AOTCacheOutput=memdi.aot -cp memdi.jar dev.memdi.Main rehearse || rm -f memdi.aot
 # /access is for users that several nodes share.

@@ -10,7 +10,7 @@ import picocli.CommandLine.ExitCode;
 
 /**
  * {@code memdi rehearse}: runs a {@link TrainingCluster} to create the start cache. Meanwhile the
- * JVM records the loaded classes and the hot code. With this cache, later nodes start faster.
+ * JVM records the loaded classes. With this cache, later nodes start faster.
  */
 @Command(
     name = "rehearse",
