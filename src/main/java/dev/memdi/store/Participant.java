@@ -88,7 +88,7 @@ final class Participant {
         held != null && held.id().equals(id) ? held : new ShardLock(id, List.of(), false);
     List<Long> revisions = new ArrayList<>();
     for (Key key : lock.keys()) {
-      if (!own.holds(key)) {
+      if (executor.hasDueKeys() && !own.holds(key)) {
         executor.removeIfDue(key);
       }
       revisions.add(revisionOf(key));
@@ -141,7 +141,9 @@ final class Participant {
 
   private boolean holds(Map<Key, Long> checks) {
     for (Map.Entry<Key, Long> check : checks.entrySet()) {
-      executor.removeIfDue(check.getKey());
+      if (executor.hasDueKeys()) {
+        executor.removeIfDue(check.getKey());
+      }
       if (revisionOf(check.getKey()) != check.getValue()) {
         return false;
       }

@@ -65,7 +65,7 @@ final class WriteExecutor {
   /** Executes {@code write} at the log index {@code atIndex}, stamped {@code atStamp}. */
   Outcome execute(Operation.Write write, WriteBounds within, long atIndex, long atStamp) {
     transaction.begin(within, atIndex, atStamp);
-    if (table.nextDeadline() <= atStamp) {
+    if (hasDueKeys()) {
       removeDueOf(write);
     }
     int before = transaction.size(); // expired keys stay removed if the write is undone
@@ -227,6 +227,11 @@ final class WriteExecutor {
 
   StepExecutor steps() {
     return steps;
+  }
+
+  /** Whether any key or field has expired. If not, {@link #removeIfDue} would search in vain. */
+  boolean hasDueKeys() {
+    return table.nextDeadline() <= transaction.stamp();
   }
 
   private void removeDueOf(Operation.Write write) {
