@@ -39,7 +39,6 @@ def kvrocks(run, folder, args):
     for system in systems:
         alone(systems, system)
         print("fill, %s: %s" % (system.name, load.run(system, "fill", 50, 16, 600)), flush=True)
-    run.warm_edges.add((memdi, ""))
     for work in ("set", "get"):
         asks = lambda system: lambda c, p, s: load.run(system, work, c, p, s)
         run.work("kvrocks, " + work.upper(), [Contender(each.name, each, asks(each)) for each in systems], LEVELS)
@@ -168,7 +167,7 @@ def main():
     parser.add_argument("--other", help="the folder of another build")
     parser.add_argument("--rounds", type=int)
     parser.add_argument("--seconds", type=int, help="of each measurement")
-    parser.add_argument("--warm", type=int, default=20, help="seconds of load before the first round, twice")
+    parser.add_argument("--warm", type=int, default=90, help="as in peers.py")
     parser.add_argument("--keys", type=int, default=1_500_000, help="kvrocks: keys of 16 bytes, with values of 100")
     parser.add_argument("--sync", action="store_true", help="kvrocks: each write waits for an fsync")
     parser.add_argument("--cache", type=int, default=32, help="kvrocks and large: MiB")

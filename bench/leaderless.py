@@ -6,7 +6,7 @@ connections. All keep the data in memory when they answer: memdi has no disk, an
 every ten seconds. `one` and `quorum` say how many replicas have a write, or are asked for a read. Also the CPU time of
 all three nodes for each request, with that of the JIT compilers.
 
-    bench/leaderless.py [--rounds 3] [--seconds 4] [--warm 20] [--keys 100000] [--only set,get,incr,sadd]
+    bench/leaderless.py [--rounds 3] [--seconds 4] [--warm 90] [--keys 100000] [--only set,get,incr,sadd]
                         [--peers cassandra,hazelcast,ignite,infinispan,pekko,redis]
                         [--out bench/results/leaderless-DATE.json]
 
@@ -173,7 +173,7 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--rounds", type=int, default=3)
     parser.add_argument("--seconds", type=int, default=4)
-    parser.add_argument("--warm", type=int, default=20)
+    parser.add_argument("--warm", type=int, default=90)
     parser.add_argument("--keys", type=int, default=100000)
     parser.add_argument("--only", default="set,get,incr,sadd")
     parser.add_argument("--peers", default=",".join(ASKED), help="none: --peers ''")

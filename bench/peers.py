@@ -5,7 +5,7 @@ Each kind of work is measured in rounds: in every round each system runs alone (
 asked by 1, 16, 64, 256 connections for some seconds. What is kept is every figure, the median of the rounds and the median
 of the ratios within a round, for each of memdi's rows to each peer: figures move with the machine, ratios less so.
 
-    bench/peers.py [--rounds 5] [--seconds 3] [--warm 20] [--connections 1,16,64,256] [--only WORK[,WORK...]]
+    bench/peers.py [--rounds 5] [--seconds 3] [--warm 90] [--connections 1,16,64,256] [--only WORK[,WORK...]]
                    [--out bench/results/peers-DATE.json]
 
 memdi has two rows where there are three nodes: "memdi" is any node and keys of all shards, two thirds of which
@@ -33,6 +33,7 @@ import argparse, functools, json, os, shutil, signal, statistics, subprocess, te
 from cluster import ROOT, get, wait as until
 from loads import GrpcLoad, Loader, java, redis_benchmark, wrk
 from systems import BareReplication, Etcd, Hazelcast, Memdi, OneMemdi, Redis, alone, end, signal_all
+from write_cost import tasks
 
 SET = ["SET", "key:__rand_int__", "v" * 100]
 GET = ["GET", "key:__rand_int__"]
@@ -49,6 +50,12 @@ def cpu_ticks():
     """Of all cores; the last is the time that the host of a virtual machine has stolen."""
     with open("/proc/stat") as stat:
         return [int(ticks) for ticks in stat.readline().split()[1:9]]
+
+
+def compiler_seconds(system):
+    """The CPU time of each thread of the JIT compilers. Empty if the system has no JVM."""
+    return {thread: micros / 1e6 for process in system.processes()
+            for thread, (name, micros, _) in tasks(process.pid).items() if "Compiler" in name}
 
 
 def undisturbed(measure):
@@ -83,7 +90,7 @@ class Run:
     def __init__(self, rounds, seconds, warm, connections=(1, 16, 64, 256)):
         self.rounds, self.seconds, self.warm = rounds, seconds, warm
         self.levels = [(count, 1) for count in connections]
-        self.result, self.warm_edges = {}, set()
+        self.result = {}
         self.cluster = None
 
     @functools.cached_property
@@ -104,18 +111,16 @@ class Run:
         self.cluster = None
 
     def warm_up(self, contender, levels):
-        """By the clock, since redis-benchmark's runs end early while a JVM gets faster. Only a JVM needs long."""
-        system = contender.system
-        edge = (system, contender.name.partition(", ")[2])  # each protocol has code of its own
-        if isinstance(system, (Etcd, Redis)):
-            seconds = 1
-        else:
-            seconds = self.warm * (0.3 if edge in self.warm_edges or isinstance(system, BareReplication) else 2)
-        self.warm_edges.add(edge)
-        end = time.monotonic() + seconds
-        while time.monotonic() < end:
-            for level in reversed(levels):
-                contender.ask(*level, 1)
+        """Until the JIT compilers are nearly idle, since they share the cores with the requests."""
+        end = time.monotonic() + self.warm
+        while True:
+            begun, before = time.monotonic(), compiler_seconds(contender.system)
+            while time.monotonic() < begun + 3:
+                for level in reversed(levels):
+                    contender.ask(*level, 1)
+            spent = sum(now - before.get(thread, 0) for thread, now in compiler_seconds(contender.system).items())
+            if spent < 0.1 * (time.monotonic() - begun) or time.monotonic() > end:
+                return
 
     def work(self, name, contenders, levels):
         """A contender that fails is left out."""
@@ -363,8 +368,8 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--rounds", type=int, default=5)
     parser.add_argument("--seconds", type=int, default=3)
-    parser.add_argument("--warm", type=int, default=20,
-                        help="seconds of load before the first round, twice: a JVM has to warm up")
+    parser.add_argument("--warm", type=int, default=90,
+                        help="the most seconds of load before a first round, while the JIT compilers are busy")
     parser.add_argument("--connections", default="1,16,64,256")
     parser.add_argument("--only", default=",".join(WORKS))
     parser.add_argument("--out", help="a file for the result")
