@@ -2,6 +2,7 @@ package dev.memdi.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.api.Bytes;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
@@ -56,8 +57,21 @@ final class SimTransactions implements TransactionClients.Nodes {
     if (running) {
       SimNode node = world.nodes().get(random.nextInt(world.nodes().size()));
       cluster.fillMemory(node, Duration.ofMillis(random.nextInt(200)));
+      addKeys();
       world.schedule(Duration.ofMillis(random.nextInt(400)), this::fillMemory);
     }
+  }
+
+  /** The clients' own requests seldom add data, so a full shard would refuse none of them. */
+  private void addKeys() {
+    String prefix = "new" + world.nanos();
+    List<Operation.Change> sets =
+        IntStream.range(0, cluster.shards())
+            .mapToObj(shard -> TransactionClients.keyIn(prefix, shard, cluster.shards()))
+            .<Operation.Change>map(key -> Operation.Set.of(key, Bytes.EMPTY))
+            .toList();
+    var batch = new Operation.Batch(List.of(), sets);
+    submit(0, TransactionClients.request(batch), _ -> {});
   }
 
   void stop() {

@@ -353,7 +353,7 @@ public final class TransactionClients {
     return outcome instanceof Outcome.Done(Result.Many many, _) ? many.results() : List.of();
   }
 
-  private static Request request(Operation operation) {
+  static Request request(Operation operation) {
     return new Request(operation, Ack.QUORUM, Consistency.LINEARIZABLE, TIMEOUT);
   }
 
