@@ -120,7 +120,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
     long pendingBytes = backend.settings().limits().sessionPendingBytes();
     return backend
         .setRuns()
-        .computeIfAbsent(thread, loop -> new SetRuns(work -> onThread(loop, work), pendingBytes));
+        .computeIfAbsent(
+            thread,
+            loop -> new SetRuns(work -> onThread(loop, work), backend.clock(), pendingBytes));
   }
 
   private static String text(Object address) {

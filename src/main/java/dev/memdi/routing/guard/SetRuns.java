@@ -2,6 +2,7 @@ package dev.memdi.routing.guard;
 
 import dev.memdi.api.Ack;
 import dev.memdi.api.Bytes;
+import dev.memdi.api.Clock;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Database;
@@ -31,6 +32,7 @@ public final class SetRuns {
   private static final int FULL_BYTES = 32 << 10;
 
   private final Executor loop;
+  private final Clock clock;
   private final long fullBytes;
   private final List<SetRun.Builder> builders = new ArrayList<>(); // by shard
   private @Nullable Turn open;
@@ -39,8 +41,9 @@ public final class SetRuns {
    * @param loop runs a task after the input of all connections
    * @param pendingBytes the most bytes that may wait for one shard
    */
-  public SetRuns(Executor loop, long pendingBytes) {
+  public SetRuns(Executor loop, Clock clock, long pendingBytes) {
     this.loop = loop;
+    this.clock = clock;
     this.fullBytes = Math.min(FULL_BYTES, pendingBytes / 4);
   }
 
@@ -91,6 +94,7 @@ public final class SetRuns {
     final Router router;
     final Ack ack;
     final Duration timeout;
+    final long began = clock.nanos();
     final @Nullable Run[] runs; // by shard
 
     Turn(Router router, Ack ack, Duration timeout) {
@@ -138,7 +142,7 @@ public final class SetRuns {
       for (int shard = 0; shard < runs.length; shard++) {
         Run run = runs[shard];
         if (run != null) {
-          run.submit(builders.get(shard).build());
+          run.submit(builders.get(shard).build(), timeout);
         }
       }
     }
@@ -158,14 +162,14 @@ public final class SetRuns {
       this.firstPlace = firstPlace;
     }
 
-    void submit(SetRun run) {
+    void submit(SetRun run, Duration timeout) {
       turn.router.submit(
           shard,
-          new Request(run, turn.ack, Consistency.LINEARIZABLE, turn.timeout),
+          new Request(run, turn.ack, Consistency.LINEARIZABLE, timeout),
           ofAll -> loop.execute(() -> end(run, ofAll)));
     }
 
-    void submitEach(List<SetRun> writes) {
+    void submitEach(List<SetRun> writes, Duration timeLeft) {
       int place = 0;
       for (int i = 0; i < writes.size(); i++) {
         Pipeline pipeline = pipelines.get(i);
@@ -173,14 +177,19 @@ public final class SetRuns {
         part.pipelines.add(pipeline);
         pipeline.runs = pipeline.runs.clone();
         pipeline.runs[shard] = part;
-        part.submit(writes.get(i));
+        part.submit(writes.get(i), timeLeft);
         place += writes.get(i).keys().size();
       }
     }
 
     void end(SetRun run, Outcome ofAll) {
       if (ofAll instanceof Outcome.Done done && done.result().equals(SetRun.LOCKED)) {
-        submitEach(run.split());
+        Duration timeLeft = turn.timeout.minusNanos(clock.nanos() - turn.began);
+        if (timeLeft.isPositive()) {
+          submitEach(run.split(), timeLeft);
+        } else {
+          end(run, new Outcome.Refused(new Refusal.Unavailable("a transaction has locked a key")));
+        }
         return;
       }
       outcome = ofAll;

@@ -22,6 +22,7 @@ import dev.memdi.api.Result;
 import dev.memdi.api.SetRun;
 import dev.memdi.command.Words;
 import dev.memdi.config.Settings;
+import dev.memdi.edge.http.data.ManualClock;
 import dev.memdi.routing.ForwardingRouter;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.Routers;
@@ -54,7 +55,9 @@ class PlainSetsTest {
       new FixedAccess().withAnonymous("read,write", "subscribe", "status,operate,manage");
   private final List<Operation> sent = new CopyOnWriteArrayList<>();
   private final Queue<Runnable> loop = new ArrayDeque<>();
-  private final SetRuns runs = new SetRuns(loop::add, 1 << 20);
+  private final List<Duration> timeouts = new CopyOnWriteArrayList<>();
+  private final ManualClock clock = new ManualClock();
+  private final SetRuns runs = new SetRuns(loop::add, clock, 1 << 20);
   private final List<List<Outcome>> answers = new ArrayList<>();
   private volatile int level = ClusterView.Node.LATEST;
   private volatile @Nullable Outcome scripted;
@@ -73,6 +76,7 @@ class PlainSetsTest {
         @Override
         public void submit(int shard, Request request, Consumer<Outcome> whenDone) {
           sent.add(request.operation());
+          timeouts.add(request.timeout());
           Outcome outcome = scripted;
           if (outcome == null) {
             delegate().submit(shard, request, whenDone);
@@ -176,6 +180,34 @@ class PlainSetsTest {
         .flatMap(outcomes -> outcomes)
         .map(Outcome.Done.class::isInstance)
         .containsExactly(true, true, false, true);
+  }
+
+  @Test
+  void writesOfASplitRunGetOnlyTheTimeThatIsLeft() {
+    splitRunAfter(TIMEOUT.minusSeconds(1));
+
+    assertThat(timeouts).containsExactly(TIMEOUT, Duration.ofSeconds(1), Duration.ofSeconds(1));
+  }
+
+  @Test
+  void runThatMeetsALockWithoutTimeLeftIsRefused() {
+    splitRunAfter(TIMEOUT);
+
+    assertThat(sent).hasSize(1);
+    assertThat(answers).flatMap(one -> one).hasSize(2).hasOnlyElementsOfType(Outcome.Refused.class);
+  }
+
+  private void splitRunAfter(Duration passed) {
+    scripted = new Outcome.Done(SetRun.LOCKED, new Assurance.Acknowledged(Ack.QUORUM));
+    assertThat(submit(AuditLog.NONE, Ack.QUORUM)).isTrue();
+    assertThat(submit(AuditLog.NONE, Ack.QUORUM)).isTrue();
+    loop.remove().run();
+
+    clock.advance(passed);
+    scripted = new Outcome.Unknown("no answer");
+    while (!loop.isEmpty()) {
+      loop.remove().run();
+    }
   }
 
   @Test

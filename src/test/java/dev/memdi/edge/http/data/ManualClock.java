@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class ManualClock implements Clock {
   private final AtomicLong nanos = new AtomicLong();
 
-  void advance(Duration by) {
+  public void advance(Duration by) {
     nanos.addAndGet(by.toNanos());
   }
 
