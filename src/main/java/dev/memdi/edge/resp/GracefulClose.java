@@ -7,6 +7,7 @@ import dev.memdi.edge.resp.protocol.ReplyWriter;
 import dev.memdi.edge.resp.protocol.RequestQueue;
 import dev.memdi.routing.BlockingCall;
 import dev.memdi.tls.ConnectionEnd;
+import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.socket.DuplexChannel;
 import java.util.concurrent.TimeUnit;
@@ -114,7 +115,11 @@ final class GracefulClose {
     }
     over = true;
     inbox.close();
-    DuplexChannel channel = (DuplexChannel) context.channel();
+    if (!(context.channel() instanceof DuplexChannel channel)) { // it has no socket
+      var _ =
+          context.writeAndFlush(context.alloc().buffer(0)).addListener(ChannelFutureListener.CLOSE);
+      return;
+    }
     channel.config().setAutoRead(true);
     Reply finalPush = answers.finalPush();
     if (finalPush != null) {

@@ -11,7 +11,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.DefaultEventLoopGroup;
+import io.netty.channel.DefaultEventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.local.LocalAddress;
@@ -21,13 +21,14 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Connects to the Redis server without a socket. Its one thread starts with the first use. */
 final class LocalConnections implements RedisGateway.Server {
-  @SuppressWarnings("deprecation") // its successor is not in Netty 4.1, which Spring Boot 3 has
-  private final EventLoopGroup thread =
-      new DefaultEventLoopGroup(1, new DefaultThreadFactory("memdi-resp-local", true));
+  private static final Logger LOG = LoggerFactory.getLogger(LocalConnections.class);
 
+  private final EventLoopGroup thread = new LastingLoop();
   private final BiFunction<Caller, String, Connection> connections;
 
   LocalConnections(BiFunction<Caller, String, Connection> connections) {
@@ -63,6 +64,25 @@ final class LocalConnections implements RedisGateway.Server {
 
   void stop() {
     var _ = thread.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+  }
+
+  /** Netty's own loop ends with the first task that fails, and would serve no later connection. */
+  private static final class LastingLoop extends DefaultEventLoop {
+    LastingLoop() {
+      super(new DefaultThreadFactory("memdi-resp-local", true));
+    }
+
+    @Override
+    protected void run() {
+      while (true) {
+        try {
+          super.run();
+          return;
+        } catch (RuntimeException e) {
+          LOG.error("a task of a connection failed with an internal error", e);
+        }
+      }
+    }
   }
 
   private static final class Reader extends SimpleChannelInboundHandler<ByteBuf> {

@@ -16,9 +16,11 @@ import dev.memdi.routing.Router;
 import dev.memdi.testing.Await;
 import dev.memdi.testing.SharedClusters;
 import dev.memdi.testing.SharesClusters;
+import io.netty.util.internal.ThreadExecutorMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -63,6 +65,13 @@ class LocalConnectionsTest {
   }
 
   private Runnable connect(String requests) {
+    return connect(
+        requests,
+        bytes -> !replies.accumulateAndGet(Bytes.wrap(bytes).utf8(), String::concat).isEmpty(),
+        () -> closed.complete(null));
+  }
+
+  private Runnable connect(String requests, Predicate<byte[]> reader, Runnable whenClosed) {
     return RedisGateway.of(node.system())
         .server()
         .orElseThrow()
@@ -70,8 +79,8 @@ class LocalConnectionsTest {
             FixedAccess.OPEN.anonymous(new Origin("http", "192.0.2.7")),
             "default",
             Bytes.utf8(requests),
-            bytes -> !replies.accumulateAndGet(Bytes.wrap(bytes).utf8(), String::concat).isEmpty(),
-            () -> closed.complete(null));
+            reader,
+            whenClosed);
   }
 
   private String repliesTo(String requests) {
@@ -91,6 +100,33 @@ class LocalConnectionsTest {
     Await.value("a wait", () -> other.call("INFO"), info -> info.contains("blocked_clients:1"));
     close.run();
     Await.value("its end", () -> other.call("INFO"), info -> info.contains("connected_clients:1"));
+  }
+
+  @Test
+  void clientThatLeavesDuringALargeReplyStopsNoOther() {
+    CompletableFuture<Void> left = new CompletableFuture<>();
+    var _ =
+        connect(
+            "EVAL \"return string.rep('x', 1e6)\" 0\r\n", _ -> false, () -> left.complete(null));
+    left.orTimeout(60, TimeUnit.SECONDS).join();
+
+    assertThat(repliesTo("PING\r\n")).startsWith("+PONG");
+  }
+
+  @Test
+  void taskThatFailsStopsNoLaterConnection() {
+    CompletableFuture<Void> failing = new CompletableFuture<>();
+    duringRead.set(() -> {
+      ThreadExecutorMap.currentExecutor()
+          .execute(() -> {
+            failing.complete(null);
+            throw new IllegalStateException("a planted fault");
+          });
+    });
+    var _ = connect("GET a\r\n", _ -> true, () -> {});
+    failing.orTimeout(60, TimeUnit.SECONDS).join();
+
+    assertThat(repliesTo("PING\r\n")).startsWith("+PONG");
   }
 
   /** All reads of a batch see the table as it was at the first one. */
