@@ -13,9 +13,10 @@ import java.util.Map;
  * shard always lags, so it is compared with the leader's log of that moment.
  */
 public final class FollowerCount {
+  /** The term comes first, since a deposed leader knows nothing of its successor's writes. */
   private static final Comparator<Status.Replica> BEST_INFORMED =
-      Comparator.comparing((Status.Replica replica) -> replica.role() == Status.Role.LEADER)
-          .thenComparingLong(Status.Replica::term);
+      Comparator.comparingLong(Status.Replica::term)
+          .thenComparing(replica -> replica.role() == Status.Role.LEADER);
 
   /**
    * A leader's log since its first report.

@@ -34,6 +34,14 @@ class FollowerCountTest {
   }
 
   @Test
+  void aDeposedLeaderDoesNotCount() {
+    Status.Node deposed = reports(1, 10, 10).getFirst();
+    Status.Node follower = reports(2, 10, 10).getLast();
+    FollowerCount count = new FollowerCount(ONE_SHARD, Ack.LEADER, false);
+    assertThat(count.update(List.of(deposed, follower))).isZero();
+  }
+
+  @Test
   void onDiskAFollowersCommitIndexDoesNotCount() {
     FollowerCount count = new FollowerCount(ONE_SHARD, Ack.QUORUM, true);
     assertThat(count.update(reports(1, 10, 5))).isEqualTo(1);
