@@ -33,9 +33,12 @@ class LuaFuzzTest {
     assertThat(failed).as("programs with an error").isBetween(1, count - 1);
   }
 
+  /** Nearly all that compile fail when they run, so {@code pcall} tells them from the others. */
   @Test
   void parserTakesDamagedPrograms() {
-    fuzz(Integer.getInteger("test.seeds", 600), seed -> new RandomLua(seed).damaged());
+    fuzz(
+        Integer.getInteger("test.seeds", 600),
+        seed -> "pcall(function(...) " + new RandomLua(seed).damaged() + "\nend) return 0");
   }
 
   @Test

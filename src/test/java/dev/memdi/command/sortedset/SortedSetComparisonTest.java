@@ -40,7 +40,7 @@ public class SortedSetComparisonTest extends RandomComparison {
     String end =
         any(random, " MIN", " max", " MIN", " LEFT")
             + any(random, "", " COUNT 2", " COUNT 9", " COUNT 0");
-    return switch (random.nextInt(38)) {
+    return switch (random.nextInt(40)) {
       case 0 -> any(random, "SET other x", "DEL " + key, "SADD set " + member, "SADD set 1");
       case 1, 2, 3, 4 -> "ZADD " + key + pair(random) + pair(random) + pair(random);
       case 5, 6, 7 ->
@@ -89,8 +89,8 @@ public class SortedSetComparisonTest extends RandomComparison {
       case 18 -> "ZREMRANGEBYRANK " + key + ranks;
       case 19 -> any(random, "ZPOPMIN ", "ZPOPMAX ") + key + any(random, "", " 0", " 1", " 3");
       case 20 -> "ZMPOP " + sources(random, 2) + end;
-      case 21 ->
-          random.nextBoolean() ? blocking(random, end) : "ZRANGE " + key + " 0 -1 WITHSCORES";
+      case 21 -> "ZRANGE " + key + " 0 -1 WITHSCORES";
+      case 36, 37 -> blocking(random, end);
       case 22, 23, 24, 25, 26 -> algebra(random);
       case 27, 28, 29, 30 -> byName(random);
       case 31, 32, 33 -> large(random);
