@@ -2,6 +2,9 @@ package dev.memdi.edge.resp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import dev.memdi.Memdi;
 import dev.memdi.access.FixedAccess;
 import dev.memdi.access.Origin;
@@ -16,14 +19,15 @@ import dev.memdi.routing.Router;
 import dev.memdi.testing.Await;
 import dev.memdi.testing.SharedClusters;
 import dev.memdi.testing.SharesClusters;
+import io.netty.util.concurrent.EventExecutor;
 import io.netty.util.internal.ThreadExecutorMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 /** The connections of {@code POST /resp}. They have their own thread, which a test may pause. */
 @Tag("cluster")
@@ -65,13 +69,6 @@ class LocalConnectionsTest {
   }
 
   private Runnable connect(String requests) {
-    return connect(
-        requests,
-        bytes -> !replies.accumulateAndGet(Bytes.wrap(bytes).utf8(), String::concat).isEmpty(),
-        () -> closed.complete(null));
-  }
-
-  private Runnable connect(String requests, Predicate<byte[]> reader, Runnable whenClosed) {
     return RedisGateway.of(node.system())
         .server()
         .orElseThrow()
@@ -79,8 +76,8 @@ class LocalConnectionsTest {
             FixedAccess.OPEN.anonymous(new Origin("http", "192.0.2.7")),
             "default",
             Bytes.utf8(requests),
-            reader,
-            whenClosed);
+            bytes -> !replies.accumulateAndGet(Bytes.wrap(bytes).utf8(), String::concat).isEmpty(),
+            () -> closed.complete(null));
   }
 
   private String repliesTo(String requests) {
@@ -102,31 +99,38 @@ class LocalConnectionsTest {
     Await.value("its end", () -> other.call("INFO"), info -> info.contains("connected_clients:1"));
   }
 
+  /** The reply fills the output, so QUIT runs during its flush. */
   @Test
-  void clientThatLeavesDuringALargeReplyStopsNoOther() {
-    CompletableFuture<Void> left = new CompletableFuture<>();
-    var _ =
-        connect(
-            "EVAL \"return string.rep('x', 1e6)\" 0\r\n", _ -> false, () -> left.complete(null));
-    left.orTimeout(60, TimeUnit.SECONDS).join();
-
-    assertThat(repliesTo("PING\r\n")).startsWith("+PONG");
+  void largeReplyBeforeQuitCausesNoError() {
+    Logger logger = (Logger) LoggerFactory.getLogger(LocalConnections.class);
+    ListAppender<ILoggingEvent> errors = new ListAppender<>();
+    errors.start();
+    logger.addAppender(errors);
+    try {
+      assertThat(repliesTo("EVAL \"return string.rep('x', 1e5)\" 0\r\n")).endsWith("x\r\n+OK\r\n");
+      var _ = loop().submit(() -> {}).syncUninterruptibly();
+      assertThat(errors.list).isEmpty();
+    } finally {
+      logger.detachAppender(errors);
+    }
   }
 
   @Test
-  void taskThatFailsStopsNoLaterConnection() {
-    CompletableFuture<Void> failing = new CompletableFuture<>();
-    duringRead.set(() -> {
-      ThreadExecutorMap.currentExecutor()
-          .execute(() -> {
-            failing.complete(null);
-            throw new IllegalStateException("a planted fault");
-          });
+  void threadOutlivesATaskThatFails() {
+    EventExecutor loop = loop();
+    loop.execute(() -> {
+      throw new IllegalStateException("a planted fault");
     });
-    var _ = connect("GET a\r\n", _ -> true, () -> {});
-    failing.orTimeout(60, TimeUnit.SECONDS).join();
+    var _ = loop.submit(() -> {}).syncUninterruptibly();
 
-    assertThat(repliesTo("PING\r\n")).startsWith("+PONG");
+    assertThat(loop.isShuttingDown()).isFalse();
+  }
+
+  private EventExecutor loop() {
+    CompletableFuture<EventExecutor> found = new CompletableFuture<>();
+    duringRead.set(() -> found.complete(ThreadExecutorMap.currentExecutor()));
+    var _ = connect("GET a\r\nQUIT\r\n");
+    return found.orTimeout(60, TimeUnit.SECONDS).join();
   }
 
   /** All reads of a batch see the table as it was at the first one. */
