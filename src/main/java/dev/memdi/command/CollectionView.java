@@ -76,6 +76,9 @@ public interface CollectionView {
     /** Removes a range of any size at once. Returns the number of its elements. */
     long removeRange(@Nullable Bytes from, @Nullable Bytes to);
 
+    /** The name of the first or the last element; null if there is none. */
+    @Nullable Bytes end(boolean last);
+
     /** The first element of a range, or the last if {@code backward}; null if it has none. */
     default @Nullable Element first(@Nullable Bytes from, @Nullable Bytes to, boolean backward) {
       @Nullable Element[] found = new Element[1];

@@ -183,6 +183,17 @@ final class CommandCollection implements CollectionView {
     }
 
     @Override
+    public @Nullable Bytes end(boolean last) {
+      keys.spend(1);
+      StoredValue stored = hasNumber ? scannable().end(start(), last) : null;
+      if (stored == null) {
+        return null;
+      }
+      keys.spendOn(stored.cell().length - Elements.nameAt(stored));
+      return Elements.nameOf(stored);
+    }
+
+    @Override
     public void scanNames(
         @Nullable Bytes from, @Nullable Bytes to, boolean backward, NameVisitor visitor) {
       scanCells(

@@ -1,6 +1,5 @@
 package dev.memdi.table;
 
-import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -83,9 +82,7 @@ public final class BPlusTree implements RankedCells {
   private Object owner = new Object();
   private TreeNode root;
 
-  // A packed tree keeps its latest count up to date, since each push or pop of a queue needs one.
-  private byte @Nullable [] countedPrefix;
-  private long counted;
+  private @Nullable PrefixCache recent; // only in a packed tree
 
   public BPlusTree() {
     this(false);
@@ -123,23 +120,27 @@ public final class BPlusTree implements RankedCells {
     if (!packed) {
       return RankedCells.super.count(prefix);
     }
-    if (!Arrays.equals(prefix, countedPrefix)) {
-      counted = RankedCells.super.count(prefix);
-      countedPrefix = prefix.clone();
+    if (recent == null || !recent.isOf(prefix)) {
+      recent = new PrefixCache(prefix, RankedCells.super.count(prefix));
     }
-    return counted;
+    return recent.count();
+  }
+
+  @Override
+  public @Nullable StoredValue end(byte[] prefix, boolean last) {
+    PrefixCache cache = recent;
+    if (cache == null || !cache.isOf(prefix) || cache.count() == 0) {
+      return RankedCells.super.end(prefix, last);
+    }
+    if (cache.end(last) == null) {
+      cache.setEnd(last, last ? RankedCells.super.end(prefix, true) : root.ceiling(prefix));
+    }
+    return cache.end(last);
   }
 
   @Override
   public boolean isEmpty(byte[] prefix) {
     return count(prefix) == 0;
-  }
-
-  private boolean isCounted(byte[] key) {
-    byte[] prefix = countedPrefix;
-    return prefix != null
-        && key.length >= prefix.length
-        && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length);
   }
 
   /** The sum of the weights of all entries. */
@@ -170,15 +171,15 @@ public final class BPlusTree implements RankedCells {
   /** Like {@link #put(StoredValue)}, for a caller that has the key of {@code stored} at hand. */
   public @Nullable StoredValue put(byte[] key, StoredValue stored) {
     StoredValue before = rootWithRoomFor(stored).put(key, stored.cell());
-    if (before == null && isCounted(key)) {
-      counted++;
+    if (recent != null && recent.covers(key)) {
+      recent.changed(key, Cell.isPlain(stored.cell()) ? stored : null, before == null ? 1 : 0);
     }
     return before;
   }
 
   /** Adds a key that the caller knows to be above all others, without a search. */
   public void putLast(StoredValue stored) {
-    countedPrefix = null;
+    recent = null;
     rootWithRoomFor(stored).putLast(stored.cell());
   }
 
@@ -201,8 +202,8 @@ public final class BPlusTree implements RankedCells {
     }
     root = root.ownedBy(owner);
     StoredValue before = root.remove(key);
-    if (before != null && isCounted(key)) {
-      counted--;
+    if (before != null && recent != null && recent.covers(key)) {
+      recent.changed(key, null, -1);
     }
     while (root instanceof InnerNode top && top.size == 0) {
       root = top.child(0);
@@ -220,7 +221,7 @@ public final class BPlusTree implements RankedCells {
     }
     root = root.ownedBy(owner);
     root.removeRange(from, to);
-    countedPrefix = null;
+    recent = null;
     if (root.count() == 0) {
       root = emptyLeaf();
     }
@@ -278,12 +279,12 @@ public final class BPlusTree implements RankedCells {
   public void restore(View view) {
     owner = new Object();
     root = view.root;
-    countedPrefix = null;
+    recent = null;
   }
 
   public void clear() {
     owner = new Object();
     root = emptyLeaf();
-    countedPrefix = null;
+    recent = null;
   }
 }

@@ -30,6 +30,9 @@ public final class Cell {
   private static final VarHandle NUMBER =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
+  private static final VarHandle HEAD =
+      MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
+
   private static final int LENGTH_AT = Long.BYTES;
   private static final int DEADLINE_AT = LENGTH_AT + Integer.BYTES;
   private static final int HAS_DEADLINE = 1 << 31;
@@ -163,6 +166,11 @@ public final class Cell {
     return (int) INT.get(cell, LENGTH_AT) < 0;
   }
 
+  /** Whether it has only a key and a value, as an element does. */
+  static boolean isPlain(byte[] cell) {
+    return revision(cell) == 0 && !hasDeadline(cell);
+  }
+
   static byte[] key(byte[] cell) {
     int at = keyAt(cell);
     return Arrays.copyOfRange(cell, at, at + keyLength(cell));
@@ -228,15 +236,12 @@ public final class Cell {
 
   private static int head(byte[] bytes, int from, int end) {
     int head = 0;
-    if (end - from >= Integer.BYTES) {
-      head =
-          bytes[from] << 24
-              | (bytes[from + 1] & 0xFF) << 16
-              | (bytes[from + 2] & 0xFF) << 8
-              | (bytes[from + 3] & 0xFF);
+    if (from < end && end >= Integer.BYTES) {
+      int at = Math.min(from, end - Integer.BYTES);
+      head = (int) HEAD.get(bytes, at) << Byte.SIZE * (from - at);
     } else {
-      for (int i = from; i < from + Integer.BYTES; i++) {
-        head = head << 8 | (i < end ? bytes[i] & 0xFF : 0);
+      for (int i = from; i < end; i++) {
+        head |= (bytes[i] & 0xFF) << Byte.SIZE * (Integer.BYTES - 1 - (i - from));
       }
     }
     return head ^ Integer.MIN_VALUE;

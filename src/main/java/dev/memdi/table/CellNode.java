@@ -145,10 +145,16 @@ abstract sealed class CellNode extends TreeNode permits LeafNode, InnerNode {
   }
 
   /**
-   * The number of cached heads below that one. Without branches, which the processor would
-   * mispredict.
+   * The number of cached heads below that one. The bisection has no branches, which the processor
+   * would mispredict.
    */
   private int headsBelow(int head) {
+    if (size == 0 || head <= heads[0]) { // queues are used at their ends
+      return 0;
+    }
+    if (head > heads[size - 1]) {
+      return size;
+    }
     int base = 0;
     int length = size;
     while (length > 1) {
@@ -156,7 +162,7 @@ abstract sealed class CellNode extends TreeNode permits LeafNode, InnerNode {
       base = heads[base + half - 1] < head ? base + half : base;
       length -= half;
     }
-    return length == 1 && heads[base] < head ? base + 1 : base;
+    return heads[base] < head ? base + 1 : base;
   }
 
   private void refreshHeads() {

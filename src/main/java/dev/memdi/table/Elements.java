@@ -82,7 +82,10 @@ public abstract class Elements {
 
   /** The key below all elements of a part; the next part follows its last element. */
   public static byte[] start(long number, int part) {
-    return key(number, part, Bytes.EMPTY);
+    byte[] start = new byte[PREFIX];
+    putNumber(number, start);
+    start[Long.BYTES] = (byte) part;
+    return start;
   }
 
   /** What the keys of all elements of a collection begin with. */

@@ -72,6 +72,15 @@ final class InnerNode extends CellNode {
   }
 
   @Override
+  @Nullable StoredValue ceiling(byte[] key) {
+    StoredValue found = null;
+    for (int at = childOf(key); found == null && at <= size; at++) {
+      found = child(at).ceiling(key);
+    }
+    return found;
+  }
+
+  @Override
   @Nullable StoredValue put(byte[] key, byte[] cell) {
     int at = childOf(key);
     TreeNode child = ownChild(at);

@@ -37,6 +37,12 @@ final class LeafNode extends CellNode {
   }
 
   @Override
+  @Nullable StoredValue ceiling(byte[] key) {
+    int at = below(key);
+    return at < size ? StoredValue.at(cells[at]) : null;
+  }
+
+  @Override
   @Nullable StoredValue put(byte[] key, byte[] cell) {
     int at = find(key);
     weight += BPlusTree.weight(cell);

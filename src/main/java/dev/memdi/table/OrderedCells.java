@@ -23,6 +23,18 @@ public interface OrderedCells {
     var _ = all.reversed().stream().allMatch(visitor::visit);
   }
 
+  /** The first or the last entry with the prefix; null if there is none. */
+  default @Nullable StoredValue end(byte[] prefix, boolean last) {
+    List<StoredValue> found = new ArrayList<>(1);
+    BPlusTree.Visitor one = stored -> !found.add(stored);
+    if (last) {
+      scanBackward(prefix, behind(prefix), one);
+    } else {
+      scan(prefix, behind(prefix), one);
+    }
+    return found.isEmpty() ? null : found.getFirst();
+  }
+
   /** The number of keys that start with the prefix and are below a key, which starts with it. */
   default long rank(byte[] prefix, byte[] key) {
     long[] count = {0};

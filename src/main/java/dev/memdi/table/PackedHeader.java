@@ -40,8 +40,21 @@ final class PackedHeader {
     if (data[at] < 0) {
       return (int) INT.get(data, at);
     }
-    int bits = data[at] << 8 | (data[at + 1] & 0xFF);
-    return (bits >> 10) << 16 | (bits >> 5 & NARROW) << 8 | (bits & NARROW);
+    int bits = narrow(data, at);
+    return sharedOfNarrow(bits) << 16 | (bits >> 5 & NARROW) << 8 | (bits & NARROW);
+  }
+
+  /** A header of two bytes as it is stored, for a search that needs only two of its numbers. */
+  static int narrow(byte[] data, int at) {
+    return data[at] << 8 | (data[at + 1] & 0xFF);
+  }
+
+  static int sharedOfNarrow(int bits) {
+    return bits >> 10;
+  }
+
+  static int lengthOfNarrow(int bits) {
+    return 2 + (bits >> 5 & NARROW) + (bits & NARROW);
   }
 
   static void write(int header, byte[] data, int at) {

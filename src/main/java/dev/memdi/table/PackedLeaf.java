@@ -122,8 +122,10 @@ final class PackedLeaf extends TreeNode {
    */
   private long search(byte[] key) {
     int group = 0;
-    for (int high = groups.length - 1; group < high; ) {
-      int middle = (group + high + 1) >>> 1;
+    int high = groups.length - 1;
+    // After a push, the next key is probably at the same end.
+    int middle = lastAdded == size - 1 ? high : lastAdded <= 0 ? 1 : (high + 1) >>> 1;
+    for (; group < high; middle = (group + high + 1) >>> 1) {
       if (compareFirst(groups[middle], key) <= 0) {
         group = middle;
       } else {
@@ -154,9 +156,28 @@ final class PackedLeaf extends TreeNode {
         }
         matched = Math.min(common, LONGEST);
       }
-      at = next(at, header);
+      at = skipLower(next(at, header), end, matched, key[matched]);
     }
     return between(at, matched, 0);
+  }
+
+  /**
+   * Skips small entries that are below the key and share no more with it: they share more with the
+   * entry before them, or go on with a lower byte. One comparison covers both, since the processor
+   * would mispredict a branch between them.
+   */
+  private int skipLower(int position, int end, int matched, byte following) {
+    int bound = matched << Byte.SIZE | (~following & 0xFF);
+    int at = offset(position);
+    int index = index(position);
+    for (; index < end && data[at] >= 0; index++) {
+      int bits = PackedHeader.narrow(data, at);
+      if ((PackedHeader.sharedOfNarrow(bits) << Byte.SIZE | (~data[at + 2] & 0xFF)) <= bound) {
+        break;
+      }
+      at += PackedHeader.lengthOfNarrow(bits);
+    }
+    return position(at, index);
   }
 
   private static long between(int position, long before, long after) {
@@ -229,6 +250,12 @@ final class PackedLeaf extends TreeNode {
   }
 
   @Override
+  @Nullable StoredValue ceiling(byte[] key) {
+    int at = (int) search(key);
+    return index(at) < size ? StoredValue.at(cell(at, key, 0)) : null;
+  }
+
+  @Override
   @Nullable StoredValue put(byte[] key, byte[] cell) {
     long found = search(key);
     int at = (int) found;
@@ -236,19 +263,20 @@ final class PackedLeaf extends TreeNode {
     if (found < 0) {
       byte[] before = cell(at, key, 0);
       weight -= BPlusTree.weight(before);
-      write(at, length(header(at)), shared(header(at)), key, cell);
+      int header = headerFor(key, cell, shared(header(at)));
+      splice(offset(at), length(header(at)), length(header), 0);
+      write(at, header, key, cell);
       return StoredValue.at(before);
     }
     int index = index(at);
-    if (index < size) {
-      reshare(at, (int) (found >> 40), key);
-    }
+    int header = headerFor(key, cell, (int) (found >> 32) & LONGEST);
+    spliceBefore(offset(at), at, length(header), 1, (int) (found >> 40), key);
     if (large != null) {
       large = size < large.length ? large : Arrays.copyOf(large, size + 4);
       System.arraycopy(large, index, large, index + 1, size - index);
     }
     size++;
-    write(at, 0, (int) (found >> 32) & LONGEST, key, cell);
+    write(at, header, key, cell);
     lastAdded = index;
     divideGroup(index);
     return null;
@@ -259,40 +287,49 @@ final class PackedLeaf extends TreeNode {
     put(Cell.key(cell), cell);
   }
 
-  /** Writes an entry in place of one of {@code replaced} bytes, or inserts it if that is 0. */
-  private void write(int position, int replaced, int shared, byte[] key, byte[] cell) {
+  private static int headerFor(byte[] key, byte[] cell, int shared) {
     int value = cell.length - Cell.valueAt(cell);
-    boolean small = key.length <= LONGEST && value <= LONGEST;
-    int header =
-        small
-            ? PackedHeader.of(0, shared, key.length - shared, value)
-            : key.length <= SHORT_KEY
-                ? PackedHeader.of(IN_CELL, shared, key.length - shared, 0)
-                : PackedHeader.of(IN_CELL | KEY_IN_CELL, shared, 0, 0);
+    if (key.length <= LONGEST && value <= LONGEST) {
+      return PackedHeader.of(0, shared, key.length - shared, value);
+    }
+    return key.length <= SHORT_KEY
+        ? PackedHeader.of(IN_CELL, shared, key.length - shared, 0)
+        : PackedHeader.of(IN_CELL | KEY_IN_CELL, shared, 0, 0);
+  }
+
+  /** Writes an entry into a gap of its length. */
+  private void write(int position, int header, byte[] key, byte[] cell) {
     int at = offset(position);
-    splice(at, replaced, length(header), replaced == 0 ? 1 : 0);
     PackedHeader.write(header, data, at);
-    int from = Cell.keyAt(cell) + shared;
+    int from = Cell.keyAt(cell) + shared(header);
     System.arraycopy(cell, from, data, at + width(header), suffix(header) + value(header));
-    if (!small) {
-      boolean plain = Cell.revision(cell) == 0 && !Cell.hasDeadline(cell);
+    if (has(header, IN_CELL)) {
+
       large = large == null ? new byte[size][] : large;
-      large[index(position)] = plain ? cell : Cell.repack(cell, key, 0, StoredValue.NO_DEADLINE);
+      large[index(position)] =
+          Cell.isPlain(cell) ? cell : Cell.repack(cell, key, 0, StoredValue.NO_DEADLINE);
     } else if (large != null) {
       large[index(position)] = null;
     }
   }
 
-  /** Lets an entry share that many bytes. If that is less than before, {@code prefix} has them. */
-  private void reshare(int position, int shared, byte[] prefix) {
-    int old = header(position);
-    if (shared == shared(old)) {
+  /**
+   * Replaces the bytes from {@code from} up to the entry at {@code next} by a gap. That entry then
+   * shares {@code shared} bytes; if that is less than before, {@code prefix} has them. Both changes
+   * take one move of the entries behind it.
+   */
+  private void spliceBefore(int from, int next, int gap, int entries, int shared, byte[] prefix) {
+    int removed = offset(next) - from;
+    if (offset(next) == used || shared == shared(header(next))) {
+      splice(from, removed, gap, entries);
       return;
     }
+    int old = header(next);
     int gained = has(old, KEY_IN_CELL) ? 0 : shared(old) - shared;
     int header = PackedHeader.of(PackedHeader.flags(old), shared, suffix(old) + gained, value(old));
-    int at = offset(position);
-    splice(at, width(old) + Math.max(-gained, 0), width(header) + Math.max(gained, 0), 0);
+    removed += width(old) + Math.max(-gained, 0);
+    splice(from, removed, gap + width(header) + Math.max(gained, 0), entries);
+    int at = from + gap;
     PackedHeader.write(header, data, at);
     if (gained > 0) {
       System.arraycopy(prefix, shared, data, at + width(header), gained);
@@ -328,7 +365,7 @@ final class PackedLeaf extends TreeNode {
     if (end - first > MOST_IN_GROUP) {
       int at =
           positionOf(added == end - 1 ? added : added == first ? first + 1 : (first + end) / 2);
-      reshare(at, 0, prefixOf(at));
+      spliceBefore(offset(at), at, 0, 0, 0, prefixOf(at));
       groups = Arrays.copyOf(groups, groups.length + 1);
       System.arraycopy(groups, group + 1, groups, group + 2, groups.length - group - 2);
       groups[group + 1] = at;
@@ -378,16 +415,14 @@ final class PackedLeaf extends TreeNode {
       System.arraycopy(groups, last + 1, groups, kept, groups.length - last - 1);
       groups = Arrays.copyOf(groups, groups.length - (last + 1 - kept));
     }
-    splice(offset(position), offset(behind) - offset(position), 0, first - end);
+    shared = end < size ? Math.min(shared, shared(header(behind))) : 0;
+    spliceBefore(offset(position), behind, 0, first - end, shared, lastKey);
     groups[0] = 0; // it may have been a later group
     if (large != null) {
       System.arraycopy(large, end, large, first, size - end);
       Arrays.fill(large, size - (end - first), size, null);
     }
     size -= end - first;
-    if (first < size) {
-      reshare(position, Math.min(shared, shared(header(position))), lastKey);
-    }
   }
 
   @Override

@@ -24,18 +24,18 @@ public interface RankedCells extends OrderedCells {
 
   @Override
   default long count(byte[] prefix) {
-    return end(prefix) - rank(prefix);
+    return rankBehind(prefix) - rank(prefix);
   }
 
   @Override
   default long totalWeight(byte[] prefix) {
-    return weightOf(end(prefix)) - weightOf(rank(prefix));
+    return weightOf(rankBehind(prefix)) - weightOf(rank(prefix));
   }
 
   @Override
   default void select(byte[] prefix, long[] ranks, BPlusTree.Visitor visitor) {
     long first = rank(prefix);
-    long count = end(prefix) - first;
+    long count = rankBehind(prefix) - first;
     boolean[] goesOn = {true};
     for (int i = 0; i < ranks.length && ranks[i] < count && goesOn[0]; i++) {
       scan(
@@ -47,7 +47,7 @@ public interface RankedCells extends OrderedCells {
     }
   }
 
-  private long end(byte[] prefix) {
+  private long rankBehind(byte[] prefix) {
     byte[] behind = OrderedCells.behind(prefix);
     return behind == null ? count() : rank(behind);
   }

@@ -16,6 +16,9 @@ abstract sealed class TreeNode permits CellNode, PackedLeaf {
 
   abstract @Nullable StoredValue get(byte[] key);
 
+  /** The first entry that is not below the key. */
+  abstract @Nullable StoredValue ceiling(byte[] key);
+
   /** Returns the previous value. Only for the owner, and not for a full node. */
   abstract @Nullable StoredValue put(byte[] key, byte[] cell);
 

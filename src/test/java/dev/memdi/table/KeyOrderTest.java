@@ -2,10 +2,27 @@ package dev.memdi.table;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 
 class KeyOrderTest {
+
+  @Test
+  void headHasTheNextFourBytesOrZeros() {
+    byte[] whole = {-1, 2, -3, 4, -5, 6, -7};
+    for (int length = 0; length <= whole.length; length++) {
+      byte[] key = Arrays.copyOf(whole, length);
+      byte[] cell = Cell.pack(key, whole, -1, StoredValue.NO_DEADLINE);
+      for (int from = 0; from < 10; from++) {
+        int expected = ByteBuffer.wrap(Arrays.copyOf(key, 16)).getInt(from) ^ Integer.MIN_VALUE;
+
+        assertThat(Cell.headOfKey(key, from)).isEqualTo(expected);
+        assertThat(Cell.head(cell, from)).isEqualTo(expected);
+      }
+    }
+  }
+
   @Test
   void agreesWithTheJdkWhereverKeysDiffer() {
     for (int length = 0; length < 27; length++) {

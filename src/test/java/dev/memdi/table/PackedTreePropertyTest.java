@@ -57,6 +57,7 @@ class PackedTreePropertyTest {
         same(tree.remove(gone.array()), model.remove(gone));
       }
       same(tree.get(key.array()), model.get(key));
+      checkEnds(tree, prefix, model);
       if (step % 50 == 0) { // the tree keeps the latest count up to date
         same(tree.count(prefix.array()), countOf(prefix, model));
         prefix = Bytes.wrap(Arrays.copyOf(key.array(), Math.min(key.length(), random.nextInt(10))));
@@ -78,6 +79,13 @@ class PackedTreePropertyTest {
     same(tree.count(new byte[0]), (long) middle.size());
     middle.forEach((key, stored) -> same(built.remove(key.array()), stored));
     check(built.view(), new TreeMap<>());
+  }
+
+  private static void checkEnds(BPlusTree tree, Bytes prefix, TreeMap<Bytes, StoredValue> model) {
+    byte[] behind = OrderedCells.behind(prefix.array());
+    var range = behind == null ? model.tailMap(prefix) : model.subMap(prefix, Bytes.wrap(behind));
+    same(tree.end(prefix.array(), false), range.isEmpty() ? null : range.firstEntry().getValue());
+    same(tree.end(prefix.array(), true), range.isEmpty() ? null : range.lastEntry().getValue());
   }
 
   private static long countOf(Bytes prefix, TreeMap<Bytes, StoredValue> model) {

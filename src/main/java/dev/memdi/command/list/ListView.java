@@ -53,8 +53,8 @@ public final class ListView {
   /** Adds values at one end, one after the other. */
   public void push(boolean left, List<Bytes> added) {
     long step = left ? -GAP : GAP;
-    Element end = values.first(null, null, !left);
-    long position = end == null ? -step : position(end.name());
+    Bytes end = values.end(!left);
+    long position = end == null ? -step : position(end);
     for (int i = 0; i < added.size(); i++) {
       position = next(position, step);
       values.put(name(position), added.get(i));
@@ -62,8 +62,8 @@ public final class ListView {
   }
 
   public @Nullable Bytes pop(boolean left) {
-    Element end = values.first(null, null, !left);
-    return end == null ? null : values.remove(end.name());
+    Bytes end = values.end(!left);
+    return end == null ? null : values.remove(end);
   }
 
   /** Removes up to {@code count} values at one end, and returns them from that end on. */
