@@ -16,6 +16,7 @@ public final class SizeEstimate {
 
   public static long of(Result result) {
     return switch (result) {
+      case Result.Replied(ReplyValue value) -> of(value);
       case Result.Found found -> 24L + found.value().length();
       case Result.Updated updated -> 24L + updated.value().length();
       case Result.Many many -> {
@@ -30,7 +31,7 @@ public final class SizeEstimate {
               + all.versions().stream().mapToLong(SizeEstimate::of).sum();
       case Result.Page page -> page.entries().stream().mapToLong(SizeEstimate::of).sum();
       case Result.Elements found -> found.elements().stream().mapToLong(SizeEstimate::of).sum();
-      case Result.Replied(ReplyValue value) -> of(value);
+
       case Result.Missing() -> TINY;
       case Result.Written ignored -> TINY;
       case Result.Deleted ignored -> TINY;
@@ -43,13 +44,14 @@ public final class SizeEstimate {
     return TINY
         + switch (reply) {
           case ReplyValue.Bulk(Bytes bytes) -> bytes.length();
+          case ReplyValue.Int number -> 0;
           case ReplyValue.Real(Bytes text) -> text.length();
           case ReplyValue.Simple(String line) -> line.length();
           case ReplyValue.Failure(String line) -> line.length();
           case ReplyValue.BigNumber(Bytes digits) -> digits.length();
           case ReplyValue.Verbatim(Bytes format, Bytes text) -> format.length() + text.length();
           case ReplyValue.Bool flag -> 0;
-          case ReplyValue.Int number -> 0;
+
           case ReplyValue.Null none -> 0;
           case ReplyValue.Blocked blocked ->
               blocked.retry().stream().mapToLong(word -> TINY + word.length()).sum();

@@ -35,7 +35,10 @@ public record DataCommand(
     ReplyValue run(Words in, Keys keys);
   }
 
-  /** An action that also reads keys which its words do not name, as {@code SORT … BY} does. */
+  /**
+   * An action that also reads keys which its words do not name, as {@code SORT … BY} does. Its
+   * {@link KeySpec} must be movable.
+   */
   public interface ReadsByPattern extends Action {
     /** Each such key starts with one of these names. Like a {@link KeySpec}, it never fails. */
     List<Bytes> prefixes(List<Bytes> words);

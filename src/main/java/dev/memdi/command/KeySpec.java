@@ -90,6 +90,11 @@ public record KeySpec(
         words -> Stream.concat(find(words).stream(), next.find(words).stream()).toList());
   }
 
+  /** Whether the command uses one key, whatever its arguments are. */
+  public boolean isOneKey() {
+    return first > 0 && first == last && !isMovable;
+  }
+
   public List<Use> find(List<Bytes> words) {
     return finder.apply(words);
   }

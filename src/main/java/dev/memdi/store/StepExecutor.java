@@ -71,10 +71,16 @@ final class StepExecutor {
       long writtenBefore = transaction.written();
       Result result =
           switch (withRoom(step, transaction.bounded(step(step, answered)), before)) {
-            case Outcome.Done done -> answerable(done.result(), answered);
+            case Outcome.Done done -> done.result();
             case Outcome.Refused refused -> new Result.Failed(refused.refusal());
             case Outcome.Unknown unknown -> throw new IllegalStateException(unknown.why());
           };
+      long size = SizeEstimate.of(result);
+      long most = transaction.bounds().operation();
+      if (answered + size > most && !SizeEstimate.isSmall(result)) {
+        result = new Result.Failed(new Refusal.TooLarge("the answer", answered + size, most));
+        size = SizeEstimate.of(result);
+      }
       if (result instanceof Result.Failed && rules.undoesPartOfStep()) {
         transaction.undoDownTo(before);
         transaction.setWritten(writtenBefore);
@@ -87,7 +93,7 @@ final class StepExecutor {
       if (result instanceof Result.Failed(Refusal refusal) && write.isAllOrNothing()) {
         return new Outcome.Refused(refusal);
       }
-      answered += SizeEstimate.of(result);
+      answered += size;
       results.add(result);
     }
     return WriteTransaction.done(new Result.Many(results));
@@ -105,15 +111,6 @@ final class StepExecutor {
             && !DataCommands.of(call.words()).has(DataCommand.Trait.DENYOOM)
         ? outcome
         : checked;
-  }
-
-  private Result answerable(Result result, long answered) {
-    long size = answered + SizeEstimate.of(result);
-    boolean fits = size <= transaction.bounds().operation() || SizeEstimate.isSmall(result);
-    return fits
-        ? result
-        : new Result.Failed(
-            new Refusal.TooLarge("the answer", size, transaction.bounds().operation()));
   }
 
   private Outcome step(Step step, long answered) {

@@ -56,7 +56,12 @@ final class WriteTransaction {
   private long work;
 
   private record Change(
-      Key key, @Nullable StoredValue before, @Nullable StoredValue after, List<Cause> causes) {}
+      Key key, @Nullable StoredValue before, @Nullable StoredValue after, List<Cause> causes) {
+    @SuppressWarnings("ReferenceEquality") // see putCollection
+    boolean isOnlyEvent() {
+      return before == after;
+    }
+  }
 
   WriteTransaction(WritableTable table, History history) {
     this.table = table;
@@ -304,7 +309,9 @@ final class WriteTransaction {
       recordAccesses();
     }
     for (Change change : changes) {
-      elements.replaced(change.before, change.after);
+      if (!change.isOnlyEvent()) {
+        elements.replaced(change.before, change.after);
+      }
     }
     elements.publish();
     if (!twice || changes.size() == 1) {

@@ -83,6 +83,13 @@ public final class ByteReader {
   }
 
   public long takeVarint() {
+    if (at < end && array[at] >= 0) {
+      return array[at++];
+    }
+    return takeLongVarint();
+  }
+
+  private long takeLongVarint() {
     long value = 0;
     for (int shift = 0; shift < 64; shift += 7) {
       int next = takeByte();
@@ -145,6 +152,20 @@ public final class ByteReader {
     Bytes bytes = Bytes.wrap(Arrays.copyOfRange(array, at, at + length));
     at += length;
     return bytes;
+  }
+
+  /** Like {@link #takeBytes()}, but returns {@code likely} itself if it has the same bytes. */
+  Bytes takeBytes(Bytes likely) {
+    int length = likely.length();
+    boolean same = length < remaining() && array[at] == length; // a varint of one byte
+    for (int i = length; same && i > 0; i--) {
+      same = array[at + i] == likely.at(i - 1);
+    }
+    if (!same) {
+      return takeBytes();
+    }
+    at += 1 + length;
+    return likely;
   }
 
   /** Reads a byte string without a copy: the returned reader has its bytes left. */

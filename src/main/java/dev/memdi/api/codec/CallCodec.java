@@ -7,7 +7,9 @@ import dev.memdi.api.Database;
 import dev.memdi.api.Key;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Step;
+import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes and decodes commands and their replies. Both are stored on disk, so tags never change.
@@ -43,19 +45,24 @@ final class CallCodec {
     }
   }
 
-  /** A command of a later level is malformed: this node might run it in another way. */
   static CommandCall read(ByteReader in) {
+    return read(in, null);
+  }
+
+  /**
+   * A command of a later level is malformed: this node might run it in another way.
+   *
+   * @param before the previous call of a pipeline, which often has the same name and key
+   */
+  static CommandCall read(ByteReader in, @Nullable CommandCall before) {
     int level = (int) in.takeUpTo(ClusterView.Node.LATEST, "the level of a command");
     int database = (int) in.takeUpTo(Database.COUNT - 1, "a database");
     long epochMillis = in.takeSigned();
     long seed = in.takeLong();
-    List<Bytes> words = takeWords(in);
-    Integer[] positions = new Integer[in.takeCount("keys")];
-    for (int i = 0; i < positions.length; i++) {
-      positions[i] = (int) in.takeUpTo(words.size(), "the position of a key");
-    }
+    List<Bytes> words = before == null ? takeWords(in) : takeWords(in, before.words());
+    List<Integer> positions = takePositions(in, words.size());
     try {
-      return new CommandCall(words, List.of(positions), database, epochMillis, seed, level);
+      return new CommandCall(words, positions, database, epochMillis, seed, level);
     } catch (IllegalArgumentException e) {
       throw new MalformedBytesException("an invalid command: " + e.getMessage());
     }
@@ -192,10 +199,28 @@ final class CallCodec {
     }
   }
 
+  private static List<Integer> takePositions(ByteReader in, int words) {
+    int count = in.takeCount("keys");
+    if (count == 1) {
+      return List.of((int) in.takeUpTo(words, "the position of a key"));
+    }
+    List<Integer> positions = new ArrayList<>(count);
+    for (int i = 0; i < count; i++) {
+      positions.add((int) in.takeUpTo(words, "the position of a key"));
+    }
+    return positions;
+  }
+
   private static List<Bytes> takeWords(ByteReader in) {
+    return takeWords(in, List.of());
+  }
+
+  /** Shares the first two words with {@code likely} where they are the same. */
+  private static List<Bytes> takeWords(ByteReader in, List<Bytes> likely) {
     Bytes[] words = new Bytes[in.takeCount("words")];
+    int shared = Math.min(2, likely.size());
     for (int i = 0; i < words.length; i++) {
-      words[i] = in.takeBytes();
+      words[i] = i < shared ? in.takeBytes(likely.get(i)) : in.takeBytes();
     }
     return List.of(words);
   }

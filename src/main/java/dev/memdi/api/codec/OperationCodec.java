@@ -167,7 +167,7 @@ public final class OperationCodec {
     int count = in.takeCount("steps");
     List<Step> steps = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
-      steps.add(StepCodec.read(in));
+      steps.add(StepCodec.read(in, i == 0 ? null : steps.getLast()));
     }
     return new Steps(checks, steps);
   }

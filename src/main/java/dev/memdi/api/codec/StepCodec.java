@@ -11,6 +11,7 @@ import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes and decodes steps as a tag and fields. Steps are stored on disk, so the tags of steps and
@@ -110,8 +111,12 @@ final class StepCodec {
     retime.ttl().ifPresent(duration -> out.putSigned(duration.toMillis()));
   }
 
-  static Step read(ByteReader in) {
+  /** {@code before} is the previous step of the same write. */
+  static Step read(ByteReader in, @Nullable Step before) {
     int tag = in.takeByte();
+    if (tag == CALL && before instanceof Step.Call last) {
+      return new Step.Call(CallCodec.read(in, last.call()), in.takeBoolean());
+    }
     if (tag == SCRIPT) {
       return CallCodec.readScript(in);
     }

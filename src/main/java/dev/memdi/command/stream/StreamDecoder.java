@@ -26,8 +26,13 @@ final class StreamDecoder {
     if (first <= StreamEncoder.LARGEST_SHORT) {
       return first;
     }
+    int length = first - StreamEncoder.LARGEST_SHORT;
+    if (at + Long.BYTES <= bytes.length) {
+      at += length;
+      return (long) StreamEncoder.LONG.get(bytes, at - length) >>> (Long.SIZE - length * Byte.SIZE);
+    }
     long number = 0;
-    for (int i = StreamEncoder.LARGEST_SHORT; i < first; i++) {
+    for (int i = 0; i < length; i++) {
       number = (number << Byte.SIZE) | Byte.toUnsignedInt(bytes[at++]);
     }
     return number;

@@ -16,7 +16,7 @@ import java.util.Arrays;
 final class StreamEncoder {
   static final int LARGEST_SHORT = 247;
 
-  private static final VarHandle LONG =
+  static final VarHandle LONG =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
   private byte[] bytes = new byte[48];

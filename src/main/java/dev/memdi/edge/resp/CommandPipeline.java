@@ -194,7 +194,8 @@ final class CommandPipeline {
           block(keyed, out);
           return;
         }
-        case Plan.Keyed keyed -> readOrAdd(keyed, batch, glances, out, waiting);
+        case Plan.Keyed keyed ->
+            readOrAdd(keyed, found.orElseThrow(), batch, glances, out, waiting);
         case Plan.Later _, Plan.Awaited _ -> {
           if (batched) {
             throw new IllegalStateException("an asynchronous command must run alone: " + found);
@@ -262,11 +263,14 @@ final class CommandPipeline {
   /** Answers a read from this node's own state if it can. Otherwise adds the steps to the batch. */
   private void readOrAdd(
       Plan.Keyed keyed,
+      Command command,
       CommandBatch batch,
       Router.@Nullable Glance[] glances,
       ReplyWriter out,
       List<Supplier<Reply>> waiting) {
-    boolean coordinated = batch.extendsLastRead(keyed.steps()) || needsCoordinator(keyed.steps());
+    boolean coordinated =
+        batch.extendsLastRead(keyed.steps())
+            || (!command.keys().isOneKey() && needsCoordinator(keyed.steps()));
     Outcome outcome =
         waiting.isEmpty() && !coordinated ? glance(keyed.steps(), batch.options(), glances) : null;
     if (outcome != null) {

@@ -43,6 +43,28 @@ class CallCodecTest {
   }
 
   @Test
+  void neighboursKeepTheirOwnWordsIfTheseAreAlike() {
+    List<String> alike = new ArrayList<>(List.of("", "a", "b", "ab", "bb", "aa"));
+    List.of(127, 128, 129, 257).forEach(length -> alike.add("\1".repeat(length)));
+    List<Step> steps = new ArrayList<>();
+    for (String one : alike) {
+      for (String other : alike) {
+        steps.addAll(List.of(call(one, other), call(other, one)));
+      }
+    }
+    Operation pipeline = new Operation.Steps(List.of(), steps);
+    ByteWriter out = new ByteWriter(64);
+    OperationCodec.write(pipeline, out);
+
+    assertThat(OperationCodec.read(new ByteReader(out.array(), 0, out.size()))).isEqualTo(pipeline);
+  }
+
+  private static Step call(String name, String key) {
+    List<Bytes> words = List.of(Bytes.utf8(name), Bytes.utf8(key));
+    return new Step.Call(new CommandCall(words, List.of(1), 0, 0, 0, 0), true);
+  }
+
+  @Test
   void replyHasItsBytes() {
     List<ReplyValue> items =
         new ArrayList<>(

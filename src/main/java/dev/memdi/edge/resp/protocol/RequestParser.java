@@ -40,6 +40,7 @@ final class RequestParser {
   private final long longestRequest;
   private final BooleanSupplier isUnauthenticated;
 
+  private Bytes lastName = Bytes.EMPTY;
   private List<Bytes> words = List.of();
   private int missing; // words that the current array still needs
   private int bulk = NONE; // length of the current word
@@ -98,7 +99,10 @@ final class RequestParser {
           || !isLineEnd(array, at + 2 + length)) {
         return null;
       }
-      taken[i] = Bytes.wrap(Arrays.copyOfRange(array, at + 2, at + 2 + length));
+      taken[i] =
+          i == 0
+              ? name(array, at + 2, length)
+              : Bytes.wrap(Arrays.copyOfRange(array, at + 2, at + 2 + length));
       at += length + 4;
       bytes += length;
     }
@@ -107,6 +111,18 @@ final class RequestParser {
     }
     in.from = at;
     return WireRequest.of(List.of(taken), bytes);
+  }
+
+  /** A repeated command shares its name, whose hash is known by then. */
+  private Bytes name(byte[] array, int from, int length) {
+    boolean same = length == lastName.length();
+    for (int i = 0; same && i < length; i++) {
+      same = array[from + i] == lastName.at(i);
+    }
+    if (!same) {
+      lastName = Bytes.wrap(Arrays.copyOfRange(array, from, from + length));
+    }
+    return lastName;
   }
 
   /** Whether no part of the next request has been parsed. */

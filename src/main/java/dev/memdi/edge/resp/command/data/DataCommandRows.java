@@ -77,7 +77,8 @@ public final class DataCommandRows {
   }
 
   private static Plan plan(DataCommand command, Call call) {
-    Step.Call step = command.step(call.words(), call.database(), call.epochMillis(), call.seed());
+    Step.Call step =
+        command.step(call.words(), call.database(), call.client().stats().commandAt(), call.seed());
     if (!call.client().leadersHave(command.level())) {
       throw call.client().router().keyspace().isLeaderless()
           ? new CommandException(FeatureCheck.CANNOT_MERGE)
