@@ -72,6 +72,7 @@ final class Simulation implements AutoCloseable {
   private final Optional<Directories> directories;
   private final DiskNemesis disks;
   private Optional<FieldWriters> fieldWriters = Optional.empty();
+  private Optional<SetRunClients> setRuns = Optional.empty();
   private Optional<SimTransactions> transactions = Optional.empty();
 
   Simulation(long seed, Scenario scenario) {
@@ -116,6 +117,12 @@ final class Simulation implements AutoCloseable {
     return this;
   }
 
+  /** Others send runs of sets meanwhile. */
+  Simulation withSetRuns() {
+    setRuns = Optional.of(new SetRunClients(world, cluster));
+    return this;
+  }
+
   /** Others use keys of several shards together meanwhile. */
   Simulation withTransactions(TransactionClients.Checked checked) {
     transactions = Optional.of(new SimTransactions(world, cluster, scenario, coverage, checked));
@@ -127,6 +134,7 @@ final class Simulation implements AutoCloseable {
     await(() -> cluster.isWhole(voters()), BOOTSTRAP_WITHIN, "the shards do not bootstrap");
     Workload workload = new Workload(world, cluster, scenario, recorder, coverage);
     fieldWriters.ifPresent(FieldWriters::play);
+    setRuns.ifPresent(SetRunClients::play);
     transactions.ifPresent(SimTransactions::play);
     playFaults();
     disturbLeadership();
@@ -166,6 +174,7 @@ final class Simulation implements AutoCloseable {
         "the cluster does not recover");
     workload.stop();
     fieldWriters.ifPresent(FieldWriters::stop);
+    setRuns.ifPresent(SetRunClients::finish);
     transactions.ifPresent(clients -> clients.finish(watchers));
     world.run(Duration.ofSeconds(6)); // whatever is under way ends or times out
     readEverything(workload);
