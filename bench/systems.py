@@ -21,13 +21,13 @@ class Memdi:
     name = "memdi"
 
     def __init__(self, folder, more=(), durable=True, number=0, root=ROOT):
-        """`number` gives a second cluster other ports. `root` is the folder of the build."""
+        """`number` gives a second cluster other ports. `root` is the folder of the build; another one may lack gRPC."""
         self.durable, first = durable, 3 * number
         self.port, self.resp, self.grpc = 4101 + first, 4201 + first, 4251 + first
         self.nodes = [Node(i, self.port, 26621 + first, os.path.join(folder, "memdi-%d.log" % (first + i)),
                            (["--data", os.path.join(folder, "memdi-%d" % (first + i))] if durable else [])
-                           + ["--resp", "127.0.0.1:%d" % (self.resp + i), "--grpc", "127.0.0.1:%d" % (self.grpc + i),
-                              *more], root=root)
+                           + (["--grpc", "127.0.0.1:%d" % (self.grpc + i)] if root == ROOT else [])
+                           + ["--resp", "127.0.0.1:%d" % (self.resp + i), *more], root=root)
                       for i in range(3)]
 
     def await_ready(self):
