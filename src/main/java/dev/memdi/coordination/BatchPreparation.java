@@ -112,10 +112,16 @@ final class BatchPreparation {
   }
 
   private boolean areShortScripts() {
-    return requests.stream().mapToLong(one -> one.bytes).sum() <= CoordinatorLimits.LOOP_BYTES
-        && requests.stream()
-            .allMatch(
-                one -> one.exec.steps().steps().stream().allMatch(Step.Script.class::isInstance));
+    long bytes = 0;
+    for (WaitingExec request : requests) {
+      bytes += request.bytes;
+      for (Step step : request.exec.steps().steps()) {
+        if (!(step instanceof Step.Script)) {
+          return false;
+        }
+      }
+    }
+    return bytes <= CoordinatorLimits.LOOP_BYTES;
   }
 
   private void run() {
@@ -159,11 +165,12 @@ final class BatchPreparation {
   }
 
   private WriteBounds.Room room() {
-    return shards.values().stream()
-        .map(BatchShard::room)
-        .filter(room -> room != WriteBounds.Room.FREE)
-        .findFirst()
-        .orElse(WriteBounds.Room.FREE);
+    for (BatchShard shard : shards.values()) {
+      if (shard.room() != WriteBounds.Room.FREE) {
+        return shard.room();
+      }
+    }
+    return WriteBounds.Room.FREE;
   }
 
   private boolean mayFetch() {

@@ -195,7 +195,12 @@ final class BatchRun implements MergedTable.Shards {
   }
 
   boolean lacksData() {
-    return copies.keySet().stream().anyMatch(shard -> shards.apply(shard).lacksData());
+    for (int shard : copies.keySet()) {
+      if (shards.apply(shard).lacksData()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Whether the run has changes of a request that was then taken out or refused. */

@@ -204,7 +204,9 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
     switch (command) {
       case Arrived arrived when present != null -> {
         present.add(arrived.burst, arrived.shardTime, arrived.nanos / 1_000_000, arrived.replyTo);
-        proceedSoon();
+        if (!present.isBusy()) {
+          proceedSoon();
+        }
       }
       case Proceed _ -> {
         proceeding = false;

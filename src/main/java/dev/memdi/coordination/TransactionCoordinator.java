@@ -91,6 +91,11 @@ final class TransactionCoordinator {
     }
   }
 
+  /** Whether it will proceed by itself. */
+  boolean isBusy() {
+    return busy;
+  }
+
   /** Begins if it has not, and starts a batch if requests wait and none is under way. */
   void proceed() {
     if (busy) {
@@ -104,13 +109,16 @@ final class TransactionCoordinator {
       dropOldLocks();
     }
     List<WaitingExec> requests = queue.next(messenger.silent(), context.host().millis());
-    List<WaitingExec> others = requests.stream().takeWhile(one -> !one.opensSnapshots()).toList();
-    if (others.isEmpty() && !requests.isEmpty()) {
+    int others = 0;
+    while (others < requests.size() && !requests.get(others).opensSnapshots()) {
+      others++;
+    }
+    if (others == 0 && !requests.isEmpty()) {
       busy = true;
       new Backup(new BatchId(context.home(), epoch, ++count), requests.getFirst()).run();
     } else if (!requests.isEmpty()) {
       busy = true;
-      new Attempt(new BatchId(context.home(), epoch, ++count), others)
+      new Attempt(new BatchId(context.home(), epoch, ++count), requests.subList(0, others))
           .preparation.start(batchesOffLoop == 0);
     } else if (!queue.isEmpty() && !pausing) { // they need a shard that does not answer
       pausing = true;
@@ -173,6 +181,11 @@ final class TransactionCoordinator {
 
   /** Has all shards apply a decision. It never gives up, and nothing else is sent meanwhile. */
   private void release(CommitDecision decision, Runnable then) {
+    if (decision.effects().isEmpty() && decision.provisional().isEmpty()) {
+      amended = List.of();
+      then.run();
+      return;
+    }
     Map<Integer, Long> applied = new HashMap<>(Map.of(context.home(), decision.index()));
     Runnable endIfAll =
         () -> {
@@ -339,7 +352,7 @@ final class TransactionCoordinator {
 
     private void committed(CommitMessage.Commit commit, long index) {
       context.host().count(CoordinatorEvent.BATCH, 1);
-      answer(commit.answers().stream().filter(answer -> !answer.provisional()).toList());
+      answer(commit.answers(/* provisional= */ false));
       release(commit.decisionAt(index), TransactionCoordinator.this::next);
     }
 

@@ -112,7 +112,11 @@ final class ScriptRun {
 
   /** Counts words that stay in memory until the commit. */
   void retain(List<Bytes> words) {
-    lua.retain(words.stream().mapToLong(word -> 32L + word.length()).sum());
+    long bytes = 0;
+    for (Bytes word : words) {
+      bytes += 32L + word.length();
+    }
+    lua.retain(bytes);
   }
 
   /** A script may run several times, so only the run that commits logs. */

@@ -110,11 +110,12 @@ final class Participant {
       return new CommitReply.Rejected(List.of());
     }
     commit.amended().forEach(sessions::amend);
-    List<BatchAnswer> settled =
-        commit.answers().stream()
-            .filter(answer -> sessions.isSettled(answer.incarnation(), answer.sequence()))
-            .map(answer -> answer.with(keep(answer)))
-            .toList();
+    List<BatchAnswer> settled = new ArrayList<>();
+    for (BatchAnswer answer : commit.answers()) {
+      if (sessions.isSettled(answer.incarnation(), answer.sequence())) {
+        settled.add(answer.with(keep(answer)));
+      }
+    }
     if (!settled.isEmpty() || !holds(commit.checks())) {
       state = rules.finishesRejected() ? state.finishing(id) : state;
       return new CommitReply.Rejected(settled);

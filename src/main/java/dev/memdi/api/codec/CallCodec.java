@@ -70,7 +70,10 @@ final class CallCodec {
 
   static void write(Step.Script script, ByteWriter out) {
     putWords(script.words(), out);
-    putWords(script.keys().stream().map(Key::bytes).toList(), out);
+    out.putVarint(script.keys().size());
+    for (Key key : script.keys()) {
+      out.putBytes(key.bytes());
+    }
     out.putVarint(script.database());
     out.putSigned(script.epochMillis());
     out.putLong(script.seed());
@@ -83,7 +86,7 @@ final class CallCodec {
   static Step.Script readScript(ByteReader in) {
     return new Step.Script(
         takeWords(in),
-        takeWords(in).stream().map(Key::new).toList(),
+        in.takeList("keys", () -> new Key(in.takeBytes())),
         (int) in.takeUpTo(Database.COUNT - 1, "a database"),
         in.takeSigned(),
         in.takeLong(),

@@ -9,6 +9,7 @@ import dev.memdi.command.CommandContext;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.KeySpec;
 import dev.memdi.command.Words;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -150,7 +151,10 @@ public enum ScriptCommand {
   public Step.Script step(List<Bytes> words, CommandContext context) {
     checkArity(words);
     int database = context.database();
-    List<Key> keys = keys().of(words).stream().map(name -> context.keyOf(database, name)).toList();
+    List<Key> keys = new ArrayList<>();
+    for (KeySpec.Use use : keys().find(words)) {
+      keys.add(context.keyOf(database, words.get(use.position())));
+    }
     return new Step.Script(words, keys, database, context.epochMillis(), context.seed());
   }
 

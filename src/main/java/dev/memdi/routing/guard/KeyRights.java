@@ -158,8 +158,10 @@ record KeyRights(
   }
 
   Step.Script.Allowed allowed() {
-    return new Step.Script.Allowed(
-        read.inOrder(), write.inOrder(), user.grants().channels(Verb.PUBLISH).inOrder());
+    Prefixes publish = user.grants().channels(Verb.PUBLISH);
+    return areUnlimited() && publish.isAll()
+        ? Step.Script.Allowed.ALL
+        : new Step.Script.Allowed(read.inOrder(), write.inOrder(), publish.inOrder());
   }
 
   /** An edit that returns a value needs the right to read too. */

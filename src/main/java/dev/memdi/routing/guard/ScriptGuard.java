@@ -15,10 +15,11 @@ final class ScriptGuard {
   }
 
   static Request withRights(Request request, KeyRights rights) {
+    Step.Script.Allowed allowed = rights.allowed();
     return switch (request.operation()) {
-      case Operation.Steps steps -> request.of(withRights(steps, rights));
-      case Operation.Exec(var steps, boolean needsRevisions) ->
-          request.of(new Operation.Exec(withRights(steps, rights), needsRevisions));
+      case Operation.Steps steps -> request.of(withRights(steps, allowed));
+      case Operation.Exec(var steps, boolean needsRevisions) when !allHave(steps, allowed) ->
+          request.of(new Operation.Exec(withRights(steps, allowed), needsRevisions));
       default -> request;
     };
   }
@@ -32,8 +33,16 @@ final class ScriptGuard {
     return false;
   }
 
-  private static Operation.Steps withRights(Operation.Steps steps, KeyRights rights) {
-    Step.Script.Allowed allowed = rights.allowed();
+  private static boolean allHave(Operation.Steps steps, Step.Script.Allowed allowed) {
+    for (Step step : steps.steps()) {
+      if (step instanceof Step.Script script && !script.allowed().equals(allowed)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private static Operation.Steps withRights(Operation.Steps steps, Step.Script.Allowed allowed) {
     return new Operation.Steps(
         steps.checks(),
         steps.steps().stream()

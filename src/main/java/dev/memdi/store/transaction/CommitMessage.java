@@ -1,5 +1,6 @@
 package dev.memdi.store.transaction;
 
+import java.util.ArrayList;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
 import java.util.List;
@@ -38,10 +39,24 @@ public sealed interface CommitMessage {
 
     /** The decision if the batch is committed at that index. */
     public CommitDecision decisionAt(long index) {
-      SortedMap<Integer, Bytes> others = new TreeMap<>(effects);
-      others.remove(id.home());
-      return new CommitDecision(
-          id, index, others, answers.stream().filter(BatchAnswer::provisional).toList());
+      SortedMap<Integer, Bytes> others = new TreeMap<>();
+      effects.forEach((shard, ofShard) -> {
+        if (shard != id.home()) {
+          others.put(shard, ofShard);
+        }
+      });
+      return new CommitDecision(id, index, others, answers(/* provisional= */ true));
+    }
+
+    /** The answers that still lack their revisions, or the others. */
+    public List<BatchAnswer> answers(boolean provisional) {
+      List<BatchAnswer> chosen = new ArrayList<>();
+      for (BatchAnswer answer : answers) {
+        if (answer.provisional() == provisional) {
+          chosen.add(answer);
+        }
+      }
+      return chosen;
     }
   }
 

@@ -26,7 +26,6 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -151,7 +150,12 @@ public final class CommandBatch {
 
   /** Whether steps only read the values or types of keys, as {@code MGET} and {@code EXISTS} do. */
   public static boolean arePlainReads(List<Step> steps) {
-    return steps.stream().allMatch(step -> step instanceof Step.Look || step instanceof Step.Peek);
+    for (Step step : steps) {
+      if (!(step instanceof Step.Look || step instanceof Step.Peek)) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /** The outcomes of a command's steps; valid when the batch is done. */
@@ -177,7 +181,9 @@ public final class CommandBatch {
       if (coordinated != null && coordinated.get(from)) {
         submitted = splitAt > from ? splitAt : coordinated.nextClearBit(from);
         ShardSteps group = new ShardSteps(COORDINATOR, false);
-        IntStream.range(from, submitted).forEach(group::add);
+        for (int i = from; i < submitted; i++) {
+          group.add(i);
+        }
         submit(group);
       } else {
         int next = coordinated == null ? -1 : coordinated.nextSetBit(from);
