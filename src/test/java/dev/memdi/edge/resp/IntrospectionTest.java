@@ -167,7 +167,7 @@ class IntrospectionTest {
           info -> info.endsWith("# Keyspace\r\ndb0:keys=10,expires=0,avg_ttl=0\r\n"));
       assertThat(client.call("INFO")).containsPattern("used_memory:[1-9][0-9]+\r\n");
       assertThat(client.call("INFO", "memory"))
-          .contains("maxmemory_policy:noeviction\r\n")
+          .contains("maxmemory_policy:noeviction\r\n", "mem_allocator:jvm\r\n")
           .doesNotContain("Keyspace");
     }
   }

@@ -181,6 +181,7 @@ public final class ServerCommands {
     lines.put("number_of_cached_scripts", scripts);
     lines.put("maxmemory", MemoryParameters.limit(call));
     lines.put(POLICY, MemoryParameters.policy(call).text());
+    lines.put("mem_allocator", "jvm");
     return lines;
   }
 
