@@ -31,7 +31,6 @@ public final class SizeEstimate {
               + all.versions().stream().mapToLong(SizeEstimate::of).sum();
       case Result.Page page -> page.entries().stream().mapToLong(SizeEstimate::of).sum();
       case Result.Elements found -> found.elements().stream().mapToLong(SizeEstimate::of).sum();
-
       case Result.Missing() -> TINY;
       case Result.Written ignored -> TINY;
       case Result.Deleted ignored -> TINY;
@@ -51,7 +50,6 @@ public final class SizeEstimate {
           case ReplyValue.BigNumber(Bytes digits) -> digits.length();
           case ReplyValue.Verbatim(Bytes format, Bytes text) -> format.length() + text.length();
           case ReplyValue.Bool flag -> 0;
-
           case ReplyValue.Null none -> 0;
           case ReplyValue.Blocked blocked ->
               blocked.retry().stream().mapToLong(word -> TINY + word.length()).sum();

@@ -90,7 +90,7 @@ public record KeySpec(
         words -> Stream.concat(find(words).stream(), next.find(words).stream()).toList());
   }
 
-  /** Whether the command uses one key, whatever its arguments are. */
+  /** Whether the command names one key, whatever its arguments are. */
   public boolean isOneKey() {
     return first > 0 && first == last && !isMovable;
   }

@@ -238,10 +238,10 @@ public final class Cell {
     int head = 0;
     if (from < end && end >= Integer.BYTES) {
       int at = Math.min(from, end - Integer.BYTES);
-      head = (int) HEAD.get(bytes, at) << Byte.SIZE * (from - at);
+      head = (int) HEAD.get(bytes, at) << (Byte.SIZE * (from - at));
     } else {
       for (int i = from; i < end; i++) {
-        head |= (bytes[i] & 0xFF) << Byte.SIZE * (Integer.BYTES - 1 - (i - from));
+        head |= (bytes[i] & 0xFF) << (Byte.SIZE * (Integer.BYTES - 1 - (i - from)));
       }
     }
     return head ^ Integer.MIN_VALUE;

@@ -304,7 +304,6 @@ final class PackedLeaf extends TreeNode {
     int from = Cell.keyAt(cell) + shared(header);
     System.arraycopy(cell, from, data, at + width(header), suffix(header) + value(header));
     if (has(header, IN_CELL)) {
-
       large = large == null ? new byte[size][] : large;
       large[index(position)] =
           Cell.isPlain(cell) ? cell : Cell.repack(cell, key, 0, StoredValue.NO_DEADLINE);

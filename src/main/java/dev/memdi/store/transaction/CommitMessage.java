@@ -1,8 +1,8 @@
 package dev.memdi.store.transaction;
 
-import java.util.ArrayList;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
