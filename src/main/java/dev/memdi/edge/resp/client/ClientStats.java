@@ -113,11 +113,6 @@ public final class ClientStats {
     return command.getOpaque();
   }
 
-  /** The Unix time in milliseconds at which the batch of the last command began. */
-  public long commandAt() {
-    return commandAt.getOpaque();
-  }
-
   public long millisSinceCommand(long now) {
     return now - commandAt.getOpaque();
   }

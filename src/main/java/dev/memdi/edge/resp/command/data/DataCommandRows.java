@@ -77,8 +77,7 @@ public final class DataCommandRows {
   }
 
   private static Plan plan(DataCommand command, Call call) {
-    Step.Call step =
-        command.step(call.words(), call.database(), call.client().stats().commandAt(), call.seed());
+    Step.Call step = command.step(call.words(), call.database(), call.epochMillis(), call.seed());
     if (!call.client().leadersHave(command.level())) {
       throw call.client().router().keyspace().isLeaderless()
           ? new CommandException(FeatureCheck.CANNOT_MERGE)
