@@ -299,8 +299,8 @@ final class WaitingCalls {
     waiter.stalled =
         waiter.sequence != 0
             && waiter.call.shards() != null
-            && outcome instanceof Outcome.Refused(Refusal.Unavailable why)
-            && !why.equals(BlockingCall.CANCELLED);
+            && outcome instanceof Outcome.Refused(Refusal why)
+            && stalls(waiter, why);
     waiter.busy = false;
     waiter.sequence = 0;
     switch (outcome) {
@@ -322,6 +322,15 @@ final class WaitingCalls {
     } else {
       waiter.queues.keySet().forEach(this::touch);
     }
+  }
+
+  /** While a shard is silent, a coordinator also refuses other requests of its queue as late. */
+  private static boolean stalls(Waiter waiter, Refusal refusal) {
+    return switch (refusal) {
+      case Refusal.Unavailable _ -> !refusal.equals(BlockingCall.CANCELLED);
+      case Refusal.Busy busy -> waiter.blocked == null && !busy.isLackOfRoom();
+      default -> false;
+    };
   }
 
   private void foundNothing(Waiter waiter, ReplyValue.Blocked blocked) {

@@ -25,6 +25,7 @@ import dev.memdi.api.Step;
 import dev.memdi.cluster.transport.MessageSender;
 import dev.memdi.command.registry.DataCommands;
 import dev.memdi.config.Settings;
+import dev.memdi.raft.DirectReads;
 import dev.memdi.raft.LeaderChange;
 import dev.memdi.raft.RejectedBurst;
 import dev.memdi.raft.Replicator;
@@ -164,6 +165,32 @@ class ShardSessionTest {
     var _ = waitAfter(0);
     leads(1, SELF);
     assertThat(HERE.polled.receiveMessage().keys()).containsExactly(Map.entry(KEY, 1L));
+  }
+
+  /** A coordinator refuses what has waited too long in its queue, as during a failover. */
+  @Test
+  void aFirstAttemptThatTheCoordinatorRefusesAsLateIsRepeated() {
+    List<Bytes> words = Stream.of("BLPOP a b 0".split(" ")).map(Bytes::utf8).toList();
+    CompletableFuture<Outcome> outcome = new CompletableFuture<>();
+    BlockingCall call =
+        new BlockingCall(
+            DataCommands.of(words).step(words, 0, 1, 1),
+            Ack.QUORUM,
+            Consistency.LINEARIZABLE,
+            Duration.ofMinutes(1),
+            outcome::complete);
+    call.span(new BlockingCall.KeyShards(List.of(session), List.of(new DirectReads(clock()))));
+    leads(1, SELF);
+    session.tell(new ShardSession.Block(call));
+    Outcome late = new Outcome.Refused(new Refusal.Busy("the queue of scripts and transactions"));
+
+    HERE.asked
+        .expectMessageClass(Replicator.Write.class)
+        .replyTo()
+        .tell(new Answers(0, List.of(new Answers.Answer(1, late))));
+
+    HERE.asked.expectMessageClass(Replicator.Write.class);
+    assertThat(outcome).isNotDone();
   }
 
   @Test

@@ -178,6 +178,7 @@ class BlockingSimulationTest {
     private final RandomGenerator random;
     private final Set<String> acknowledged = new TreeSet<>();
     private final List<String> received = new ArrayList<>();
+    private final List<Outcome> errors = new ArrayList<>();
     private final Map<String, Cluster.Life> consumers = new TreeMap<>();
     private final Map<String, Cluster.Life> sleepers = new TreeMap<>(); // each at its own key
     private int count;
@@ -251,8 +252,10 @@ class BlockingSimulationTest {
     }
 
     private void receive(String group, Outcome outcome) {
-      if (!outcome.equals(new Outcome.Refused(BlockingCall.CANCELLED))) {
+      if (outcome instanceof Outcome.Done) {
         QueueClients.elements(QueueClients.reply(outcome)).forEach(it -> received.add(it + group));
+      } else if (!outcome.equals(new Outcome.Refused(BlockingCall.CANCELLED))) {
+        errors.add(outcome); // an assertion here would only stop the session's actor
       }
     }
 
@@ -305,6 +308,7 @@ class BlockingSimulationTest {
     }
 
     void check() {
+      assertThat(errors).as("consumers wait on through all faults").isEmpty();
       assertThat(received).as("each element is handed out once").doesNotHaveDuplicates();
       sleepers.values().removeIf(life -> !isAlive(life));
       List<String> waitedFor = new ArrayList<>(List.of("high", "low", "jobs"));
