@@ -21,6 +21,7 @@ final class RedisFollower {
   private static final Duration CAUGHT_UP = Duration.ofSeconds(1);
   private static final Duration PATIENCE = Duration.ofMinutes(5);
   private static final int MOST_COPIES = 3;
+  private static final String NO_PRIMARY = "this replica has lost its primary, and may lack writes";
 
   /** The server does not let this user replicate. */
   static final class ForbiddenException extends IOException {
@@ -111,8 +112,11 @@ final class RedisFollower {
               .utf8()
               .split(" ", -1);
     } catch (RespInput.ErrorReply e) {
-      boolean mayPass = String.valueOf(e.getMessage()).matches("(LOADING|NOMASTERLINK|BUSY) .*");
-      throw mayPass || copies > 0 ? e : new ForbiddenException(String.valueOf(e.getMessage()));
+      String why = String.valueOf(e.getMessage());
+      if (why.startsWith("NOMASTERLINK ")) {
+        throw new IOException(NO_PRIMARY, e);
+      }
+      throw why.matches("(LOADING|BUSY) .*") || copies > 0 ? e : new ForbiddenException(why);
     }
     if (answer[0].equals("CONTINUE")) {
       id = answer.length > 1 ? answer[1] : id;
@@ -213,7 +217,7 @@ final class RedisFollower {
     if (!id.equals(info.get("master_replid"))) {
       throw new IOException("Redis has another replication ID");
     } else if ("down".equals(info.get("master_link_status"))) {
-      throw new IOException("this replica has lost its primary, and may lack writes");
+      throw new IOException(NO_PRIMARY);
     }
     long goal = Long.parseLong(info.getOrDefault("master_repl_offset", ""));
     long writes = replay.writes() - replay.deletions();
