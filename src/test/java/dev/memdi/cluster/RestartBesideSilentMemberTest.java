@@ -8,6 +8,7 @@ import dev.memdi.api.Clock;
 import dev.memdi.api.NodeId;
 import dev.memdi.config.Address;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.testkit.typed.javadsl.LoggingTestKit;
@@ -53,7 +54,13 @@ class RestartBesideSilentMemberTest {
     }
     start(1, 2, clock);
     start(2, 2, clock);
-    RealNode first = start(0, 2, new FastClock());
+    FastClock fast = new FastClock();
+    RealNode first = start(0, 2, fast);
+    // Before that, a fast clock would cut the time that the members have for their answers.
+    LoggingTestKit.warn("a cluster that does not let this node in")
+        .withCheckExcess(false)
+        .expect(first.kit.system(), () -> null);
+    fast.speedUp();
 
     LoggingTestKit.empty()
         .withLogLevel(Level.WARN)
@@ -73,11 +80,19 @@ class RestartBesideSilentMemberTest {
     return node;
   }
 
-  /** Ten times as fast as the machine's. */
+  /** Runs ten times as fast as the machine's, once it is told to. */
   private static final class FastClock implements Clock {
+    private volatile OptionalLong fastSince = OptionalLong.empty();
+
+    void speedUp() {
+      fastSince = OptionalLong.of(System.nanoTime());
+    }
+
     @Override
     public long nanos() {
-      return 10 * System.nanoTime();
+      OptionalLong since = fastSince;
+      long now = System.nanoTime();
+      return now + 9 * (now - since.orElse(now));
     }
 
     @Override

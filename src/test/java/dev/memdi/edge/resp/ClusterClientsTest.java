@@ -7,6 +7,7 @@ import dev.memdi.api.Key;
 import dev.memdi.testing.Await;
 import io.lettuce.core.RedisException;
 import io.lettuce.core.RedisURI;
+import io.lettuce.core.TimeoutOptions;
 import io.lettuce.core.cluster.ClusterClientOptions;
 import io.lettuce.core.cluster.ClusterTopologyRefreshOptions;
 import io.lettuce.core.cluster.RedisClusterClient;
@@ -141,11 +142,14 @@ class ClusterClientsTest {
   }
 
   private static void lettuceFollows(RespNode nodes) {
-    RedisClusterClient client =
-        RedisClusterClient.create(RedisURI.create("127.0.0.1", nodes.port(0)));
+    // A refresh that meets the kill waits for this timeout. It must end before commands give up.
+    RedisURI seed = RedisURI.create("127.0.0.1", nodes.port(0));
+    seed.setTimeout(Duration.ofSeconds(10));
+    RedisClusterClient client = RedisClusterClient.create(seed);
     client.setOptions(
         ClusterClientOptions.builder()
             .maxRedirects(20)
+            .timeoutOptions(TimeoutOptions.enabled(RedisURI.DEFAULT_TIMEOUT_DURATION))
             .topologyRefreshOptions(
                 ClusterTopologyRefreshOptions.builder()
                     .enablePeriodicRefresh(Duration.ofSeconds(1))
