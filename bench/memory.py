@@ -9,8 +9,8 @@ is live and what it has not collected yet, so both are shown: what is resident w
 
     bench/memory.py --collections [--small 20000] [--large 200000] [--random]
 
-Bytes for each key with ten elements, and for each element of one large key, by type: the live heap of memdi and its
-MEMORY USAGE, beside used_memory of Redis. memdi keeps no history and almost no log here, since neither grows with the data.
+Bytes for each key with 10 and 100 elements, and for each element of one large key, by type: the live heap of memdi and
+its MEMORY USAGE, beside used_memory of Redis. memdi keeps no history and almost no log here: neither grows with the data.
 Names such as field7 share prefixes, which memdi stores once. With --random, they are random letters of the same length.
 """
 import argparse, json, os, random, re, socket, string, subprocess, tempfile, time
@@ -122,11 +122,11 @@ def measure_collections(system, args, java_home):
         fill(system.resp, kind, ["warm:%s:%d" % (kind, n) for n in range(500)], 10)
     found, before = {}, used()
     for kind in TYPES:
-        for name, count, size in (("small", args.small, 10), ("large", 1, args.large)):
+        for name, count, size in (("small", args.small, 10), ("medium", args.small // 10, 100), ("large", 1, args.large)):
             keys = ["%s:%s:%d" % (kind[:2], name[0], n) for n in range(count)]
             fill(system.resp, kind, keys, size, args.random)
             usage = run(system.resp, [["MEMORY", "USAGE", keys[-1], "SAMPLES", "0"]])
-            after, each = used(), 1 if name == "small" else size
+            after, each = used(), size if name == "large" else 1
             found["%s %s" % (name, kind)] = {"bytes": round((after - before) / count / each, 1),
                                              "memory_usage": round(usage / each, 1)}
             before = after

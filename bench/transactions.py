@@ -5,19 +5,20 @@
 
 parts: other   SET, GET and an MGET of ten keys, beside the build in the folder --other
        script  a rate limiter's script beside INCR
+       alone   the same on one node
        bullmq  BullMQ with 50 workers, beside a queue whose keys are all in one shard, and Redis with two replicas
 
-The first two have 50 connections, with pipelines of 1 and 16. All systems keep running, so that their turns can be
+All but the last have 50 connections, with pipelines of 1 and 16. All systems keep running, so that their turns can be
 short. A ratio is the median of those within a round. CPU time is that of the servers, without their compilers.
 
-It takes under five minutes on two cores. Needs redis-tools and redis-server (Debian's names), Node.js and npm.
+It takes about five minutes on two cores. Needs redis-tools and redis-server (Debian's names), Node.js and npm.
 """
 import argparse, json, os, statistics, subprocess, tempfile, time
 
 from cluster import ROOT
 from loads import HERE, redis_benchmark
 from peers import GET, SET
-from systems import Memdi, Redis, end
+from systems import Memdi, OneMemdi, Redis, end
 from write_cost import Costs
 
 INCR = ["INCR", "count:__rand_int__"]
@@ -93,13 +94,22 @@ def other(memdi, folder, args):
         end(old)
 
 
-def script(memdi, folder, args):
+def script(memdi, folder, args, work="rate limiter"):
     sha = subprocess.run(["redis-cli", "-p", str(memdi.resp), "SCRIPT", "LOAD", LIMITER], stdout=subprocess.PIPE,
                          text=True, check=True).stdout.strip()
     limiter = ["EVALSHA", sha, "1", "limit:__rand_int__", "60", "100"]
-    return compare({"rate limiter, 50x%d" % pipeline: {"script": by_redis_benchmark(memdi, limiter, pipeline, 0.5),
-                                                       "INCR": by_redis_benchmark(memdi, INCR, pipeline, 0.5)}
-                    for pipeline in (1, 16)}, 1.5 * args.warm, args.rounds)
+    return compare({"%s, 50x%d" % (work, pipeline): {"script": by_redis_benchmark(memdi, limiter, pipeline, 0.5),
+                                                     "INCR": by_redis_benchmark(memdi, INCR, pipeline, 0.5)}
+                    for pipeline in (1, 16)}, len(memdi.processes()) * args.warm, args.rounds)
+
+
+def alone(memdi, folder, args):
+    node = OneMemdi(folder)
+    try:
+        node.await_ready()
+        return script(node, folder, args, "rate limiter, one node")
+    finally:
+        end(node)
 
 
 def bullmq(memdi, folder, args):
@@ -113,7 +123,7 @@ def bullmq(memdi, folder, args):
         end(redis)
 
 
-PARTS = {"other": other, "script": script, "bullmq": bullmq}
+PARTS = {"other": other, "script": script, "alone": alone, "bullmq": bullmq}
 
 
 def main():
