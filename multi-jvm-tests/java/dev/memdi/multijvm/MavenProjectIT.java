@@ -47,7 +47,13 @@ class MavenProjectIT {
         .contains("counted to 2", "test kit: 3", "BoringSSL can't be loaded")
         .contains("cache: CaffeineCachingProvider", "log: JDK14LoggerFactory", "/pekko-actor_")
         .doesNotContain(
-            "/logback-", "/picocli-", "/jline-", "/netty-tcnative", "/spring-", "/rocksdbjni");
+            "/logback-",
+            "/picocli-",
+            "/jline-",
+            "/netty-tcnative",
+            "/spring-",
+            "/rocksdbjni",
+            "/grpc-");
   }
 
   @Test
