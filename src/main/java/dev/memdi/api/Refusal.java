@@ -94,6 +94,9 @@ public sealed interface Refusal {
     /** The keyspace has taken as many writes as it may in this second. */
     public static final Busy RATE = new Busy("the quota of the keyspace for writes per second");
 
+    /** A request has waited too long for its coordinator, as it may during a failover. */
+    public static final Busy TRANSACTIONS = new Busy("the queue of scripts and transactions");
+
     /** Whether nothing can be added until something is deleted. */
     public boolean isLackOfRoom() {
       return equals(FULL) || equals(QUOTA) || equals(DISK_FULL);

@@ -115,6 +115,6 @@ final class ExecQueue {
         .awaited
         .<Refusal>map(shard ->
             new Refusal.Unavailable("shard %d of the keyspace does not answer".formatted(shard)))
-        .orElse(new Refusal.Busy("the queue of scripts and transactions"));
+        .orElse(Refusal.Busy.TRANSACTIONS);
   }
 }

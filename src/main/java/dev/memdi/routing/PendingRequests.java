@@ -119,6 +119,7 @@ final class PendingRequests {
     PendingOperation write = writes.get(sequence);
     if (write != null && write.unresolved > 0) {
       write.request = write.request.of(new Operation.Steps(List.of(), List.of()));
+      write.waiting = true; // the original may still wait for a coordinator or a lock
       return;
     }
     PendingOperation pending = write == null ? reads.remove(sequence) : writes.remove(sequence);

@@ -126,7 +126,8 @@ final class WaitingCalls {
     Waiter waiter = new Waiter(call, clock.nanos());
     waiters.put(call, waiter);
     shards = call.shards() == null ? shards : call.shards();
-    Object kind = call.kind();
+    // A coordinator may be stuck while this shard serves, so its calls have queues of their own.
+    Object kind = List.of(call.kind(), call.shards() == null);
     boolean behind = false;
     for (Key key : call.keys()) {
       Queue queue =
@@ -160,8 +161,13 @@ final class WaitingCalls {
     }
     if (waiter.blocked == null) {
       host.sendWaiting(); // a client that has closed its output gets what is there
+      if (call.shards() != null && clock.nanos() - waiter.sinceNanos < PAUSE.toNanos()) {
+        host.schedule(call, PAUSE, () -> end(call)); // the withdrawal would overtake the attempt
+        return;
+      }
     }
     pending.withdraw(waiter.sequence, BlockingCall.CANCELLED);
+    host.flushSoon();
   }
 
   void endAll(Refusal refusal) {
@@ -326,11 +332,9 @@ final class WaitingCalls {
 
   /** While a shard is silent, a coordinator also refuses other requests of its queue as late. */
   private static boolean stalls(Waiter waiter, Refusal refusal) {
-    return switch (refusal) {
-      case Refusal.Unavailable _ -> !refusal.equals(BlockingCall.CANCELLED);
-      case Refusal.Busy busy -> waiter.blocked == null && !busy.isLackOfRoom();
-      default -> false;
-    };
+    return refusal instanceof Refusal.Unavailable
+        ? !refusal.equals(BlockingCall.CANCELLED)
+        : waiter.blocked == null && refusal.equals(Refusal.Busy.TRANSACTIONS);
   }
 
   private void foundNothing(Waiter waiter, ReplyValue.Blocked blocked) {

@@ -167,30 +167,82 @@ class ShardSessionTest {
     assertThat(HERE.polled.receiveMessage().keys()).containsExactly(Map.entry(KEY, 1L));
   }
 
-  /** A coordinator refuses what has waited too long in its queue, as during a failover. */
-  @Test
-  void aFirstAttemptThatTheCoordinatorRefusesAsLateIsRepeated() {
-    List<Bytes> words = Stream.of("BLPOP a b 0".split(" ")).map(Bytes::utf8).toList();
-    CompletableFuture<Outcome> outcome = new CompletableFuture<>();
+  private BlockingCall block(String command, Consumer<Outcome> whenDone) {
+    List<Bytes> words = Stream.of(command.split(" ")).map(Bytes::utf8).toList();
     BlockingCall call =
         new BlockingCall(
             DataCommands.of(words).step(words, 0, 1, 1),
             Ack.QUORUM,
             Consistency.LINEARIZABLE,
             Duration.ofMinutes(1),
-            outcome::complete);
-    call.span(new BlockingCall.KeyShards(List.of(session), List.of(new DirectReads(clock()))));
-    leads(1, SELF);
+            whenDone);
+    if (call.keys().size() > 1) {
+      call.span(new BlockingCall.KeyShards(List.of(session), List.of(new DirectReads(clock()))));
+    }
     session.tell(new ShardSession.Block(call));
-    Outcome late = new Outcome.Refused(new Refusal.Busy("the queue of scripts and transactions"));
+    return call;
+  }
 
+  private static void answerWrite(long sequence, Outcome outcome) {
     HERE.asked
         .expectMessageClass(Replicator.Write.class)
         .replyTo()
-        .tell(new Answers(0, List.of(new Answers.Answer(1, late))));
+        .tell(new Answers(0, List.of(new Answers.Answer(sequence, outcome))));
+  }
 
+  private static Outcome done(Result result) {
+    return new Outcome.Done(result, new Assurance.Acknowledged(Ack.QUORUM));
+  }
+
+  /** A coordinator refuses what has waited too long in its queue, as during a failover. */
+  @Test
+  void aFirstAttemptIsRepeatedIfItWasLateButNotIfItExceedsTheRate() {
+    TestProbe<Outcome> outcomes = HERE.kit.createTestProbe();
+    leads(1, SELF);
+    block("BLPOP a b 0", outcomes.getRef()::tell);
+
+    answerWrite(1, new Outcome.Refused(Refusal.Busy.TRANSACTIONS));
+    answerWrite(2, new Outcome.Refused(Refusal.Busy.RATE));
+
+    outcomes.expectMessage(new Outcome.Refused(Refusal.Busy.RATE));
+  }
+
+  /** The clock stands still before the first repetition is due. */
+  @Test
+  void aCancelledAttemptIsWithdrawnAtOnce() {
+    TestProbe<Outcome> outcomes = HERE.kit.createTestProbe();
+    leads(1, SELF);
+    BlockingCall call = block("BLPOP a b 0", outcomes.getRef()::tell);
     HERE.asked.expectMessageClass(Replicator.Write.class);
-    assertThat(outcome).isNotDone();
+    nanos.addAndGet(Duration.ofMillis(200).toNanos());
+
+    call.cancel();
+    session.tell(new ShardSession.EndWait(call));
+
+    answerWrite(1, done(new Result.Many(List.of())));
+    outcomes.expectMessage(new Outcome.Refused(BlockingCall.CANCELLED));
+  }
+
+  @Test
+  void aCallWithinOneShardDoesNotWaitBehindOneThatNeedsTheCoordinator() {
+    leads(1, SELF);
+    block("BLPOP k b 0", _ -> {});
+    List<Bytes> again = Stream.of("BLPOP", "k", "b", "0").map(Bytes::utf8).toList();
+    answerWrite(
+        1,
+        done(
+            new Result.Replied(
+                new ReplyValue.Blocked(ReplyValue.NULL, 0, again, new Revision(1)))));
+    var push = new Changes.Event(KEY, new Revision(2), Optional.empty(), List.of());
+    HERE.polled.receiveMessage().replyTo().tell(new Changes(0, 2, 3, false, List.of(push)));
+    HERE.asked.expectMessageClass(Replicator.Write.class); // the coordinator never answers it
+    TestProbe<Outcome> outcomes = HERE.kit.createTestProbe();
+
+    block("BLPOP k 0", outcomes.getRef()::tell);
+
+    Outcome popped = done(new Result.Replied(ReplyValue.integer(1)));
+    answerWrite(3, popped);
+    outcomes.expectMessage(popped);
   }
 
   @Test
