@@ -14,7 +14,7 @@ public record LuaLimits(long steps, long bytes, int stackBytes) {
   /** The most values that {@code unpack} and {@code string.byte} return, as in Redis. */
   public static final int RESULTS = 8000;
 
-  public static final LuaLimits DEFAULT = new LuaLimits(60_000_000, 64 << 20, 8 << 20);
+  public static final LuaLimits DEFAULT = new LuaLimits(60_000_000, 64 << 20, 16 << 20);
 
   public LuaLimits {
     if (steps < 1 || steps > 1L << 60 || bytes < 1 || bytes > 1 << 30 || stackBytes < 1 << 20) {

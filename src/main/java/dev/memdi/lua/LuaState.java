@@ -16,8 +16,8 @@ public final class LuaState {
   /** For the host, the parser, and the builtin that runs last. */
   private static final int RESERVED_STACK_BYTES = 512 << 10;
 
-  /** What a level of the syntax tree takes at most, also before the JVM has compiled it. */
-  private static final int STACK_BYTES_PER_LEVEL = 300;
+  /** A level of the syntax tree takes about half of this. That varies with the JVM's compilers. */
+  private static final int STACK_BYTES_PER_LEVEL = 600;
 
   private static final int LEVELS_OF_BUILTIN = 12;
 
