@@ -300,7 +300,7 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
 
     @Override
     public void answer(Map<WaitingExec, Outcome> outcomes) {
-      count(CoordinatorEvent.REQUEST, outcomes.size());
+
       var answers =
           new AnswerBatcher(
               setup.firstShard + home, StoreBounds.DEFAULT.pieceBytes(), setup.delivery);

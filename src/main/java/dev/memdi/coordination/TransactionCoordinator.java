@@ -215,7 +215,9 @@ final class TransactionCoordinator {
   }
 
   private void answer(List<BatchAnswer> answers) {
-    context.host().answer(queue.remove(answers));
+    Map<WaitingExec, Outcome> outcomes = queue.remove(answers);
+    context.host().count(CoordinatorEvent.REQUEST, outcomes.size());
+    context.host().answer(outcomes);
   }
 
   private void offLoopIf(boolean mayTakeLong, Runnable task) {
@@ -313,9 +315,11 @@ final class TransactionCoordinator {
     private void commit(BatchRun run, Map<Key, Long> checks) {
       Set<Integer> shards = new HashSet<>(preparation.asked());
       shards.add(context.home());
+      // What a script publishes must be sent before its answer.
+      long edge = preparation.asked().isEmpty() && run.afterCommit().isEmpty() ? remoteEdge() : 0;
       var commit =
           new CommitMessage.Commit(
-              preparation.id(), checks, run.effects(shards), run.answers(), amended);
+              preparation.id(), checks, run.effects(shards), run.answers(), amended, edge);
       Operation.Coordination encoded = TransactionCodec.operation(commit);
       long size = OperationSize.of(encoded);
       if (size > context.limits().operationBytes()) { // the run has only estimated it
@@ -350,9 +354,28 @@ final class TransactionCoordinator {
           });
     }
 
+    /** The sender of the first request that another node has forwarded, or 0. */
+    private long remoteEdge() {
+      for (WaitingExec request : preparation.requests()) {
+        if (request.replyTo.path().address().hasGlobalScope()) {
+          return request.id.incarnation();
+        }
+      }
+      return 0;
+    }
+
     private void committed(CommitMessage.Commit commit, long index) {
       context.host().count(CoordinatorEvent.BATCH, 1);
-      answer(commit.answers(/* provisional= */ false));
+      Map<WaitingExec, Outcome> outcomes = queue.remove(commit.answers(/* provisional= */ false));
+      context.host().count(CoordinatorEvent.REQUEST, outcomes.size());
+      if (context
+          .host()
+          .replica(context.home())
+          .filter(home -> home.isAnsweredByFollower(index))
+          .isPresent()) {
+        outcomes.keySet().removeIf(request -> request.id.incarnation() == commit.edge());
+      }
+      context.host().answer(outcomes);
       release(commit.decisionAt(index), TransactionCoordinator.this::next);
     }
 

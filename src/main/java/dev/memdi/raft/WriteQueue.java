@@ -42,8 +42,12 @@ final class WriteQueue {
   /**
    * The edge that waits for a burst, and the follower on its node, if that can answer all the
    * writes.
+   *
+   * @param commitAt the burst's index if a coordinator has sent it, and else 0. The follower then
+   *     answers only the requests that it commits.
    */
-  private record Requester(Optional<ActorRef<Answers>> edge, @Nullable NodeId follower) {}
+  private record Requester(
+      Optional<ActorRef<Answers>> edge, @Nullable NodeId follower, long commitAt) {}
 
   private final int shard;
   private final long limit;
@@ -141,10 +145,12 @@ final class WriteQueue {
     for (Burst burst : commands.bursts()) {
       Waiting next = waiting.removeFirst();
       waitingBytes -= burst.bytes().length();
+      boolean ofCoordinator = BurstContent.of(burst) == BurstContent.COORDINATION;
+      NodeId follower = !ofCoordinator && mayBeLocked() ? null : next.asked();
       replies.add(
           new Requester(
-              next.write().map(Replicator.Write::replyTo), mayBeLocked() ? null : next.asked()));
-      if (BurstContent.of(burst) == BurstContent.COORDINATION) {
+              next.write().map(Replicator.Write::replyTo), follower, ofCoordinator ? index : 0));
+      if (ofCoordinator) {
         mayLockUntil = entry.last();
         releaseAt = isRelease(burst) ? entry.last() : releaseAt;
       } else if (BurstEncoder.isEvict(burst)) {
@@ -210,10 +216,11 @@ final class WriteQueue {
     List<Optional<ActorRef<Answers>>> edges = new ArrayList<>(bursts);
     for (Requester one : waited) {
       NodeId follower = one.follower();
-      edges.add(
-          follower != null && core.commitsByItself(follower, entry.last())
-              ? Optional.empty()
-              : one.edge());
+      boolean answers = follower != null && core.commitsByItself(follower, entry.last());
+      if (answers && one.commitAt() != 0) {
+        table.followerAnswers(one.commitAt());
+      }
+      edges.add(answers && one.commitAt() == 0 ? Optional.empty() : one.edge());
     }
     return edges;
   }

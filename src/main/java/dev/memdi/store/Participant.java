@@ -54,14 +54,19 @@ final class Participant {
     return state.lock().orElse(null);
   }
 
-  Outcome apply(Operation.Coordination write, WriteBounds.Room room, long index, long stamp) {
+  Outcome apply(
+      Operation.Coordination write,
+      WriteBounds.Room room,
+      long index,
+      long stamp,
+      StateMachine.OutcomeListener outcomes) {
     transaction.begin(WriteBounds.WIDEST, index, stamp);
     transaction.noteCommands();
     CommitReply reply =
         switch (TransactionCodec.readMessage(write.message())) {
           case CommitMessage.Begin begin -> begin(begin, index);
           case CommitMessage.Lock lock -> lock(lock, room, index);
-          case CommitMessage.Commit commit -> commit(commit, index);
+          case CommitMessage.Commit commit -> commit(commit, index, outcomes);
           case CommitMessage.Release release -> release(release, room, index);
         };
     transaction.publish();
@@ -97,7 +102,8 @@ final class Participant {
     return new CommitReply.Locked(index, transaction.stamp(), room, revisions);
   }
 
-  private CommitReply commit(CommitMessage.Commit commit, long index) {
+  private CommitReply commit(
+      CommitMessage.Commit commit, long index, StateMachine.OutcomeListener outcomes) {
     BatchId id = commit.id();
     Optional<CommitDecision> done = state.decision().filter(last -> last.id().equals(id));
     if (done.isPresent()) {
@@ -127,6 +133,7 @@ final class Participant {
         .map(ShardEffects::read)
         .ifPresent(this::apply);
     state = state.finishing(id).with(commit.decisionAt(index));
+    outcomes.committed(commit);
     return new CommitReply.Applied(index);
   }
 

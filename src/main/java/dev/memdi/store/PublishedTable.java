@@ -41,6 +41,7 @@ public final class PublishedTable {
   private volatile boolean delaysAcks;
   private volatile long footprint;
   private volatile long appliedIndex;
+  private volatile long answeredByFollower;
   private volatile long replaysFrom = NO_REPLAY;
   private volatile @Nullable LongSupplier mostDelta;
   private volatile Runnable whenFull = () -> {};
@@ -228,6 +229,16 @@ public final class PublishedTable {
   /** Whether a write may meet a lock, at {@link #appliedIndex} or later. */
   public boolean delaysAcks() {
     return delaysAcks;
+  }
+
+  /** The follower that the {@code Commit} at this index names has committed it by itself. */
+  public void followerAnswers(long index) {
+    answeredByFollower = index;
+  }
+
+  /** Knows only the latest such index, since a coordinator has one batch at a time. */
+  public boolean isAnsweredByFollower(long index) {
+    return answeredByFollower == index;
   }
 
   /** The approximate heap size of the table, which is that of its delta if it has an engine. */

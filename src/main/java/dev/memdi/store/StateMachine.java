@@ -14,6 +14,7 @@ import dev.memdi.api.codec.BurstDecoder;
 import dev.memdi.api.codec.LoggedCommand;
 import dev.memdi.store.eviction.KeyAccesses;
 import dev.memdi.store.history.HistoryRecord;
+import dev.memdi.store.transaction.CommitMessage;
 import dev.memdi.store.transaction.ParticipantState;
 import dev.memdi.store.transaction.ShardLock;
 import dev.memdi.store.waiting.WaitedKeys;
@@ -61,6 +62,9 @@ public final class StateMachine implements WaitedKeys.Source {
 
     /** A write of the burst at that position has met a lock. It has no effect and no outcome. */
     default void held(int burst, LoggedCommand.Client write) {}
+
+    /** A coordinator's batch has reached its commit point. */
+    default void committed(CommitMessage.Commit commit) {}
   }
 
   /**
@@ -144,7 +148,7 @@ public final class StateMachine implements WaitedKeys.Source {
                 client.floor(),
                 client.sequence(),
                 stamp,
-                () -> execute(client, index));
+                () -> execute(client, index, outcomes));
         outcomes.answered(burst, client.sequence(), outcome);
       }
       case LoggedCommand.Expire(long untilMillis) -> {
@@ -159,14 +163,14 @@ public final class StateMachine implements WaitedKeys.Source {
     }
   }
 
-  private Outcome execute(LoggedCommand.Client client, long index) {
+  private Outcome execute(LoggedCommand.Client client, long index, OutcomeListener outcomes) {
     if (client.write() instanceof SetRun run) {
       return client.indices() > 1 && isLocked(run)
           ? WriteTransaction.done(SetRun.LOCKED)
           : runs.execute(run, client.bounds(), index, stamp);
     }
     return client.write() instanceof Operation.Coordination message
-        ? participant.apply(message, client.bounds().room(), index, stamp)
+        ? participant.apply(message, client.bounds().room(), index, stamp, outcomes)
         : executor.execute(client.write(), client.bounds(), index, stamp);
   }
 

@@ -12,7 +12,9 @@ import dev.memdi.api.codec.BurstContent;
 import dev.memdi.api.codec.LoggedCommand;
 import dev.memdi.engine.EngineException;
 import dev.memdi.store.eviction.Evictor;
+import dev.memdi.store.transaction.BatchAnswer;
 import dev.memdi.store.transaction.BatchId;
+import dev.memdi.store.transaction.CommitMessage;
 import dev.memdi.store.transaction.HeldWrites;
 import dev.memdi.store.transaction.ShardLock;
 import dev.memdi.store.waiting.WaitedKeys;
@@ -371,6 +373,17 @@ public final class Store extends AbstractBehavior<Store.Command> {
         forSession.add(new Answers.Answer(sequence, outcome));
       } else {
         requester(burst).ifPresent(requester -> replies.add(requester, sequence, outcome));
+      }
+    }
+
+    @Override
+    public void committed(CommitMessage.Commit commit) {
+      if (session.isPresent() && commit.edge() == session.get().incarnation()) {
+        for (BatchAnswer answer : commit.answers()) {
+          if (answer.incarnation() == commit.edge() && !answer.provisional()) {
+            forSession.add(new Answers.Answer(answer.sequence(), answer.outcome()));
+          }
+        }
       }
     }
 

@@ -242,7 +242,8 @@ class ArrangedCommitsTest {
     }
 
     void add(long session, Operation.Exec exec) {
-      coordinator.add(shards.get(home).burst(session, exec), shards.get(home).time(0), 0, null);
+      coordinator.add(
+          shards.get(home).burst(session, exec), shards.get(home).time(0), 0, CommitModel.EDGE);
     }
 
     void checkLockTwice() {

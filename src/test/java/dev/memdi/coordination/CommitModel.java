@@ -1,6 +1,7 @@
 package dev.memdi.coordination;
 
 import dev.memdi.api.Ack;
+import dev.memdi.api.Answers;
 import dev.memdi.api.Assurance;
 import dev.memdi.api.Burst;
 import dev.memdi.api.Bytes;
@@ -37,6 +38,8 @@ import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
+import org.apache.pekko.actor.typed.ActorRef;
 
 /**
  * The real coordinators and state machines of three shards, with perfect logs in place of Raft.
@@ -44,6 +47,7 @@ import java.util.random.RandomGenerator;
  * shards are away, and their clocks are far apart. One seed decides everything.
  */
 final class CommitModel implements TransactionClients.Nodes {
+  static final ActorRef<Answers> EDGE = TestInbox.<Answers>create("edge").getRef();
   static final int SHARDS = 3;
   private static final CoordinatorLimits LIMITS =
       new CoordinatorLimits(1 << 20, Duration.ofSeconds(3));
@@ -317,7 +321,7 @@ final class CommitModel implements TransactionClients.Nodes {
     }
 
     void add(Burst burst) {
-      coordinator.add(burst, shards.get(home).time(now), millis(), null);
+      coordinator.add(burst, shards.get(home).time(now), millis(), EDGE);
       schedule(Duration.ZERO, coordinator::proceed);
     }
 

@@ -10,6 +10,7 @@ import dev.memdi.api.Durability;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
+import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.command.registry.DataCommands;
@@ -38,6 +39,7 @@ class FollowerAnswersTest {
   private static final Key NEW = Key.utf8("new");
   private static final Operation SET = Operation.Set.of(NEW, Bytes.utf8("v"));
   private static final Operation GET = new Operation.Get(NEW);
+  private static final Operation SCRIPT = script("return redis.call('INCR', 'new')");
 
   @ParameterizedTest
   @EnumSource(Durability.class)
@@ -137,6 +139,80 @@ class FollowerAnswersTest {
     }
   }
 
+  @ParameterizedTest
+  @EnumSource(Durability.class)
+  void onlyReadsOfTheKeysOfAScriptWaitForTheAcknowledgement(Durability durability) {
+    try (QuietRun run = new QuietRun(SCENARIO.with(durability))) {
+      run.beginCoordinator();
+      run.writeUnacknowledged(SCRIPT);
+      var read = run.ask(run.leader, GET);
+      run.world.run(Duration.ofMillis(5));
+      assertThat(run.result(run.ask(run.leader, new Operation.Get(OLD))))
+          .isInstanceOf(Result.Found.class);
+      assertThat(read).isNotDone();
+      run.world.network().heal();
+      assertThat(run.result(read)).isInstanceOf(Result.Found.class);
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(Durability.class)
+  void aScriptSurvivesTheLeaderAndRunsOnce(Durability durability) {
+    try (QuietRun run = new QuietRun(SCENARIO.with(durability))) {
+      run.beginCoordinator();
+      run.world.network().cut(run.leader, run.third);
+      run.writeUnacknowledged(SCRIPT);
+      run.leader.kill();
+      assertThat(run.result(run.ask(run.third, SCRIPT))).isEqualTo(replied(2));
+    }
+  }
+
+  @Test
+  void theCoordinatorAnswersTheRepetitionIfTheFollowersStoreStalls() {
+    try (QuietRun run = new QuietRun(SCENARIO.lagging().with(Scenario.Tables.IN_ENGINE))) {
+      run.beginCoordinator();
+      run.world.network().cut(run.leader, run.third);
+      run.cluster.engines().slow(run.follower, "store", SimEngines.STALLED);
+      var answer = run.ask(run.follower, SCRIPT);
+      run.world.run(Duration.ofMillis(90));
+      assertThat(run.result(run.ask(run.leader, GET))).isInstanceOf(Result.Found.class);
+      assertThat(answer).as("the first answer is left to the follower").isNotDone();
+      assertThat(run.result(answer)).isEqualTo(replied(1));
+    }
+  }
+
+  @Test
+  void aFollowerDoesNotAnswerFromARejectedCommit() {
+    try (QuietRun run = new QuietRun(SCENARIO)) {
+      run.beginCoordinator();
+      run.writeUnacknowledged(new Operation.Increment(NEW, 1));
+      run.world.run(Duration.ofMillis(5));
+      run.world.network().heal();
+      // The acknowledgements are lost, so the first run misses the increment.
+      assertThat(run.result(run.ask(run.follower, SCRIPT))).isEqualTo(replied(2));
+    }
+  }
+
+  @Test
+  void onlyTheCoordinatorAnswersAScriptThatPublishes() {
+    try (QuietRun run = new QuietRun(SCENARIO)) {
+      run.beginCoordinator();
+      var answer = run.appendUnacknowledged(script("return redis.call('PUBLISH', 'news', 'm')"));
+      run.world.run(Duration.ofMillis(50));
+      assertThat(answer).isNotDone();
+      run.world.network().heal();
+      assertThat(run.result(answer)).isEqualTo(replied(0));
+    }
+  }
+
+  private static Operation script(String text) {
+    return TransactionClients.script(text, List.of(), "");
+  }
+
+  private static Result replied(long number) {
+    return new Result.Many(List.of(new Result.Replied(ReplyValue.integer(number))));
+  }
+
   private static void isMissedOnlyWith(Operation write, Operation read, SafetyRules broken) {
     assertThat(sees(write, read, Bug.NONE)).as("without a bug").isTrue();
     assertThat(sees(write, read, Bug.of("ignores an offer", broken))).as("with its bug").isFalse();
@@ -179,11 +255,21 @@ class FollowerAnswersTest {
     /** Writes through the follower. The leader hears nothing after it has appended the write. */
     void writeUnacknowledged(Operation write) {
       long before = leading().log().lastIndex();
+      result(appendUnacknowledged(write));
+      assertThat(leading().commit()).as("the leader's commit index").isEqualTo(before);
+    }
+
+    CompletableFuture<Outcome> appendUnacknowledged(Operation write) {
+      long before = leading().log().lastIndex();
       var answer = ask(follower, write);
       await(() -> leading().log().lastIndex() > before);
       world.network().deafen(leader);
-      result(answer);
-      assertThat(leading().commit()).as("the leader's commit index").isEqualTo(before);
+      return answer;
+    }
+
+    /** After this, a script takes only one entry. */
+    void beginCoordinator() {
+      result(ask(leader, script("return 0")));
     }
 
     private RaftCore leading() {

@@ -369,7 +369,7 @@ public final class TransactionClients {
     return DataCommands.step(Stream.of(line.split(" ")).map(Bytes::utf8).toList(), 0, 1, 1);
   }
 
-  private static Operation script(String text, List<Key> keys, String argument) {
+  static Operation script(String text, List<Key> keys, String argument) {
     List<Bytes> words = new ArrayList<>();
     Stream.of("EVAL", text, "" + keys.size()).map(Bytes::utf8).forEach(words::add);
     keys.forEach(key -> words.add(key.bytes()));

@@ -3,15 +3,21 @@ package dev.memdi.raft.request;
 import dev.memdi.api.Burst;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
+import dev.memdi.api.Operation;
 import dev.memdi.api.codec.BurstContent;
 import dev.memdi.api.codec.BurstDecoder;
+import dev.memdi.api.codec.LoggedCommand;
 import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.core.log.Member;
+import dev.memdi.store.transaction.TransactionCodec;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the follower that can answer a burst, since its own node has forwarded it. */
+/**
+ * Finds the follower that can answer a burst, since its own node has forwarded it, or the requests
+ * that it commits.
+ */
 public final class AskedFollowers {
   private final Map<Long, String> names = new HashMap<>(); // of nodes, by their incarnations
   private final Map<Long, Long> latest = new HashMap<>(); // the first write of their newest bursts
@@ -28,9 +34,10 @@ public final class AskedFollowers {
 
   /** Returns null if the leader must answer. */
   public @Nullable NodeId of(Burst burst, RaftCore leader) {
-    long edge = BurstContent.edgeOfPlain(burst);
+    long plain = BurstContent.edgeOfPlain(burst);
+    long edge = plain == 0 ? edgeOfCommit(burst) : plain;
     String name = names.get(edge);
-    if (name != null && !name.equals(leader.self().name()) && isNew(edge, burst)) {
+    if (name != null && !name.equals(leader.self().name()) && (plain == 0 || isNew(edge, burst))) {
       for (Member member : leader.configuration().members()) {
         if (member.voter() && member.id().name().equals(name)) {
           return member.id();
@@ -38,6 +45,14 @@ public final class AskedFollowers {
       }
     }
     return null;
+  }
+
+  private static long edgeOfCommit(Burst burst) {
+    return BurstContent.of(burst) == BurstContent.COORDINATION
+            && new BurstDecoder(burst).next() instanceof LoggedCommand.Client client
+            && client.write() instanceof Operation.Coordination(var message)
+        ? TransactionCodec.edgeOf(message)
+        : 0;
   }
 
   /** The leader answers a repeated burst, since the follower's store may have stalled. */

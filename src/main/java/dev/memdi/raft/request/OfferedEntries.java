@@ -8,6 +8,8 @@ import dev.memdi.command.registry.DataCommands;
 import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.core.SafetyRules;
 import dev.memdi.raft.core.log.Entry;
+import dev.memdi.store.transaction.CommitMessage;
+import dev.memdi.store.transaction.TransactionCodec;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -128,11 +130,17 @@ public final class OfferedEntries {
       return found;
     }
 
+    private List<Key> changedBy(Operation.Write write) {
+      return write instanceof Operation.Coordination(var message)
+              && TransactionCodec.edgeOf(message) != 0
+              && TransactionCodec.readMessage(message) instanceof CommitMessage.Commit commit
+          ? List.copyOf(commit.checks().keySet())
+          : rules.changedBy(write);
+    }
+
     private void add(LoggedCommand command, BitSet to) {
       List<Key> keys =
-          command instanceof LoggedCommand.Client client
-              ? rules.changedBy(client.write())
-              : List.of();
+          command instanceof LoggedCommand.Client client ? changedBy(client.write()) : List.of();
       if (keys.isEmpty()) { // such as an expiry, or a part of a transaction
         to.set(0, FILTER_BITS);
       }

@@ -28,14 +28,27 @@ public sealed interface CommitMessage {
    * @param checks keys of the home that are not locked, with the revisions that they must have
    * @param effects the encoded {@link ShardEffects} for the home and for each locked shard
    * @param amended the final form of the previous decision's provisional answers
+   * @param edge the incarnation of a node whose follower may answer that node's requests, or 0.
+   *     Only a batch without locks has one, so its checks name all keys that it changes.
    */
   record Commit(
       BatchId id,
       Map<Key, Long> checks,
       SortedMap<Integer, Bytes> effects,
       List<BatchAnswer> answers,
-      List<BatchAnswer> amended)
+      List<BatchAnswer> amended,
+      long edge)
       implements CommitMessage {
+
+    /** A commit whose requests only the coordinator answers. */
+    public Commit(
+        BatchId id,
+        Map<Key, Long> checks,
+        SortedMap<Integer, Bytes> effects,
+        List<BatchAnswer> answers,
+        List<BatchAnswer> amended) {
+      this(id, checks, effects, answers, amended, 0);
+    }
 
     /** The decision if the batch is committed at that index. */
     public CommitDecision decisionAt(long index) {

@@ -30,6 +30,7 @@ public final class TransactionCodec {
   private static final int LOCK = 2;
   private static final int COMMIT = 3;
   private static final int RELEASE = 4;
+  private static final int COMMIT_WITH_EDGE = 5;
 
   private static final int BEGUN = 1;
   private static final int LOCKED = 2;
@@ -52,8 +53,11 @@ public final class TransactionCodec {
         putLock(id, keys, whole, out);
       }
       case CommitMessage.Commit commit -> {
-        out.putByte(COMMIT);
+        out.putByte(commit.edge() == 0 ? COMMIT : COMMIT_WITH_EDGE);
         commit.id().write(out);
+        if (commit.edge() != 0) {
+          out.putLong(commit.edge());
+        }
         putAll(
             commit.checks().entrySet(),
             out,
@@ -80,9 +84,12 @@ public final class TransactionCodec {
     return switch (tag) {
       case BEGIN -> new CommitMessage.Begin(takeShard(in), in.takeVarint());
       case LOCK -> new CommitMessage.Lock(BatchId.read(in), takeKeys(in), in.takeBoolean());
-      case COMMIT ->
-          new CommitMessage.Commit(
-              BatchId.read(in), takeChecks(in), takeEffects(in), takeAnswers(in), takeAnswers(in));
+      case COMMIT, COMMIT_WITH_EDGE -> {
+        BatchId id = BatchId.read(in);
+        long edge = tag == COMMIT ? 0 : in.takeLong();
+        yield new CommitMessage.Commit(
+            id, takeChecks(in), takeEffects(in), takeAnswers(in), takeAnswers(in), edge);
+      }
       case RELEASE -> new CommitMessage.Release(BatchId.read(in), takeOptional(in, in::takeBytes));
       default -> throw new MalformedBytesException("unknown tag of a coordinator's message " + tag);
     };
@@ -90,6 +97,16 @@ public final class TransactionCodec {
 
   public static boolean isRelease(Bytes message) {
     return message.at(0) == RELEASE;
+  }
+
+  /** The {@link CommitMessage.Commit#edge} of a commit; 0 for other messages. */
+  public static long edgeOf(Bytes message) {
+    ByteReader in = new ByteReader(message);
+    if (in.takeByte() != COMMIT_WITH_EDGE) {
+      return 0;
+    }
+    var _ = BatchId.read(in);
+    return in.takeLong();
   }
 
   static int homeOf(Bytes message) {

@@ -70,6 +70,9 @@ class TransactionCodecTest {
         message(
             new CommitMessage.Commit(ID, Map.of(A, 4L), EFFECTS, List.of(ANSWER), List.of()),
             "0300ac0207010161040102016501fffffffffffffffb120201030401020100"),
+        message(
+            new CommitMessage.Commit(ID, Map.of(A, 4L), EFFECTS, List.of(), List.of(), -5),
+            "0500ac0207fffffffffffffffb01016104010201650000"),
         message(new CommitMessage.Release(ID, Optional.of(Bytes.utf8("e"))), "0400ac0207010165"),
         message(new CommitMessage.Release(ID, Optional.empty()), "0400ac020700"),
         reply(
