@@ -16,15 +16,26 @@ public final class Grants {
       new Grants(List.of(new Grant(EnumSet.allOf(Verb.class), Optional.empty(), Bytes.EMPTY)));
 
   private final List<Grant> all;
+  private final CommandRights commands;
   private final boolean unlimited;
 
   public Grants(List<Grant> all) {
+    this(all, CommandRights.UNSTATED);
+  }
+
+  public Grants(List<Grant> all, CommandRights commands) {
+    this.commands = commands;
     this.all = List.copyOf(all);
-    this.unlimited = Stream.of(Verb.values()).allMatch(verb -> channels(verb).isAll());
+    this.unlimited =
+        commands.allowAll() && Stream.of(Verb.values()).allMatch(verb -> channels(verb).isAll());
   }
 
   public List<Grant> list() {
     return all;
+  }
+
+  public CommandRights commands() {
+    return commands;
   }
 
   /** Whether nothing is forbidden. */

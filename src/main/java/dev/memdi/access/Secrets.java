@@ -86,7 +86,7 @@ public final class Secrets {
     return new StoredSecret.Password(rounds, salt, hash).text();
   }
 
-  static Bytes sha256(Bytes secret) {
+  public static Bytes sha256(Bytes secret) {
     try {
       return Bytes.wrap(MessageDigest.getInstance("SHA-256").digest(secret.array()));
     } catch (GeneralSecurityException e) {

@@ -39,6 +39,11 @@ public enum EvictionPolicy {
     return this != NOEVICTION;
   }
 
+  /** A quota below 1 KiB probably lacks its unit. It refuses writes, and empties no cache. */
+  public static boolean appliesTo(long quotaBytes) {
+    return quotaBytes == 0 || quotaBytes >= 1024;
+  }
+
   /** Whether it evicts only keys with a TTL. */
   public boolean isVolatile() {
     return name().startsWith("VOLATILE");

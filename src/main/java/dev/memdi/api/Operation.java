@@ -244,6 +244,9 @@ public sealed interface Operation {
     /** The keys of the checks, followed by those of the steps. */
     @Override
     public List<Key> keys() {
+      if (checks.isEmpty() && steps.size() == 1) {
+        return steps.getFirst().keys();
+      }
       List<Key> keys = new ArrayList<>(checks.size() + steps.size());
       for (Check check : checks) {
         keys.add(check.key());

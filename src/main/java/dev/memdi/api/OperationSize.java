@@ -57,12 +57,19 @@ public final class OperationSize {
           BASE
               + ofNames(script.words())
               + sum(script.keys(), key -> BASE + key.bytes().length())
-              + ofNames(script.allowed().read())
-              + ofNames(script.allowed().write())
-              + ofNames(script.allowed().publish());
+              + of(script.allowed());
       case Step.AsOf asOf -> of(asOf.step());
       default -> BASE + sum(step.keys(), k -> BASE + k.bytes().length());
     };
+  }
+
+  private static int of(Step.Script.Allowed allowed) {
+    return allowed.isAll()
+        ? 0
+        : ofNames(allowed.read())
+            + ofNames(allowed.write())
+            + ofNames(allowed.publish())
+            + allowed.commands().length();
   }
 
   private static int of(ElementQuery query) {

@@ -3,6 +3,7 @@ package dev.memdi.api;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /** One of the steps that {@link Operation.Steps} executes in order. */
@@ -52,6 +53,7 @@ public sealed interface Step {
    * @param allowed the rights of its caller; the node overwrites those that a client has sent
    * @param reportsReads whether to return {@link Result.Many} of two replies: that of the script,
    *     and an array of the stored keys that it has read, or a null if they are too many
+   * @param lacksReplicas whether its writes fail, because of {@code min-replicas-to-write}
    */
   record Script(
       List<Bytes> words,
@@ -60,17 +62,27 @@ public sealed interface Step {
       long epochMillis,
       long seed,
       Allowed allowed,
-      boolean reportsReads)
+      boolean reportsReads,
+      boolean lacksReplicas)
       implements Step {
-    /** The prefixes of the keys and channels that a script may use, in each database alike. */
-    public record Allowed(List<Bytes> read, List<Bytes> write, List<Bytes> publish) {
+    /**
+     * The prefixes of the keys and channels that a script may use, in each database alike.
+     *
+     * @param commands the rights to single commands, as the node encodes them; mostly empty
+     */
+    public record Allowed(
+        List<Bytes> read, List<Bytes> write, List<Bytes> publish, String commands) {
       public static final Allowed ALL =
-          new Allowed(List.of(Bytes.EMPTY), List.of(Bytes.EMPTY), List.of(Bytes.EMPTY));
+          new Allowed(List.of(Bytes.EMPTY), List.of(Bytes.EMPTY), List.of(Bytes.EMPTY), "");
 
       public Allowed {
         read = List.copyOf(read);
         write = List.copyOf(write);
         publish = List.copyOf(publish);
+      }
+
+      public boolean isAll() {
+        return Objects.equals(this, ALL); // mostly the same object
       }
     }
 
@@ -81,15 +93,20 @@ public sealed interface Step {
 
     /** A script with all rights. */
     public Script(List<Bytes> words, List<Key> keys, int database, long epochMillis, long seed) {
-      this(words, keys, database, epochMillis, seed, Allowed.ALL, false);
+      this(words, keys, database, epochMillis, seed, Allowed.ALL, false, false);
     }
 
     public Script with(Allowed other) {
-      return new Script(words, keys, database, epochMillis, seed, other, reportsReads);
+      return new Script(
+          words, keys, database, epochMillis, seed, other, reportsReads, lacksReplicas);
     }
 
     public Script reportingReads() {
-      return new Script(words, keys, database, epochMillis, seed, allowed, true);
+      return new Script(words, keys, database, epochMillis, seed, allowed, true, lacksReplicas);
+    }
+
+    public Script lackingReplicas() {
+      return new Script(words, keys, database, epochMillis, seed, allowed, reportsReads, true);
     }
   }
 

@@ -47,6 +47,10 @@ public final class CommandException extends RuntimeException {
     return new CommandException("ERR no such key");
   }
 
+  public static CommandException noReplicas() {
+    return new CommandException("NOREPLICAS Not enough good replicas to write.");
+  }
+
   public static CommandException inClusterMode(String what) {
     return new CommandException("ERR " + what + " is not allowed in cluster mode");
   }

@@ -4,6 +4,7 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
+import dev.memdi.api.Refusal;
 import dev.memdi.api.Step;
 import java.util.List;
 import java.util.Optional;
@@ -20,6 +21,11 @@ public interface ScriptKeys {
   /** Runs a step that needs no room in memory. */
   default Outcome runEvenIfFull(Step step) {
     return run(step);
+  }
+
+  /** Why there is no room for more data. Empty once the script has written, as in Redis. */
+  default Optional<Refusal.Busy> lackOfRoom() {
+    return Optional.empty();
   }
 
   /** The first keys with a prefix, in order, as {@link Operation.Names} finds them. */
@@ -41,4 +47,9 @@ public interface ScriptKeys {
 
   /** Has an action run off the event loops if this run is committed. */
   void afterCommit(Runnable action);
+
+  /** Like {@link #afterCommit}, for an action that only counts. The answer need not wait for it. */
+  default void countAfterCommit(Runnable count) {
+    count.run();
+  }
 }

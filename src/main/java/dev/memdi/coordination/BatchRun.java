@@ -221,6 +221,10 @@ final class BatchRun implements MergedTable.Shards {
     return answers;
   }
 
+  List<Runnable> counts() {
+    return executor.counts();
+  }
+
   List<Runnable> afterCommit() {
     return executor.afterCommit();
   }

@@ -330,6 +330,7 @@ final class TransactionCoordinator {
         return;
       }
       List<Runnable> afterCommit = run.afterCommit();
+      List<Runnable> counts = run.counts();
       messenger.send(
           context.home(),
           encoded,
@@ -340,6 +341,7 @@ final class TransactionCoordinator {
                       !afterCommit.isEmpty(),
                       () -> {
                         afterCommit.forEach(Runnable::run);
+                        counts.forEach(Runnable::run);
                         committed(commit, index);
                       });
               case CommitReply.Rejected(List<BatchAnswer> settled) -> {

@@ -1,6 +1,5 @@
 package dev.memdi.script;
 
-import dev.memdi.access.Prefixes;
 import dev.memdi.api.Assurance;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.HashSlot;
@@ -164,15 +163,8 @@ public final class KeyspaceScripts implements Scripts {
   }
 
   private static ScriptRequest request(Step.Script step) {
-    Step.Script.Allowed allowed = step.allowed();
-    ScriptRights rights =
-        allowed.equals(Step.Script.Allowed.ALL)
-            ? ScriptRights.ALL
-            : new ScriptRights(
-                new Prefixes(allowed.read()),
-                new Prefixes(allowed.write()),
-                new Prefixes(allowed.publish()));
-    return ScriptRequest.of(step.words(), step.database(), step.epochMillis(), step.seed(), rights);
+    return ScriptRequest.of(
+        step.words(), step.database(), step.epochMillis(), step.seed(), ScriptRights.of(step));
   }
 
   private static Outcome done(ReplyValue reply) {

@@ -153,6 +153,9 @@ public final class LuaScripts {
       } catch (LuaError e) {
         reply = new ScriptReplies(lua, run.isResp3, replyBytes).failure(e.value(), name);
       }
+      ScriptTally tally = run.tally; // the batch must not keep the whole run
+      tally.replied(reply);
+      keys.countAfterCommit(() -> tally.report(host));
       return new Outcome.Done(new Result.Replied(reply), new Assurance.Linearizable());
     } catch (CommandException e) {
       return new Outcome.Refused(e.refusal());

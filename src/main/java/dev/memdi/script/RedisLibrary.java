@@ -1,6 +1,7 @@
 package dev.memdi.script;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.Refusal;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.Doubles;
@@ -92,8 +93,14 @@ final class RedisLibrary {
     try {
       return run.values().of(ScriptCommands.run(run, words(lua, args)));
     } catch (CommandException e) {
+      // The quota is Redis' maxmemory, and scripts compare the text.
+      String line =
+          e.refusal().equals(Refusal.Busy.QUOTA)
+              ? CommandException.line(Refusal.Busy.FULL)
+              : e.line();
+      run.tally.error(line);
       LuaTable error =
-          (LuaTable) Objects.requireNonNull(run.values().of(new ReplyValue.Failure(e.line())));
+          (LuaTable) Objects.requireNonNull(run.values().of(new ReplyValue.Failure(line)));
       error.set("ignore_error_stats_update", true);
       if (raises) {
         throw new LuaError(error);

@@ -80,13 +80,21 @@ final class ScriptCommands {
     if (row == null) {
       return onKeys(run, name, words);
     }
+    ScriptTally.Calls calls = run.tally.tried(name);
     checkArity(row.arity(), words);
+    checkCommand(run, name);
     checkRights(
         allows(run.request.rights(), row.need(), words),
         row.need() == Need.CHANNEL ? "channel" : "key");
     checkWrite(run, row.need() == Need.CHANNEL || row.need() == Need.FLUSHING, words);
+    if (row.need() == Need.FLUSHING) {
+      run.requireReplicas();
+    }
     var context = new CommandContext.InShard(run.database, run.request.epochMillis(), 0);
-    return row.action().run(run, new Words(name, words, context));
+    calls.started++;
+    ReplyValue reply = row.action().run(run, new Words(name, words, context));
+    calls.done++;
+    return reply;
   }
 
   /** For {@code acl_check_cmd}. Words that name no key need no right. */
@@ -95,9 +103,14 @@ final class ScriptCommands {
     String name = name(words);
     Row row = ROWS.get(name);
     if (row != null || FORBIDDEN.contains(name)) {
-      return row != null && allows(run.request.rights(), row.need(), words);
+      return row != null
+          && run.request.rights().commands().allow(name)
+          && allows(run.request.rights(), row.need(), words);
     }
     DataCommand command = find(words, "ERR Invalid command passed to redis.acl_check_cmd()");
+    if (!run.request.rights().commands().allow(command.name())) {
+      return false;
+    }
     List<Integer> positions =
         command.keys().find(words).stream().map(use -> use.position()).toList();
     return positions.isEmpty()
@@ -109,15 +122,26 @@ final class ScriptCommands {
       throw new CommandException("ERR This Redis command is not allowed from script");
     }
     DataCommand command = find(words, "ERR Unknown Redis command called from script");
+    ScriptTally.Calls calls = run.tally.tried(command.name());
     checkArity(command.arity(), words);
+    checkCommand(run, command.name());
     Step.Call step =
         command.step(words, run.database, run.request.epochMillis(), run.random.nextLong());
     checkRights(run.request.rights().allow(step.call()), "key");
     checkWrite(run, step.writes(), words);
+    if (step.writes()) {
+      run.requireReplicas();
+    }
+    if (command.has(DataCommand.Trait.DENYOOM)) {
+      run.requireRoom();
+    }
+    calls.started++;
     if (name.startsWith("xread")) {
       checkNoBlock(words);
     }
-    return run.step(step).replied(0);
+    ReplyValue reply = run.step(step).replied(0);
+    calls.done++;
+    return reply;
   }
 
   private static String name(List<Bytes> words) {
@@ -147,6 +171,15 @@ final class ScriptCommands {
   private static void checkArity(int arity, List<Bytes> words) {
     if (arity >= 0 ? words.size() != arity : words.size() < -arity) {
       throw new CommandException("ERR Wrong number of args calling Redis command from script");
+    }
+  }
+
+  private static void checkCommand(ScriptRun run, String name) {
+    if (!run.request.rights().commands().allow(name)) {
+      throw new CommandException(
+          "ERR ACL failure in script: this user has no permissions to run the '"
+              + name
+              + "' command");
     }
   }
 

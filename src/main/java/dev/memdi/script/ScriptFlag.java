@@ -4,7 +4,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The flags that a script or function may declare. Only {@link #NO_WRITES} has an effect here. */
+/** The flags that a script or function may declare. Only the first two have an effect here. */
 public enum ScriptFlag {
   NO_WRITES,
   ALLOW_OOM,

@@ -15,4 +15,10 @@ public interface ScriptHost {
 
   /** Sends a message, after the script's writes are committed. */
   void publish(boolean sharded, Bytes channel, Bytes message);
+
+  /** Counts a command of a committed script. Rejected calls are not among {@code calls}. */
+  default void countCalls(String command, int calls, int rejected, int failed) {}
+
+  /** Counts errors that a committed script has caught. */
+  default void countErrors(String code, int times) {}
 }

@@ -12,6 +12,7 @@ import dev.memdi.lua.LuaState;
 import dev.memdi.lua.LuaTable;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Supplier;
@@ -34,10 +35,12 @@ final class ScriptRun {
   final ScriptKeys keys;
   final LuaScripts scripts;
   final SplittableRandom random;
+  final ScriptTally tally = new ScriptTally();
   int database;
   boolean isResp3;
   boolean isReadOnly;
 
+  private boolean allowsOom;
   private int lines;
 
   ScriptRun(LuaState lua, ScriptRequest request, ScriptKeys keys, LuaScripts scripts) {
@@ -57,8 +60,26 @@ final class ScriptRun {
           "ERR Can not execute a script with write flag using *_ro command.");
     }
     isReadOnly = request.isReadOnly() || noWrites;
+    allowsOom = flags.contains(ScriptFlag.ALLOW_OOM);
+    if (declaresFlags && !noWrites) {
+      requireReplicas();
+      requireRoom();
+    }
     lua.seedRandom(random.nextInt());
     lua.setHost(this);
+  }
+
+  void requireReplicas() {
+    if (request.rights().lacksReplicas()) {
+      throw CommandException.noReplicas();
+    }
+  }
+
+  void requireRoom() {
+    Optional<Refusal.Busy> lack = keys.lackOfRoom();
+    if (lack.isPresent() && !allowsOom) {
+      throw new CommandException(lack.get());
+    }
   }
 
   CommandValues values() {
@@ -99,7 +120,7 @@ final class ScriptRun {
       return !line.equals(CommandException.TOO_MUCH_WORK)
           && !line.contains(CommandException.INTERNAL);
     }
-    return refusal.isOfTheData();
+    return refusal.isOfTheData() || (refusal instanceof Refusal.Busy busy && busy.isLackOfRoom());
   }
 
   /** Charges for a command, and for the work that it counts. */

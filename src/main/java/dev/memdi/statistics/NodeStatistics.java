@@ -66,6 +66,14 @@ public final class NodeStatistics implements Extension {
   private final LongAdder misses = new LongAdder();
   private final long startedAt = System.nanoTime();
   private volatile KeyCounts keys = new KeyCounts() {};
+  private volatile ScriptCounts scripts = new ScriptCounts() {};
+
+  /** Takes the commands and the caught errors of the scripts that this node runs. */
+  public interface ScriptCounts {
+    default void countCalls(String command, int calls, int rejected, int failed) {}
+
+    default void countErrors(String code, int times) {}
+  }
 
   /** The figures of the node's replicas. */
   public interface KeyCounts {
@@ -97,6 +105,14 @@ public final class NodeStatistics implements Extension {
 
   public KeyCounts keys() {
     return keys;
+  }
+
+  public void countScriptsIn(ScriptCounts counts) {
+    scripts = counts;
+  }
+
+  public ScriptCounts scripts() {
+    return scripts;
   }
 
   public Duration uptime() {

@@ -45,6 +45,7 @@ public final class BatchExecutor {
   private final History history = new History(Long.MAX_VALUE, 0, StoreRules.SOUND);
   private final WriteExecutor executor;
   private final List<Runnable> afterCommit = new ArrayList<>();
+  private final List<Runnable> counts = new ArrayList<>();
   private long requests;
   private long luaSteps; // of the current request
   private OptionalLong stepsOnLoop = OptionalLong.empty(); // that are left
@@ -76,6 +77,7 @@ public final class BatchExecutor {
   /** Changed keys get {@link PendingRevisions}. A request that throws has changed nothing. */
   public Outcome execute(Operation.Steps steps, WriteBounds bounds) {
     int actions = afterCommit.size();
+    int counted = counts.size();
     luaSteps = 0;
     Outcome outcome;
     try {
@@ -89,6 +91,7 @@ public final class BatchExecutor {
     }
     if (outcome instanceof Outcome.Refused) {
       afterCommit.subList(actions, afterCommit.size()).clear();
+      counts.subList(counted, counts.size()).clear();
     }
     return outcome;
   }
@@ -111,6 +114,11 @@ public final class BatchExecutor {
   /** What scripts want done once the batch is committed. */
   public List<Runnable> afterCommit() {
     return afterCommit;
+  }
+
+  /** What scripts want counted then. */
+  public List<Runnable> counts() {
+    return counts;
   }
 
   private Outcome script(Step.Script script) {
@@ -171,6 +179,15 @@ public final class BatchExecutor {
     }
 
     @Override
+    public Optional<Refusal.Busy> lackOfRoom() {
+      WriteBounds bounds = executor.transaction().bounds();
+      return bounds.room() == WriteBounds.Room.FREE
+              || executor.transaction().size() != changesBefore
+          ? Optional.empty()
+          : Optional.of(bounds.lackOfRoom());
+    }
+
+    @Override
     public Outcome runEvenIfFull(Step step) {
       return checked(executor.steps().stepOfScript(step, false));
     }
@@ -199,6 +216,11 @@ public final class BatchExecutor {
     @Override
     public void afterCommit(Runnable action) {
       afterCommit.add(action);
+    }
+
+    @Override
+    public void countAfterCommit(Runnable count) {
+      counts.add(count);
     }
 
     private <T> T checked(T result) {

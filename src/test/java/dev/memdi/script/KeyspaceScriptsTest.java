@@ -144,7 +144,7 @@ class KeyspaceScriptsTest implements ScriptKeys {
 
   @Test
   void readerLoadsOnlyIntoTheBoundedCache() {
-    allowed = new Step.Script.Allowed(List.of(Bytes.EMPTY), List.of(), List.of());
+    allowed = new Step.Script.Allowed(List.of(Bytes.EMPTY), List.of(), List.of(), "");
     String sha = send("SCRIPT", "LOAD", "return 'x'");
     assertThat(steps).noneMatch(step -> step.keys().contains(ScriptCommand.LOADED));
     assertThat(send("EVALSHA_RO", sha, "1", "a")).isEqualTo("x");

@@ -47,11 +47,18 @@ class LuaScriptsTest {
             shard.eval(
                 "redis.call('sadd', 's', 1) pcall(redis.pcall, 'srandmember', 's', -900000)"))
         .startsWith("refused ERR");
-    shard.check = _ -> Optional.of(Refusal.Busy.FULL);
-    assertThat(shard.eval("pcall(redis.pcall, 'set', 'k', 1)")).startsWith("refused OOM");
+    shard.check = _ -> Optional.of(Refusal.Busy.RATE);
+    assertThat(shard.eval("pcall(redis.pcall, 'set', 'k', 1)")).startsWith("refused BUSY");
     shard.check = _ -> Optional.of(Refusal.Invalid.ofCommand(CommandException.TOO_MUCH_WORK));
     assertThat(shard.eval("pcall(redis.pcall, 'get', 'k')"))
         .startsWith("refused ERR this command needs too much");
+  }
+
+  @Test
+  void scriptCatchesAFullQuotaWithTheTextOfRedis() {
+    shard.check = _ -> Optional.of(Refusal.Busy.QUOTA);
+    assertThat(shard.eval("return redis.pcall('set', 'k', 1)"))
+        .isEqualTo("-OOM command not allowed when used memory > 'maxmemory'.");
   }
 
   @Test

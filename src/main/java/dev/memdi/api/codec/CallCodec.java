@@ -77,10 +77,16 @@ final class CallCodec {
     out.putVarint(script.database());
     out.putSigned(script.epochMillis());
     out.putLong(script.seed());
-    putWords(script.allowed().read(), out);
-    putWords(script.allowed().write(), out);
-    putWords(script.allowed().publish(), out);
+    Step.Script.Allowed allowed = script.allowed();
+    out.putBoolean(allowed.isAll());
+    if (!allowed.isAll()) {
+      putWords(allowed.read(), out);
+      putWords(allowed.write(), out);
+      putWords(allowed.publish(), out);
+      out.putText(allowed.commands());
+    }
     out.putVarint(script.reportsReads() ? 1 : 0);
+    out.putVarint(script.lacksReplicas() ? 1 : 0);
   }
 
   static Step.Script readScript(ByteReader in) {
@@ -90,8 +96,11 @@ final class CallCodec {
         (int) in.takeUpTo(Database.COUNT - 1, "a database"),
         in.takeSigned(),
         in.takeLong(),
-        new Step.Script.Allowed(takeWords(in), takeWords(in), takeWords(in)),
-        in.takeUpTo(1, "whether a script reports its reads") == 1);
+        in.takeBoolean()
+            ? Step.Script.Allowed.ALL
+            : new Step.Script.Allowed(takeWords(in), takeWords(in), takeWords(in), in.takeText()),
+        in.takeUpTo(1, "whether a script reports its reads") == 1,
+        in.takeUpTo(1, "whether a script lacks replicas") == 1);
   }
 
   /** Throws if the reply is too deep, so that no log gets an entry that can't be read. */

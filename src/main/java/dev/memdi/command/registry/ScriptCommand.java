@@ -63,9 +63,16 @@ public enum ScriptCommand {
   private static final KeySpec DECLARED_READ = KeySpec.counted(2, KeySpec.Access.READ);
   private static final Map<String, ScriptCommand> NAMED = new LinkedHashMap<>();
 
+  /** The commands without a parent, in lower and in upper case. */
+  private static final Map<Bytes, ScriptCommand> AS_WRITTEN = new LinkedHashMap<>();
+
   static {
     for (ScriptCommand command : values()) {
       NAMED.put(command.word, command);
+      if (command.word.indexOf('|') < 0) {
+        AS_WRITTEN.put(Bytes.utf8(command.word), command);
+        AS_WRITTEN.put(Bytes.utf8(command.name()), command);
+      }
     }
   }
 
@@ -102,6 +109,11 @@ public enum ScriptCommand {
   }
 
   public static Optional<ScriptCommand> of(List<Bytes> words) {
+    ScriptCommand usual = words.isEmpty() ? null : AS_WRITTEN.get(words.getFirst());
+    return usual == null ? inAnyCase(words) : Optional.of(usual);
+  }
+
+  private static Optional<ScriptCommand> inAnyCase(List<Bytes> words) {
     String name = lower(words, 0);
     boolean isParent = name.equals("script") || name.equals("function");
     return Optional.ofNullable(NAMED.get(isParent ? name + "|" + lower(words, 1) : name))

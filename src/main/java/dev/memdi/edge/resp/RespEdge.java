@@ -14,8 +14,10 @@ import dev.memdi.edge.resp.client.GuardedNode;
 import dev.memdi.edge.resp.client.SessionNumbers;
 import dev.memdi.edge.resp.client.Tracking;
 import dev.memdi.edge.resp.client.UnguardedNode;
+import dev.memdi.edge.resp.cluster.MinReplicas;
 import dev.memdi.edge.resp.cluster.Redirection;
 import dev.memdi.edge.resp.cluster.Topology;
+import dev.memdi.edge.resp.dispatch.AclUsers;
 import dev.memdi.edge.resp.dispatch.CommandStatistics;
 import dev.memdi.edge.resp.dispatch.Cursors;
 import dev.memdi.edge.resp.dispatch.DenialLog;
@@ -129,19 +131,23 @@ public final class RespEdge {
     Settings settings = live.get();
     NodeSettings.Resp resp = settings.node().resp();
     Subscriptions subscriptions = new Subscriptions();
+    Topology topology = new Topology(administration, self, leaders);
+    Clients clients = new Clients(resp.maxClients());
     RespBackend backend =
         new RespBackend(
             self,
             version,
             live,
             access,
+            new AclUsers(),
             new DenialLog(access.audit()),
-            new Topology(administration, self, leaders),
+            topology,
+            new MinReplicas(topology::followers),
             new Redirection(resp.redirect(), self, leaders),
             clock,
             StandardCommands.table(),
-            new Clients(resp.maxClients()),
-            new CommandStatistics(NodeStatistics.of(system)),
+            clients,
+            new CommandStatistics(NodeStatistics.of(system), clients.errors()),
             new SlowCommands(),
             new Monitors(),
             subscriptions,
@@ -151,12 +157,7 @@ public final class RespEdge {
             new Cursors(CURSOR_BYTES, self.incarnation()),
             new SessionNumbers(new SecureRandom(), clock.nanos()),
             new ConcurrentHashMap<>());
-    FunctionCounter.builder("memdi.resp.requests", backend.clients(), Clients::requests)
-        .description("Requests of clients of the Redis protocol, and of Java clients")
-        .register(meters);
-    channels.listen(subscriptions::audience);
-    EventClasses.parse(resp.notifyKeyspaceEvents())
-        .ifPresent(classes -> backend.events().configure(classes, () -> {}));
+    connect(backend, system, channels, meters);
     UnguardedNode node =
         new UnguardedNode(
             routers, administration, channels, access, () -> backend.settings().limits());
@@ -175,6 +176,23 @@ public final class RespEdge {
           edge.stopInOrder(listening, system);
           return (InetSocketAddress) listening.localAddress();
         });
+  }
+
+  private static void connect(
+      RespBackend backend, ActorSystem<?> system, Channels channels, MeterRegistry meters) {
+    FunctionCounter.builder("memdi.resp.requests", backend.clients(), Clients::requests)
+        .description("Requests of clients of the Redis protocol, and of Java clients")
+        .register(meters);
+    backend.statistics().node().countScriptsIn(backend.statistics());
+    channels.listen(backend.subscriptions()::audience);
+    EventClasses.parse(backend.settings().node().resp().notifyKeyspaceEvents())
+        .ifPresent(classes -> backend.events().configure(classes, () -> {}));
+    Duration second = Duration.ofSeconds(1);
+    var _ =
+        system
+            .scheduler()
+            .scheduleWithFixedDelay(
+                second, second, backend.minReplicas()::refresh, system.executionContext());
   }
 
   private CompletionStage<Channel> bind() {

@@ -15,6 +15,7 @@ import dev.memdi.edge.resp.command.server.ConfigCommands;
 import dev.memdi.edge.resp.command.server.ConnectionCommands;
 import dev.memdi.edge.resp.command.server.LatencyCommands;
 import dev.memdi.edge.resp.command.server.PubSubCommands;
+import dev.memdi.edge.resp.command.server.SaveCommand;
 import dev.memdi.edge.resp.command.server.ServerCommands;
 import dev.memdi.edge.resp.command.server.SignInCommands;
 import dev.memdi.edge.resp.command.server.TrackingCommands;
@@ -43,6 +44,7 @@ public final class StandardCommands {
     add(TrackingCommands.rows(), "connection", Category.CONNECTION);
     add(ServerCommands.rows(), "server");
     add(ConfigCommands.rows(), "server");
+    add(SaveCommand.rows(), "server");
     add(LatencyCommands.rows(), "server");
     add(WaitCommands.rows(), "generic", Category.CONNECTION);
     add(CommandCommands.rows(), "server", Category.CONNECTION);

@@ -7,10 +7,12 @@ import dev.memdi.config.LiveSettings;
 import dev.memdi.pubsub.Channels;
 import dev.memdi.routing.guard.SizeCheck;
 import dev.memdi.script.ScriptHost;
+import dev.memdi.statistics.NodeStatistics;
 import java.util.Optional;
 
-/** Gives scripts the limits and the channels of this node. */
-record NodeScriptHost(LiveSettings live, Channels channels) implements ScriptHost {
+/** Gives scripts the limits, the channels and the statistics of this node. */
+record NodeScriptHost(LiveSettings live, Channels channels, NodeStatistics statistics)
+    implements ScriptHost {
   @Override
   public Optional<Refusal> refuse(Step step) {
     return SizeCheck.refuse(step, live.get().limits());
@@ -24,5 +26,15 @@ record NodeScriptHost(LiveSettings live, Channels channels) implements ScriptHos
   @Override
   public void publish(boolean sharded, Bytes channel, Bytes message) {
     var _ = channels.publish(sharded, channel, message);
+  }
+
+  @Override
+  public void countCalls(String command, int calls, int rejected, int failed) {
+    statistics.scripts().countCalls(command, calls, rejected, failed);
+  }
+
+  @Override
+  public void countErrors(String code, int times) {
+    statistics.scripts().countErrors(code, times);
   }
 }

@@ -25,6 +25,7 @@ import dev.memdi.raft.environment.RevisionClock;
 import dev.memdi.routing.ShardSession;
 import dev.memdi.script.KeyspaceScripts;
 import dev.memdi.script.LuaScripts;
+import dev.memdi.statistics.NodeStatistics;
 import dev.memdi.store.Store;
 import dev.memdi.store.StoreBounds;
 import dev.memdi.store.StoreListener;
@@ -79,7 +80,7 @@ public final class ShardSpawner {
         new LuaScripts(
             CoordinatorThreads.limits(context.getSystem().settings().config()),
             parts.settings().limits().sessionPendingBytes(),
-            new NodeScriptHost(parts.live(), channels));
+            new NodeScriptHost(parts.live(), channels, NodeStatistics.of(context.getSystem())));
     this.revisions = new RevisionClock(parts.clock());
     this.pace =
         new MovePace(

@@ -27,13 +27,26 @@ record KeyRights(
     Prefixes read,
     Prefixes write,
     PrefixMatcher readable,
-    PrefixMatcher writable) {
+    PrefixMatcher writable,
+    Step.Script.Allowed allowed) {
   static KeyRights of(User user, String keyspace) {
     Grants grants = user.grants();
     Prefixes read = grants.keys(Verb.READ, keyspace);
     Prefixes write = grants.keys(Verb.WRITE, keyspace);
+    var allowed =
+        new Step.Script.Allowed(
+            read.inOrder(),
+            write.inOrder(),
+            grants.channels(Verb.PUBLISH).inOrder(),
+            grants.commands().text());
     return new KeyRights(
-        user, keyspace, read, write, new PrefixMatcher(read), new PrefixMatcher(write));
+        user,
+        keyspace,
+        read,
+        write,
+        new PrefixMatcher(read),
+        new PrefixMatcher(write),
+        allowed.isAll() ? Step.Script.Allowed.ALL : allowed);
   }
 
   /** An action that the user may not do. The key may also be a prefix. */
@@ -149,19 +162,15 @@ record KeyRights(
   private Optional<Denial> running(Step.Script script) {
     Key all = new Key(Bytes.EMPTY);
     return switch (ScriptCommand.kindOf(script)) {
-      case MANAGES -> writing(all).or(() -> reading(all));
+      case MANAGES -> // as in Redis, a stated right to such a command is enough
+          user.grants().commands().areStated()
+              ? Optional.empty()
+              : writing(all).or(() -> reading(all));
       case RUNS_READ_ONLY -> listing(all).or(() -> firstOf(script.keys(), this::reading));
       case RUNS, OPEN ->
           (write.isEmpty() ? listing(all) : Optional.<Denial>empty())
               .or(() -> firstOf(script.keys(), key -> writing(key).flatMap(_ -> reading(key))));
     };
-  }
-
-  Step.Script.Allowed allowed() {
-    Prefixes publish = user.grants().channels(Verb.PUBLISH);
-    return areUnlimited() && publish.isAll()
-        ? Step.Script.Allowed.ALL
-        : new Step.Script.Allowed(read.inOrder(), write.inOrder(), publish.inOrder());
   }
 
   /** An edit that returns a value needs the right to read too. */

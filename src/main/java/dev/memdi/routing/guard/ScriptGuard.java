@@ -4,6 +4,7 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Request;
 import dev.memdi.api.Step;
 import java.util.List;
+import java.util.Objects;
 
 /** Puts the caller's rights into each script of a request, whatever rights it came with. */
 final class ScriptGuard {
@@ -35,7 +36,7 @@ final class ScriptGuard {
 
   private static boolean allHave(Operation.Steps steps, Step.Script.Allowed allowed) {
     for (Step step : steps.steps()) {
-      if (step instanceof Step.Script script && !script.allowed().equals(allowed)) {
+      if (step instanceof Step.Script script && !Objects.equals(script.allowed(), allowed)) {
         return false;
       }
     }

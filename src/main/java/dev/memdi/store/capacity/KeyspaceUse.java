@@ -66,11 +66,16 @@ public final class KeyspaceUse {
   }
 
   boolean allows(EvictionPolicy used) {
-    return confirmed.test(used, quota);
+    Quota limits = quota;
+    return !lacksUnit(limits) && confirmed.test(used, limits);
   }
 
   public EvictionPolicy policy() {
-    return policy.get();
+    return lacksUnit(quota) ? EvictionPolicy.NOEVICTION : policy.get();
+  }
+
+  private static boolean lacksUnit(Quota limits) {
+    return !EvictionPolicy.appliesTo(limits.bytes());
   }
 
   /** Whether the policy evicts, and a replica on this node seems to have a key for it. */

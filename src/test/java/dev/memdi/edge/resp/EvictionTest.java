@@ -296,12 +296,39 @@ class EvictionTest {
   }
 
   @Test
+  void tinyLimitFromATransactionEvictsNothing() {
+    configure("noeviction", 0);
+    send(client, 20, i -> "SET kept%d %s".formatted(i, VALUE));
+    assertThat(client.call("MULTI")).isEqualTo("+OK");
+    assertThat(client.call("CONFIG", "SET", "maxmemory", "100")).isEqualTo("+QUEUED");
+    assertThat(client.call("CONFIG", "SET", "maxmemory-policy", "allkeys-lru"))
+        .isEqualTo("+QUEUED");
+    assertThat(client.call("EXEC")).isEqualTo("[+OK, +OK]");
+
+    Await.value(
+        "a refusal", () -> client.call("APPEND", "kept1", "x"), it -> it.startsWith("-OOM"));
+    assertThat(keys()).isEqualTo(20);
+    configure("noeviction", 0);
+  }
+
+  @Test
+  void tinyLimitIsRefusedWithEviction() {
+    configure("allkeys-lru", 0);
+    assertThat(client.call("CONFIG", "SET", "maxmemory", "512")).contains("is a unit missing?");
+    configure("noeviction", 512);
+    assertThat(client.call("CONFIG", "SET", "maxmemory-policy", "allkeys-lru"))
+        .contains("is a unit missing?");
+    configure("noeviction", 0);
+  }
+
+  @Test
   void invalidValueChangesNothing() {
     configure("noeviction", 0);
     assertThat(client.call("CONFIG", "SET", "maxmemory", "1mb", "maxmemory-policy", "lru"))
         .startsWith(
             "-ERR CONFIG SET failed (possibly related to argument 'maxmemory-policy') - argument(s) must be one of the following: volatile-lru, volatile-lfu,");
-    assertThat(client.call("CONFIG", "SET", "maxmemory", "512")).contains("is a unit missing?");
+    assertThat(client.call("CONFIG", "SET", "maxmemory", "512", "maxmemory-policy", "allkeys-lru"))
+        .contains("is a unit missing?");
     assertThat(client.call("CONFIG", "SET", "maxmemory", "much"))
         .endsWith("argument must be a memory value");
     assertThat(client.call("CONFIG", "GET", "maxmemory")).isEqualTo("[maxmemory, " + LIMIT + "]");

@@ -53,6 +53,10 @@ class ScriptsOnDiskTest {
         RawRespClient client = nodes.raw(0)) {
       assertThat(client.call("MSET", "a", "1", "b", "1", "c", "1")).isEqualTo("+OK");
       assertThat(client.call("FUNCTION", "LOAD", RespScriptsTest.library("x"))).isEqualTo("lib");
+      String reader =
+          "#!lua name=reader\nredis.register_function{function_name = 'reads', flags = {'no-writes'},"
+              + " callback = function() return 'x' end}";
+      assertThat(client.call("FUNCTION", "LOAD", reader)).isEqualTo("reader");
       int added = 0;
       while (client.call("SET", "fill" + added, "v".repeat(50_000)).equals("+OK")) {
         added++;
@@ -63,8 +67,14 @@ class ScriptsOnDiskTest {
       for (String key : List.of("a", "b", "c")) {
         assertThat(client.call("EVAL", INCR, "1", key + "-new")).startsWith("-OOM");
         assertThat(client.call("EVALSHA", sha, "1", key)).isEqualTo(":1");
-        assertThat(client.call("FCALL", "f", "1", key)).isEqualTo("x");
+        assertThat(client.call("FCALL", "f", "1", key)).startsWith("-OOM"); // it may write
+        assertThat(client.call("FCALL", "reads", "1", key)).isEqualTo("x");
       }
+      String catches = "return redis.pcall('set', 'new', 'x').err";
+      assertThat(client.call("EVAL", catches, "0")).startsWith("OOM");
+      assertThat(client.call("EVAL", "#!lua\n" + catches, "0")).startsWith("-OOM");
+      assertThat(client.call("EVAL", "#!lua flags=allow-oom\n" + catches, "0")).startsWith("OOM");
+      assertThat(client.call("EXISTS", "new")).isEqualTo(":0");
       assertThat(client.call("FUNCTION", "LOAD", "REPLACE", RespScriptsTest.library("longer")))
           .startsWith("-OOM");
       assertThat(client.call("SCRIPT", "FLUSH")).isEqualTo("+OK");

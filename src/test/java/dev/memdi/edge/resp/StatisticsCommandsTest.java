@@ -142,6 +142,22 @@ class StatisticsCommandsTest {
   }
 
   @Test
+  void commandsAndErrorsOfScriptsCountOnce() {
+    // It leaves its shard, so it runs more than once.
+    String script =
+        """
+        for _, key in ipairs{'a', 'b', 'c'} do redis.call('incr', key) end
+        redis.pcall('incr') redis.pcall('lpop', 'a') redis.call('lpop', 'a')\
+        """;
+    assertThat(admin.call("EVAL", script, "1", "a")).startsWith("-WRONGTYPE");
+
+    assertThat(info("cmdstat_incr")).isEqualTo("calls=3,rejected_calls=1,failed_calls=0");
+    assertThat(info("cmdstat_lpop")).isEqualTo("calls=2,rejected_calls=0,failed_calls=2");
+    assertThat(info("errorstat_WRONGTYPE")).isEqualTo("count=2");
+    assertThat(info("total_error_replies")).isEqualTo("3");
+  }
+
+  @Test
   void slowLogIsBoundedAndHasNoSecrets() {
     run(
         admin,

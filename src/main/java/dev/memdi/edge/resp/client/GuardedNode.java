@@ -83,6 +83,10 @@ public final class GuardedNode {
     boolean meets(Need need) {
       return (met & bit(need)) != 0;
     }
+
+    boolean allows(String command, Need need) {
+      return meets(need) && user.grants().commands().allow(command);
+    }
   }
 
   private GuardedNode(UnguardedNode node, Caller caller, AuditLog audit) {
@@ -238,9 +242,13 @@ public final class GuardedNode {
     return rights().meets(need);
   }
 
+  public boolean allows(String command, Need need) {
+    return rights().allows(command, need);
+  }
+
   /** Throws {@link CommandException} unless the user has what a command needs. */
   public void check(String command, Need need, List<Bytes> words) {
-    if (!meets(need)) {
+    if (!allows(command, need)) {
       throw denied(command, need);
     }
     if (need == Need.OPERATE || need == Need.MANAGE) {
@@ -260,6 +268,11 @@ public final class GuardedNode {
       return new CommandException("NOAUTH Authentication required.");
     }
     audit.record(caller, command, "", AuditLog.Outcome.DENIED);
+    if (!user.grants().commands().allow(command)) {
+      return new CommandException(
+          "NOPERM User %s has no permissions to run the '%s' command"
+              .formatted(user.name(), command));
+    }
     String name = command.replace('|', ' ').toUpperCase(Locale.ROOT);
     String grants =
         user.grants().list().stream().map(Object::toString).collect(Collectors.joining(", "));
@@ -271,6 +284,11 @@ public final class GuardedNode {
                     name,
                     need.name().toLowerCase(Locale.ROOT),
                     grants.isEmpty() ? "do nothing" : grants)));
+  }
+
+  /** The name is left out, since someone may have typed a password in its place. */
+  public void recordFailedSignIn() {
+    audit.record(caller, "sign-in", "", AuditLog.Outcome.FAILED);
   }
 
   private static boolean mustSignIn(User user) {

@@ -10,10 +10,12 @@ import dev.memdi.routing.LeaderDirectory;
 import dev.memdi.routing.QuorumRead;
 import dev.memdi.routing.Router;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
  * The leaders and replicas of the shards. Every signed-in client may read them, since clients of
@@ -76,6 +78,26 @@ public final class Topology {
   /** Reads a key from several replicas. The caller has checked that the client may read it. */
   public void readQuorum(QuorumRead read, Router router, Consumer<Copies> whenDone) {
     read.start(administration, router, whenDone);
+  }
+
+  /** The reachable voters of each shard, besides its leader. It leaves out unknown shards. */
+  public CompletionStage<Map<Integer, Long>> followers() {
+    return administration
+        .cluster()
+        .thenApply(cluster ->
+            cluster.shards().stream()
+                .filter(shard -> !shard.replicas().isEmpty())
+                .collect(Collectors.toMap(Status.Shard::shard, this::followersOf)));
+  }
+
+  private long followersOf(Status.Shard shard) {
+    ClusterView view = leaders.view();
+    return shard.replicas().stream()
+        .filter(Status.Peer::voter)
+        .flatMap(peer -> view.named(peer.node().name()).stream())
+        .filter(ClusterView.Node::reachable)
+        .skip(1)
+        .count();
   }
 
   /** Asks all nodes for their replicas, and returns the new count. */

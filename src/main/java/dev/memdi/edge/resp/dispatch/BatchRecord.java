@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BatchRecord {
   /** The errors of commands that were refused before they began. */
-  private static final Pattern REJECTION = Pattern.compile("(NOAUTH|NOPERM|OOM|MOVED|CROSSSLOT) ");
+  private static final Pattern REJECTION =
+      Pattern.compile("(NOAUTH|NOPERM|NOREPLICAS|OOM|MOVED|CROSSSLOT) ");
 
   private static final WireRequest[] NO_REQUESTS = {};
 

@@ -103,6 +103,11 @@ public record Call(
         : Optional.empty();
   }
 
+  /** Whether this is a write that {@code min-replicas-to-write} forbids. */
+  boolean lacksReplicas() {
+    return backend.minReplicas().refusesWrites(client.router()) && command.has(Command.Flag.WRITE);
+  }
+
   /** Throws the error for a {@link #lackOfRoom}. */
   @Override
   public void requireRoom() {

@@ -60,6 +60,8 @@ public record Command(
     FAST,
     NO_AUTH,
     NO_MANDATORY_KEYS,
+    NO_ASYNC_LOADING,
+    NO_MULTI,
     ALLOW_BUSY,
     MOVABLEKEYS;
 

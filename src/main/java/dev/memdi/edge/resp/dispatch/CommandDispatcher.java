@@ -42,7 +42,8 @@ public final class CommandDispatcher {
 
   /** Whether a valid call of this command would be executed as it is, whatever its keys are. */
   public static boolean runsUnchanged(Command command, Client client, RespBackend backend) {
-    return client.node().meets(command.needs())
+    return client.node().allows(command.name(), command.needs())
+        && !backend.minReplicas().refusesWrites(client.router())
         && client.tracker() == null
         && client.transaction().isEmpty()
         && !client.isSubscribed()
@@ -65,8 +66,7 @@ public final class CommandDispatcher {
       Optional<Command> found, WireRequest request, Client client, RespBackend backend) {
     try {
       Command command =
-          found.orElseThrow(
-              () -> backend.commands().unknown(request, !backend.access().users().isEmpty()));
+          found.orElseThrow(() -> backend.commands().unknown(request, !backend.users().isEmpty()));
       if (!command.takes(request.words().size())) {
         throw CommandException.arity(command.name());
       }
@@ -83,6 +83,9 @@ public final class CommandDispatcher {
       // SUNSUBSCRIBE is never redirected, since the subscription is on this node
       if (backend.redirection().isOn() && !command.name().equals("sunsubscribe")) {
         backend.redirection().check(call.keys(), client, command.has(Command.Flag.READONLY));
+      }
+      if (call.lacksReplicas()) {
+        throw CommandException.noReplicas();
       }
       boolean queued =
           client.transaction().isPresent() && command.mode() != Command.Mode.NEVER_QUEUED;
@@ -126,7 +129,7 @@ public final class CommandDispatcher {
 
   /** Without users, {@code AUTH} has no effect, and memdi 0.1 allowed it in transactions. */
   private static boolean isQueuedAuth(Call call) {
-    return call.command().name().equals("auth") && call.backend().access().users().isEmpty();
+    return call.command().name().equals("auth") && call.backend().users().isEmpty();
   }
 
   private static Plan queue(Call call) {

@@ -1,5 +1,6 @@
 package dev.memdi.edge.resp.dispatch;
 
+import dev.memdi.edge.resp.protocol.ErrorCounts;
 import dev.memdi.routing.Latencies;
 import dev.memdi.statistics.NodeStatistics;
 import java.util.Map;
@@ -9,15 +10,19 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.ToLongFunction;
 
 /** The figures of one Redis protocol server since {@code CONFIG RESETSTAT}. Thread-safe. */
-public final class CommandStatistics {
-  /** The calls of one command. Rejected ones were not executed, and have no time. */
-  public record Calls(Latencies times, LongAdder rejected, LongAdder failed) {}
+public final class CommandStatistics implements NodeStatistics.ScriptCounts {
+  /**
+   * The calls of one command. Those in scripts have no time, and rejected ones were not executed.
+   */
+  public record Calls(Latencies times, LongAdder inScripts, LongAdder rejected, LongAdder failed) {}
 
   private final NodeStatistics node;
+  private final ErrorCounts errors;
   private final Map<String, Calls> calls = new ConcurrentHashMap<>();
   private volatile NodeStatistics.Snapshot atReset;
 
-  public CommandStatistics(NodeStatistics node) {
+  public CommandStatistics(NodeStatistics node, ErrorCounts errors) {
+    this.errors = errors;
     this.node = node;
     this.atReset = node.snapshot();
   }
@@ -27,11 +32,31 @@ public final class CommandStatistics {
   }
 
   Calls of(Command command) {
-    Calls known = calls.get(command.name());
+    return of(command.name());
+  }
+
+  private Calls of(String command) {
+    Calls known = calls.get(command);
     return known != null
         ? known
         : calls.computeIfAbsent(
-            command.name(), _ -> new Calls(new Latencies(), new LongAdder(), new LongAdder()));
+            command,
+            _ -> new Calls(new Latencies(), new LongAdder(), new LongAdder(), new LongAdder()));
+  }
+
+  @Override
+  public void countCalls(String command, int started, int rejected, int failed) {
+    Calls all = of(command);
+    all.inScripts().add(started);
+    if (rejected + failed > 0) {
+      all.rejected().add(rejected);
+      all.failed().add(failed);
+    }
+  }
+
+  @Override
+  public void countErrors(String code, int times) {
+    errors.add(code, times);
   }
 
   /** The commands that were called, by name. */

@@ -1,6 +1,7 @@
 package dev.memdi.edge.resp.dispatch;
 
 import dev.memdi.access.Access;
+import dev.memdi.access.User;
 import dev.memdi.api.Clock;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
@@ -10,11 +11,13 @@ import dev.memdi.edge.resp.client.Client;
 import dev.memdi.edge.resp.client.Clients;
 import dev.memdi.edge.resp.client.SessionNumbers;
 import dev.memdi.edge.resp.client.Tracking;
+import dev.memdi.edge.resp.cluster.MinReplicas;
 import dev.memdi.edge.resp.cluster.Redirection;
 import dev.memdi.edge.resp.cluster.Topology;
 import dev.memdi.edge.resp.pubsub.KeyspaceEvents;
 import dev.memdi.edge.resp.pubsub.Subscriptions;
 import dev.memdi.routing.guard.SetRuns;
+import java.util.List;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.Executor;
 
@@ -27,8 +30,10 @@ public record RespBackend(
     String version,
     LiveSettings live,
     Access access,
+    AclUsers aclUsers,
     DenialLog denials,
     Topology topology,
+    MinReplicas minReplicas,
     Redirection redirection,
     Clock clock,
     CommandTable commands,
@@ -43,6 +48,12 @@ public record RespBackend(
     Cursors cursors,
     SessionNumbers sessions,
     ConcurrentMap<Executor, SetRuns> setRuns) {
+  /** The users of the file, or else those of {@code ACL SETUSER}. */
+  public List<User> users() {
+    List<User> ofFile = access.users();
+    return ofFile.isEmpty() ? aclUsers.users() : ofFile;
+  }
+
   /** The current settings. */
   public Settings settings() {
     return live.get();

@@ -68,6 +68,9 @@ public final class TransactionRun {
       if (lack.isPresent()) {
         throw Errors.aborted(lack.get());
       }
+      if (call.lacksReplicas()) {
+        throw Errors.aborted(CommandException.noReplicas().refusal());
+      }
     }
     if (transaction.isAborted()) {
       throw new CommandException("EXECABORT Transaction discarded because of previous errors.");

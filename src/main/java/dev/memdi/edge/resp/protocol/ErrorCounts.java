@@ -18,9 +18,12 @@ public final class ErrorCounts {
 
   void count(String line) {
     Matcher start = CODE.matcher(line);
-    String code = start.lookingAt() ? start.group(1) : "ERR";
+    add(start.lookingAt() ? start.group(1) : "ERR", 1);
+  }
+
+  public void add(String code, int times) {
     boolean fits = counts.size() < MOST_CODES || counts.containsKey(code);
-    counts.computeIfAbsent(fits ? code : "ERR", _ -> new LongAdder()).increment();
+    counts.computeIfAbsent(fits ? code : "ERR", _ -> new LongAdder()).add(times);
   }
 
   public Map<String, Object> lines() {

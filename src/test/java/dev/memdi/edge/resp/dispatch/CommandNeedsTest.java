@@ -142,6 +142,7 @@ class CommandNeedsTest {
       READONLY
       READWRITE
       RESET
+      SAVE
       SCAN 0
       SELECT 0
       SLOWLOG GET

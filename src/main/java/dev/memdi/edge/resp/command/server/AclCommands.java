@@ -31,8 +31,12 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 
-/** {@code ACL}: shows the users and their grants as Redis does. They are changed in a file. */
+/**
+ * {@code ACL}: shows the users and their grants as Redis does. Only a node without a file of users
+ * lets it change them.
+ */
 public final class AclCommands {
   private static final int USUAL_BITS = 256;
   private static final int MOST_BITS = 4096;
@@ -53,8 +57,8 @@ public final class AclCommands {
         server("acl|genpass", -2, AclCommands::randomDigits).noScript(),
         server("acl|load", 2, AclCommands::load).admin(Need.MANAGE),
         server("acl|save", 2, AclCommands::unsupported).admin(Need.MANAGE),
-        server("acl|setuser", -3, AclCommands::unsupported).admin(Need.MANAGE),
-        server("acl|deluser", -3, AclCommands::unsupported).admin(Need.MANAGE),
+        server("acl|setuser", -3, AclCommands::setUser).admin(Need.MANAGE).alone(),
+        server("acl|deluser", -3, AclCommands::deleteUsers).admin(Need.MANAGE).alone(),
         help("acl"));
   }
 
@@ -70,6 +74,47 @@ public final class AclCommands {
     return Plan.now(Reply.array(users(call).stream().map(line).map(Reply::bulk).toList()));
   }
 
+  private static Plan setUser(Call call) {
+    if (!call.backend().settings().access().file().isEmpty()) {
+      return unsupported(call);
+    }
+    String name = changeableUser(call, 2);
+    return Plan.ok(() -> {
+      try {
+        call.backend()
+            .aclUsers()
+            .set(name, call.words().subList(3, call.size()), call.backend().commands());
+      } catch (IllegalArgumentException e) {
+        throw new CommandException("ERR Error in ACL SETUSER: " + e.getMessage());
+      }
+    });
+  }
+
+  private static Plan deleteUsers(Call call) {
+    if (!call.backend().settings().access().file().isEmpty()) {
+      return unsupported(call);
+    }
+    List<String> names =
+        IntStream.range(2, call.size()).mapToObj(at -> changeableUser(call, at)).toList();
+    return new Plan.Now(
+        () -> Reply.integer(names.stream().filter(call.backend().aclUsers()::delete).count()));
+  }
+
+  /** A password for {@code default} would leave the other ports and nodes open. */
+  private static String changeableUser(Call call, int at) {
+    String name = call.text(at);
+    if (name.equals(SignInCommands.DEFAULT)) {
+      throw new CommandException(
+          "ERR the user 'default' can't be changed: to make clients sign in, name a file of users"
+              + " in memdi.access.file");
+    }
+    if (!name.matches("[^\\s\\p{Cntrl}\\uFFFD]{1,128}")) {
+      throw new CommandException(
+          "ERR a user's name has 1 to 128 characters of UTF-8, without spaces");
+    }
+    return name;
+  }
+
   private static Plan unsupported(Call call) {
     String file = call.backend().settings().access().file();
     throw new CommandException(
@@ -81,7 +126,7 @@ public final class AclCommands {
   /** All users by name, and the anonymous user unless there is one named {@code default}. */
   private static List<User> users(Call call) {
     Access access = call.backend().access();
-    List<User> users = new ArrayList<>(access.users());
+    List<User> users = new ArrayList<>(call.backend().users());
     if (users.stream().noneMatch(user -> user.name().equals(SignInCommands.DEFAULT))) {
       users.add(access.anonymous(call.client().node().caller().origin()).user());
     }
@@ -94,7 +139,10 @@ public final class AclCommands {
   }
 
   private static AclRules rules(Call call, User user) {
-    return new AclRules(user, call.client().router().keyspace().name());
+    return new AclRules(
+        user,
+        call.client().router().keyspace().name(),
+        call.backend().aclUsers().rules(user.name()));
   }
 
   private static Plan getUser(Call call) {

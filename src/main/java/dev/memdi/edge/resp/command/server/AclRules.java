@@ -5,16 +5,20 @@ import dev.memdi.access.Prefixes;
 import dev.memdi.access.User;
 import dev.memdi.access.Verb;
 import dev.memdi.api.Bytes;
+import dev.memdi.edge.resp.dispatch.AclUser;
 import dev.memdi.edge.resp.protocol.WireRequest;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
  * The grants of a user in the notation of Redis. Redis has one keyspace, so only the keys of one
  * are shown. It also has one right for both publishing and subscribing.
+ *
+ * @param given the rules of a user from {@code ACL SETUSER}
  */
-record AclRules(User user, String keyspace) {
+record AclRules(User user, String keyspace, Optional<AclUser> given) {
   /** Redis calls a client without a user {@code default}. */
   static String nameOf(User user) {
     return user.isAnonymous() ? SignInCommands.DEFAULT : user.name();
@@ -36,6 +40,9 @@ record AclRules(User user, String keyspace) {
   }
 
   List<String> flags() {
+    if (given.isPresent()) {
+      return given.get().flags();
+    }
     if (!user.isAnonymous()) {
       return List.of("on");
     }
@@ -43,6 +50,9 @@ record AclRules(User user, String keyspace) {
   }
 
   String commands() {
+    if (given.isPresent()) {
+      return given.get().commands();
+    }
     Grants grants = user.grants();
     if (grants.isUnlimited()) {
       return "+@all";

@@ -69,7 +69,7 @@ final class ClientKill {
 
   private static boolean isUser(Call call, String name) {
     return name.equals(SignInCommands.DEFAULT)
-        || call.backend().access().users().stream().anyMatch(user -> user.name().equals(name));
+        || call.backend().users().stream().anyMatch(user -> user.name().equals(name));
   }
 
   private static int kill(Call call, Predicate<Client> wanted) {

@@ -25,6 +25,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**
@@ -35,6 +37,7 @@ public final class ConfigCommands {
   private static final String EVENTS = "notify-keyspace-events";
   private static final String MAX_CLIENTS = "maxclients";
   private static final String TRACKED_KEYS = "tracking-table-max-keys";
+  private static final String MIN_REPLICAS = "min-replicas-to-write";
   private static final long MOST = 4294967295L;
 
   /** The parameters that describe the node, and need the right {@code status}. */
@@ -66,6 +69,7 @@ public final class ConfigCommands {
     all.put(MAX_CLIENTS, Long.toString(backend.clients().limit()));
     all.put("maxmemory", Long.toString(MemoryParameters.limit(call)));
     all.put("maxmemory-policy", MemoryParameters.policy(call).text());
+    all.put(MIN_REPLICAS, Long.toString(backend.minReplicas().required()));
     all.put(EVENTS, backend.events().classes().text());
     all.put("port", Integer.toString(backend.settings().node().resp().port()));
     all.put("proto-max-bulk-len", Integer.toString(backend.settings().limits().value()));
@@ -119,13 +123,13 @@ public final class ConfigCommands {
     wanted.forEach((name, text) -> {
       if (name.equals(MemoryParameters.LIMIT) || name.equals(MemoryParameters.POLICY)) {
         try {
-          ofCluster.add(MemoryParameters.change(call, name, text));
+          ofCluster.add(MemoryParameters.change(call, name, text, wanted));
         } catch (IllegalArgumentException e) {
           throw failed(name, String.valueOf(e.getMessage()));
         }
       } else if (!name.equals(EVENTS)
           && !(KEPT.contains(name) && text.equalsIgnoreCase(known.get(name)))) {
-        changes.add(change(call.backend(), name, text));
+        changes.add(change(call, name, text));
       }
     });
     EventClasses classes =
@@ -140,7 +144,13 @@ public final class ConfigCommands {
             whenDone,
             () -> {
               changes.forEach(Runnable::run);
-              call.backend().events().configure(classes, () -> whenDone.accept(Reply.OK));
+              CompletionStage<?> counted =
+                  wanted.containsKey(MIN_REPLICAS)
+                      ? call.backend().minReplicas().refresh()
+                      : CompletableFuture.completedFuture(true);
+              call.backend()
+                  .events()
+                  .configure(classes, () -> counted.thenRun(() -> whenDone.accept(Reply.OK)));
             }));
   }
 
@@ -163,7 +173,8 @@ public final class ConfigCommands {
   }
 
   /** Checks a new value, and returns the action that sets it. */
-  private static Runnable change(RespBackend backend, String name, String text) {
+  private static Runnable change(Call call, String name, String text) {
+    RespBackend backend = call.backend();
     String current = TuningParameters.currentName(name);
     try {
       if (name.equals(MAX_CLIENTS)) {
@@ -175,6 +186,13 @@ public final class ConfigCommands {
           long value = Long.parseLong(TuningParameters.integer(text, limit.least(), limit.most()));
           return () -> limit.value().set(value);
         }
+      }
+      if (name.equals(MIN_REPLICAS)) {
+        long replicas = Long.parseLong(TuningParameters.integer(text, 0, Integer.MAX_VALUE));
+        if (replicas > 0 && call.client().router().keyspace().isLeaderless()) {
+          throw failed(name, "it needs a keyspace with leaders; choose an ack instead");
+        }
+        return () -> backend.minReplicas().require(replicas);
       }
       if (name.equals(TRACKED_KEYS)) {
         long limit = Long.parseLong(TuningParameters.integer(text, 0, Long.MAX_VALUE));

@@ -9,6 +9,7 @@ import dev.memdi.edge.resp.dispatch.Call;
 import dev.memdi.edge.resp.dispatch.TuningParameters;
 import dev.memdi.routing.Administration.Verdict;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -22,9 +23,6 @@ import java.util.function.BooleanSupplier;
 final class MemoryParameters {
   static final String LIMIT = "maxmemory";
   static final String POLICY = "maxmemory-policy";
-
-  /** Less is taken for a missing unit. It would empty a cache, and a restart does not undo it. */
-  private static final long LEAST_LIMIT = 1024;
 
   private static final int POLL_MILLIS = 5;
   private static final int MOST_POLLS = 400;
@@ -80,11 +78,12 @@ final class MemoryParameters {
   }
 
   /**
-   * Checks a new value.
+   * Checks a new value, beside {@code all} of the same command.
    *
    * @throws IllegalArgumentException with Redis' reason, if it is invalid
    */
-  static Change change(Call call, String name, String text) {
+  static Change change(Call call, String name, String text, Map<String, String> all) {
+    refuseTinyCache(call, all);
     Keyspace keyspace = keyspace(call);
     String lower = text.toLowerCase(Locale.ROOT);
     if (name.equals(POLICY)) {
@@ -101,9 +100,7 @@ final class MemoryParameters {
           () -> policy(call) == policy);
     }
     long given = Long.parseLong(TuningParameters.bytes(lower));
-    if (given > 0 && given < LEAST_LIMIT) {
-      throw new IllegalArgumentException("argument must be 0 or at least 1kb: is a unit missing?");
-    }
+
     long before = keyspace.quota().bytes();
     long bytes = before == 0 && given == limit(call) ? 0 : given; // as CONFIG GET shows no quota
     Quota quota = new Quota(bytes, keyspace.quota().keys(), keyspace.quota().writesPerSecond());
@@ -112,6 +109,17 @@ final class MemoryParameters {
         bytes == 0 || (before > 0 && bytes > before) ? -1 : 1, // evicts nothing in between
         new AdminCommand.LimitKeyspace(keyspace.name(), quota),
         () -> keyspace(call).quota().bytes() == bytes);
+  }
+
+  private static void refuseTinyCache(Call call, Map<String, String> all) {
+    String limit = all.getOrDefault(LIMIT, Long.toString(keyspace(call).quota().bytes()));
+    long bytes = Long.parseLong(TuningParameters.bytes(limit.toLowerCase(Locale.ROOT)));
+    String policy = all.getOrDefault(POLICY, policy(call).text()).toLowerCase(Locale.ROOT);
+    if (!EvictionPolicy.appliesTo(bytes)
+        && EvictionPolicy.of(policy).filter(EvictionPolicy::evicts).isPresent()) {
+      throw new IllegalArgumentException(
+          "with eviction, maxmemory must be 0 or at least 1kb: is a unit missing?");
+    }
   }
 
   private static Keyspace keyspace(Call call) {

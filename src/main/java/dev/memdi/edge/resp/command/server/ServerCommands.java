@@ -273,7 +273,8 @@ public final class ServerCommands {
           counts.put(
               "cmdstat_" + name,
               "calls=%s,%s,rejected_calls=%s,failed_calls=%s"
-                  .formatted(total, usec, calls.rejected(), calls.failed()));
+                  .formatted(
+                      total + calls.inScripts().sum(), usec, calls.rejected(), calls.failed()));
           if (total > 0) {
             percentiles.put(
                 "latency_percentiles_usec_" + name,

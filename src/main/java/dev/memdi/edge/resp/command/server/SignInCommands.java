@@ -5,6 +5,7 @@ import static dev.memdi.edge.resp.command.CommandRow.server;
 import dev.memdi.access.Access;
 import dev.memdi.access.Caller;
 import dev.memdi.access.Need;
+import dev.memdi.access.Origin;
 import dev.memdi.access.SignIn;
 import dev.memdi.api.Bytes;
 import dev.memdi.command.CommandException;
@@ -48,13 +49,24 @@ public final class SignInCommands {
   /** Signs in before it creates the reply. */
   private static Plan signIn(Call call, String user, Bytes secret, Plan.Now then) {
     Access access = call.backend().access();
-    if (access.users().isEmpty()) {
-      if (!user.equals(DEFAULT)) {
-        throw wrong();
-      }
-      return then;
-    }
     Client client = call.client();
+    if (access.users().isEmpty()) {
+      Origin origin = client.node().caller().origin();
+      Caller caller =
+          user.equals(DEFAULT)
+              ? access.anonymous(origin)
+              : call.backend()
+                  .aclUsers()
+                  .signIn(origin, user, secret)
+                  .orElseThrow(() -> {
+                    client.node().recordFailedSignIn();
+                    return wrong();
+                  });
+      return new Plan.Now(() -> {
+        client.signIn(caller);
+        return then.reply().get();
+      });
+    }
     return new Plan.Awaited(() ->
         checkSecret(access, client.node().caller(), user, secret)
             .thenApply(answer ->

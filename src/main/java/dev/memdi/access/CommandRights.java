@@ -1,0 +1,33 @@
+package dev.memdi.access;
+
+import java.util.Collection;
+
+/**
+ * The commands of Redis that a user of {@code ACL SETUSER} may run. It is one short text, because
+ * it travels with each script.
+ *
+ * @param text {@code "+ get set "} for only these, and {@code "- config|set "} for all others
+ */
+public record CommandRights(String text) {
+  /** For all other users: their grants alone decide. */
+  public static final CommandRights UNSTATED = new CommandRights("");
+
+  public static CommandRights of(Collection<String> allowed, Collection<String> denied) {
+    boolean allows = allowed.size() < denied.size();
+    StringBuilder text = new StringBuilder(allows ? "+ " : "- ");
+    (allows ? allowed : denied).forEach(name -> text.append(name).append(' '));
+    return new CommandRights(text.toString());
+  }
+
+  public boolean areStated() {
+    return !text.isEmpty();
+  }
+
+  public boolean allowAll() {
+    return !areStated() || text.equals("- ");
+  }
+
+  public boolean allow(String command) {
+    return !areStated() || text.contains(" " + command + " ") == text.startsWith("+");
+  }
+}
