@@ -186,9 +186,10 @@ public final class Memdi implements Extension {
         ActorSystem.create(Behaviors.<Void>empty(), NodeGuardian.NAME, configure(config));
     try {
       Memdi memdi = id.apply(system);
-      memdi.serveHttp();
       memdi.serveResp();
       memdi.serveGrpc();
+      memdi.serveHttp(); // last, since /health/ready promises the other ports too
+
       return memdi;
     } catch (RuntimeException e) {
       system.terminate();
