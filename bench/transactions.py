@@ -81,7 +81,8 @@ def summary(work, found):
 
 
 def other(memdi, folder, args):
-    old = Memdi(folder, durable=False, number=1, root=args.other)
+    # Earlier builds move leaders to the asked node, and would then forward fewer requests.
+    old = Memdi(folder, ["--set", "memdi.placement.balance=off"], durable=False, number=1, root=args.other)
     try:
         old.await_ready()
         for system in (memdi, old):
