@@ -300,7 +300,6 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
 
     @Override
     public void answer(Map<WaitingExec, Outcome> outcomes) {
-
       var answers =
           new AnswerBatcher(
               setup.firstShard + home, StoreBounds.DEFAULT.pieceBytes(), setup.delivery);

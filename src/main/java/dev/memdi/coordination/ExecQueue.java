@@ -32,6 +32,7 @@ final class ExecQueue {
     WaitingExec same = waiting.get(request.id);
     if (same != null) {
       same.replyTo = request.replyTo;
+      same.repeated = true;
     } else if (bytes < limits.queueBytes()) {
       waiting.put(request.id, request);
       bytes += request.bytes;

@@ -4,6 +4,7 @@ import dev.memdi.api.Ack;
 import dev.memdi.api.Answers;
 import dev.memdi.api.Assurance;
 import dev.memdi.api.Burst;
+import dev.memdi.api.ClientSession;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.OperationSize;
@@ -356,10 +357,11 @@ final class TransactionCoordinator {
           });
     }
 
-    /** The sender of the first request that another node has forwarded, or 0. */
+    /** The sender of the first request that another node has numbered, or 0. */
     private long remoteEdge() {
       for (WaitingExec request : preparation.requests()) {
-        if (request.replyTo.path().address().hasGlobalScope()) {
+        if (request.replyTo.path().address().hasGlobalScope()
+            && !ClientSession.is(request.id.incarnation())) {
           return request.id.incarnation();
         }
       }
@@ -375,7 +377,9 @@ final class TransactionCoordinator {
           .replica(context.home())
           .filter(home -> home.isAnsweredByFollower(index))
           .isPresent()) {
-        outcomes.keySet().removeIf(request -> request.id.incarnation() == commit.edge());
+        outcomes
+            .keySet()
+            .removeIf(request -> request.id.incarnation() == commit.edge() && !request.repeated);
       }
       context.host().answer(outcomes);
       release(commit.decisionAt(index), TransactionCoordinator.this::next);

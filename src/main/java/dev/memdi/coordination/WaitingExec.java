@@ -25,6 +25,9 @@ final class WaitingExec {
   private final long floor;
   ActorRef<Answers> replyTo; // of the latest repetition
 
+  /** Its edge has sent it again, so the follower there may have stalled. */
+  boolean repeated;
+
   /** Its answer, if it must not run any more. */
   Optional<Refusal> refusal = Optional.empty();
 

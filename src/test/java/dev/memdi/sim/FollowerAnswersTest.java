@@ -46,14 +46,18 @@ class FollowerAnswersTest {
   void onlyReadsOfTheWrittenKeyWaitForTheAcknowledgement(Durability durability) {
     try (QuietRun run = new QuietRun(SCENARIO.with(durability))) {
       run.writeUnacknowledged(SET);
-      var read = run.ask(run.leader, GET);
-      run.world.run(Duration.ofMillis(5)); // reads that arrive together wait together
-      assertThat(run.result(run.ask(run.leader, new Operation.Get(OLD))))
-          .isInstanceOf(Result.Found.class);
-      assertThat(read).isNotDone();
-      run.world.network().heal();
-      assertThat(run.result(read)).isInstanceOf(Result.Found.class);
+      assertOnlyTheNewKeyWaits(run);
     }
+  }
+
+  private static void assertOnlyTheNewKeyWaits(QuietRun run) {
+    var read = run.ask(run.leader, GET);
+    run.world.run(Duration.ofMillis(5)); // reads that arrive together wait together
+    assertThat(run.result(run.ask(run.leader, new Operation.Get(OLD))))
+        .isInstanceOf(Result.Found.class);
+    assertThat(read).isNotDone();
+    run.world.network().heal();
+    assertThat(run.result(read)).isInstanceOf(Result.Found.class);
   }
 
   @ParameterizedTest
@@ -145,13 +149,7 @@ class FollowerAnswersTest {
     try (QuietRun run = new QuietRun(SCENARIO.with(durability))) {
       run.beginCoordinator();
       run.writeUnacknowledged(SCRIPT);
-      var read = run.ask(run.leader, GET);
-      run.world.run(Duration.ofMillis(5));
-      assertThat(run.result(run.ask(run.leader, new Operation.Get(OLD))))
-          .isInstanceOf(Result.Found.class);
-      assertThat(read).isNotDone();
-      run.world.network().heal();
-      assertThat(run.result(read)).isInstanceOf(Result.Found.class);
+      assertOnlyTheNewKeyWaits(run);
     }
   }
 
