@@ -9,6 +9,7 @@ class LuaLanguageTest {
   /** Programs and their results. {@code LuaComparisonTest} runs them in Redis too. */
   static final String EXAMPLES =
       """
+      return #select(2, pcall(assert, false, string.char(97, 0, 98))) => 1
       return 1+2*3^2, -2^2, 2^3^2, 7%3, -7%3, 7%-3, 1/0, '10'+1, 1 ..2 => 19 -4 512 1 2 -2 inf 11 12
       return 1e14, 1e14-1, 0.1+0.2, 1/3, 2^53, 1e-5, 0x1F, 5e-324 => 1e+14 99999999999999 0.3 0.33333333333333 9.007199254741e+15 1e-05 31 4.9406564584125e-324
       return nil and 1, false or 2, not nil, 1=='1', 'a'<'b', 2>=2 => nil 2 true false true true

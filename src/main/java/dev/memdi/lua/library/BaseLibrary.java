@@ -47,7 +47,7 @@ final class BaseLibrary {
 
   private static Object check(LuaState lua, LuaArgs args) {
     if (!LuaValues.isTrue(args.any(1))) {
-      throw lua.error(args.string(2, "assertion failed!"));
+      throw lua.error(LuaValues.beforeZero(args.string(2, "assertion failed!")));
     }
     return args.from(1);
   }
