@@ -155,7 +155,7 @@ final class NodeConnection {
 
   /** Whether no call waits to be sent or expects a prompt answer. */
   boolean isIdle() {
-    return !outbox.isOwed() && !outbox.hasCalls();
+    return outbox.isIdle();
   }
 
   /** Expires calls and detects a silent node. One thread calls it periodically. */

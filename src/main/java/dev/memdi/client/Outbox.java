@@ -115,6 +115,16 @@ final class Outbox {
     return sent.isEmpty();
   }
 
+  /** Whether no call waits to be sent or expects a prompt answer. */
+  boolean isIdle() {
+    moving.lock(); // a call that is being taken is in neither collection
+    try {
+      return !hasCalls() && !isOwed();
+    } finally {
+      moving.unlock();
+    }
+  }
+
   /** Whether calls wait to be sent. */
   boolean hasCalls() {
     return !waiting.isEmpty();

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import javax.net.ServerSocketFactory;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.Tag;
@@ -144,6 +145,21 @@ class NodeConnectionTest {
   @SuppressWarnings("NullAway") // callers without that check pass it by mistake
   private static Bytes nothing() {
     return null;
+  }
+
+  @Test
+  void connectionIsNotIdleWhileItSendsACall() throws Exception {
+    try (SilentNode node = new SilentNode(ServerSocketFactory.getDefault())) {
+      for (int round = 0; round < 100; round++) {
+        NodeConnection connection = connect(node, "memdi://", SSLContext.getDefault(), new Quiet());
+        try (Socket client = node.client()) {
+          var _ = execute(connection, new Operation.Get(KEY));
+          do {
+            assertThat(IntStream.range(0, 100).anyMatch(_ -> connection.isIdle())).isFalse();
+          } while (client.getInputStream().available() == 0);
+        }
+      }
+    }
   }
 
   /** A large answer takes long on a slow link. */
