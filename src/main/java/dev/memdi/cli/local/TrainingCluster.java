@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -159,12 +160,23 @@ public final class TrainingCluster {
     }
   }
 
+  /**
+   * Leaves the port in TIME_WAIT. For a minute, Linux then gives it to no socket that asks for any
+   * port, but a server can still name it.
+   */
+  private static void reserve(ServerSocket server) throws IOException {
+    try (var _ = new Socket(server.getInetAddress(), server.getLocalPort())) {
+      server.accept().close();
+    }
+  }
+
   /** Opens all sockets at the same time, so that the ports differ. */
   private static List<Integer> freePorts(int count) throws IOException {
     List<ServerSocket> sockets = new ArrayList<>();
     try {
       for (int i = 0; i < count; i++) {
         sockets.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
+        reserve(sockets.getLast());
       }
       return sockets.stream().map(ServerSocket::getLocalPort).toList();
     } finally {
