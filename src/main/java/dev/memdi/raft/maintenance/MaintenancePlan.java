@@ -237,14 +237,14 @@ public final class MaintenancePlan {
 
   /**
    * Handles an operator's request that {@code target} should lead. The target's replica notes the
-   * request, and the current leader starts the transfer. The request may reach the target before it
-   * becomes leader, in the next term, or after it.
+   * request, and the current leader starts the transfer. The request may reach the target before,
+   * during or after its election. A candidate has already begun the term that it will lead.
    */
   public Optional<Input> choose(RaftCore core, NodeId target) {
     NodeId chosen = ReplicaView.memberOn(target, core.log().configuration()).orElse(target);
     boolean leads = core.role() instanceof Role.Leader;
     if (chosen.equals(core.self())) {
-      chosenFor = leads ? core.term() : core.term() + 1;
+      chosenFor = core.role() instanceof Role.Follower ? core.term() + 1 : core.term();
       return Optional.empty();
     }
     return leads ? Optional.of(new Input.Transfer(chosen)) : Optional.empty();

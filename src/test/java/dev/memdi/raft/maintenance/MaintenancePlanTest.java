@@ -121,8 +121,12 @@ class MaintenancePlanTest {
 
   /** Is elected in the next term; the other has all that there is. */
   private void lead() {
-    long term = core.term() + 1;
     step(new Input.BeginTerm(core.term(), false));
+    win();
+  }
+
+  private void win() {
+    long term = core.term();
     step(new Input.BecomeLeader(term, List.of(Stage.OTHER.id())));
     step(new Input.Persisted(core.log().lastIndex(), term, term));
     otherAnswers();
@@ -176,6 +180,15 @@ class MaintenancePlanTest {
     step(new Input.TermSeen(7));
     lead();
     assertThat(maintenance.choose(core, Stage.SELF.id())).isEmpty();
+    assertThat(inTheLongRun()).isEmpty();
+  }
+
+  @Test
+  void operatorsChoiceStaysIfItArrivesDuringTheElection() {
+    step(new Input.BeginTerm(core.term(), true));
+    assertThat(maintenance.choose(core, Stage.SELF.id())).isEmpty();
+    win();
+
     assertThat(inTheLongRun()).isEmpty();
   }
 
