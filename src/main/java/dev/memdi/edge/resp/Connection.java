@@ -24,9 +24,11 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.DuplexChannel;
+import io.netty.util.concurrent.EventExecutor;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.util.concurrent.Executor;
+import java.time.Duration;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -116,13 +118,27 @@ final class Connection extends ChannelInboundHandlerAdapter {
     super.channelInactive(context);
   }
 
-  private SetRuns runsOf(Executor thread) {
+  private SetRuns runsOf(EventExecutor thread) {
     long pendingBytes = backend.settings().limits().sessionPendingBytes();
+    Duration linger = backend.settings().node().resp().linger();
     return backend
         .setRuns()
         .computeIfAbsent(
             thread,
-            loop -> new SetRuns(work -> onThread(loop, work), backend.clock(), pendingBytes));
+            _ -> new SetRuns(new ChannelLoop(thread), backend.clock(), pendingBytes, linger));
+  }
+
+  private record ChannelLoop(EventExecutor thread) implements SetRuns.Loop {
+    @Override
+    public void execute(Runnable task) {
+      onThread(thread, task);
+    }
+
+    /** Runs the task as an ordinary one, since the future would hide its failure. */
+    @Override
+    public Future<?> schedule(Runnable task, Duration delay) {
+      return thread.schedule(() -> execute(task), delay.toNanos(), TimeUnit.NANOSECONDS);
+    }
   }
 
   private static String text(Object address) {

@@ -19,31 +19,47 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Joins the plain sets that the connections of one event loop receive in one turn. Each shard gets
- * one {@link SetRun}, where it would get a request from each connection. Only the loop's thread may
- * use it.
+ * Joins the plain sets that the connections of one event loop receive. Each shard gets one {@link
+ * SetRun}, where it would get a request from each connection. Only the loop's thread may use it.
+ *
+ * <p>The runs of all shards go out together, as a group. On a busy loop, a group lingers while the
+ * previous one is unanswered, as in Nagle's algorithm. So each node handles all shards in one turn,
+ * and they share an fsync.
  */
 public final class SetRuns {
   /** A run of this size takes no further pipelines. */
   private static final int FULL_BYTES = 32 << 10;
 
-  private final Executor loop;
+  /** With fewer waiting connections, a group that lingers saves less time than it waits. */
+  private static final int BUSY_CONNECTIONS = 8;
+
+  /** The event loop. It executes a task after the input of all connections. */
+  public interface Loop extends Executor {
+    Future<?> schedule(Runnable task, Duration delay);
+  }
+
+  private final Loop loop;
   private final Clock clock;
   private final long fullBytes;
+  private final Duration linger;
   private final List<SetRun.Builder> builders = new ArrayList<>(); // by shard
-  private @Nullable Turn open;
+  private @Nullable Group open;
+  private @Nullable Group inFlight; // the latest one, until it is answered
+  private int waitingConnections;
 
   /**
-   * @param loop runs a task after the input of all connections
    * @param pendingBytes the most bytes that may wait for one shard
+   * @param linger the longest time that a group waits for the previous one
    */
-  public SetRuns(Executor loop, Clock clock, long pendingBytes) {
+  public SetRuns(Loop loop, Clock clock, long pendingBytes, Duration linger) {
     this.loop = loop;
     this.clock = clock;
+    this.linger = linger;
     this.fullBytes = Math.min(FULL_BYTES, pendingBytes / 4);
   }
 
@@ -53,7 +69,6 @@ public final class SetRuns {
    * @param whenDone runs later on the loop. It gets no outcomes if all sets were done, and
    *     otherwise one for each set
    */
-  @SuppressWarnings("ReferenceEquality") // a keyspace has one router
   public boolean submit(
       GuardedRouter guard,
       int database,
@@ -68,36 +83,58 @@ public final class SetRuns {
         || router.level() < ClusterView.Node.SET_RUNS) {
       return false;
     }
-    Turn turn = open;
-    if (turn == null || turn.router != router || turn.ack != ack || !turn.timeout.equals(timeout)) {
+    Group group = open;
+    if (group == null || !group.isFor(router, ack, timeout)) {
       flush();
-      turn = new Turn(router, ack, timeout);
-      open = turn;
-      loop.execute(this::flush);
+      group = new Group(router, ack, timeout);
+      open = group;
+      loop.execute(this::flushOrLinger);
     }
-    if (turn.add(Database.prefix(database), sets, whenDone) >= fullBytes) {
+    waitingConnections++;
+    if (group.add(Database.prefix(database), sets, whenDone) >= fullBytes) {
       flush();
     }
     return true;
   }
 
+  private void flushOrLinger() {
+    Group group = open;
+    if (group == null || group.timer != null) {
+      return;
+    }
+    if (waitingConnections >= BUSY_CONNECTIONS
+        && inFlight != null
+        && inFlight.isFor(group.router, group.ack, group.timeout)
+        && linger.isPositive()) {
+      group.timer = loop.schedule(group::endLingering, linger);
+    } else {
+      flush();
+    }
+  }
+
   private void flush() {
-    Turn turn = open;
+    Group group = open;
     open = null;
-    if (turn != null) {
-      turn.submit();
+    if (group != null) {
+      if (group.timer != null) {
+        group.timer.cancel(false);
+      }
+      inFlight = group;
+      group.submit();
     }
   }
 
   /** The runs that are being collected for one keyspace. */
-  private final class Turn {
+  private final class Group {
     final Router router;
     final Ack ack;
     final Duration timeout;
-    final long began = clock.nanos();
     final @Nullable Run[] runs; // by shard
+    @Nullable Future<?> timer; // ends its lingering
+    long sentAt;
+    int unanswered; // runs
 
-    Turn(Router router, Ack ack, Duration timeout) {
+    Group(Router router, Ack ack, Duration timeout) {
       this.router = router;
       this.ack = ack;
       this.timeout = timeout;
@@ -105,6 +142,11 @@ public final class SetRuns {
       while (builders.size() < runs.length) {
         builders.add(new SetRun.Builder());
       }
+    }
+
+    @SuppressWarnings("ReferenceEquality") // a keyspace has one router
+    boolean isFor(Router otherRouter, Ack otherAck, Duration otherTimeout) {
+      return router == otherRouter && ack == otherAck && timeout.equals(otherTimeout);
     }
 
     /** Returns the bytes of the largest run that it has added to. */
@@ -138,53 +180,75 @@ public final class SetRuns {
       return largest;
     }
 
+    @SuppressWarnings("ReferenceEquality") // groups have no value
+    void endLingering() {
+      if (open == this) {
+        flush();
+      }
+    }
+
     void submit() {
+      sentAt = clock.nanos();
       for (int shard = 0; shard < runs.length; shard++) {
         Run run = runs[shard];
         if (run != null) {
-          run.submit(builders.get(shard).build(), timeout);
+          unanswered++;
+          run.submit(builders.get(shard).build(), timeout, this::answered);
         }
+      }
+    }
+
+    /** A run that is split after a lock counts too, since its parts may wait for long. */
+    @SuppressWarnings("ReferenceEquality") // groups have no value
+    void answered() {
+      if (--unanswered == 0 && inFlight == this) {
+        inFlight = null;
+        flush();
       }
     }
   }
 
   private final class Run {
-    final Turn turn;
+    final Group group;
     final int shard;
     final int firstPlace; // above 0 in a part of a run that was split
     final List<Pipeline> pipelines = new ArrayList<>();
     int sets;
     @Nullable Outcome outcome;
 
-    Run(Turn turn, int shard, int firstPlace) {
-      this.turn = turn;
+    Run(Group group, int shard, int firstPlace) {
+      this.group = group;
       this.shard = shard;
       this.firstPlace = firstPlace;
     }
 
-    void submit(SetRun run, Duration timeout) {
-      turn.router.submit(
+    void submit(SetRun run, Duration timeout, Runnable whenAnswered) {
+      group.router.submit(
           shard,
-          new Request(run, turn.ack, Consistency.LINEARIZABLE, timeout),
-          ofAll -> loop.execute(() -> end(run, ofAll)));
+          new Request(run, group.ack, Consistency.LINEARIZABLE, timeout),
+          ofAll ->
+              loop.execute(() -> {
+                end(run, ofAll);
+                whenAnswered.run();
+              }));
     }
 
     void submitEach(List<SetRun> writes, Duration timeLeft) {
       int place = 0;
       for (int i = 0; i < writes.size(); i++) {
         Pipeline pipeline = pipelines.get(i);
-        Run part = new Run(turn, shard, place);
+        Run part = new Run(group, shard, place);
         part.pipelines.add(pipeline);
         pipeline.runs = pipeline.runs.clone();
         pipeline.runs[shard] = part;
-        part.submit(writes.get(i), timeLeft);
+        part.submit(writes.get(i), timeLeft, () -> {});
         place += writes.get(i).keys().size();
       }
     }
 
     void end(SetRun run, Outcome ofAll) {
       if (ofAll instanceof Outcome.Done done && done.result().equals(SetRun.LOCKED)) {
-        Duration timeLeft = turn.timeout.minusNanos(clock.nanos() - turn.began);
+        Duration timeLeft = group.timeout.minusNanos(clock.nanos() - group.sentAt);
         if (timeLeft.isPositive()) {
           submitEach(run.split(), timeLeft);
         } else {
@@ -197,6 +261,7 @@ public final class SetRuns {
       for (Pipeline pipeline : pipelines) {
         pipeline.allDone &= allDone;
         if (--pipeline.missing == 0) {
+          waitingConnections--;
           loop.execute(pipeline::end); // a fault of one connection must not stop the others
         }
       }
@@ -214,7 +279,7 @@ public final class SetRuns {
     final PlainSets sets;
     final Consumer<List<Outcome>> whenDone;
     final int[] places; // of each set in its run
-    @Nullable Run[] runs; // by shard; shared with the turn until a run is split
+    @Nullable Run[] runs; // by shard; shared with the group until a run is split
     int missing; // runs without an outcome
     boolean allDone = true;
 
