@@ -46,6 +46,7 @@ public final class MaintenancePlan {
   private boolean steppingAside;
   private long chosenFor = RaftCore.NEVER;
   private long unevenSince = RaftCore.NEVER;
+  private long unevenTerm = RaftCore.NEVER;
   private final RebalancePause pause = new RebalancePause();
   private final RemovalCheck removals = new RemovalCheck();
 
@@ -202,8 +203,9 @@ public final class MaintenancePlan {
             core, now, replicas.view(), replicas.unwanted(), assignment.lead(), shard);
     if (preferred.isEmpty()) {
       unevenSince = RaftCore.NEVER;
-    } else if (unevenSince == RaftCore.NEVER) {
+    } else if (unevenSince == RaftCore.NEVER || unevenTerm != core.term()) {
       unevenSince = now;
+      unevenTerm = core.term();
     } else if (Duration.ofNanos(now - unevenSince)
             .compareTo(pause.of(settings.get().rebalanceAfter(), preferred.get(), now))
         > 0) {

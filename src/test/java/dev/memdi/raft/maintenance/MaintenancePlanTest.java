@@ -156,6 +156,19 @@ class MaintenancePlanTest {
   }
 
   @Test
+  void newTermWaitsAnewBeforeATransfer() {
+    lead();
+    assertThat(maintenance.transfer(core, now)).isEmpty();
+
+    step(new Input.TermSeen(7));
+    now += LONG_ENOUGH;
+    lead();
+
+    assertThat(maintenance.transfer(core, now)).isEmpty();
+    assertThat(inTheLongRun()).isEqualTo(TO_OTHER);
+  }
+
+  @Test
   void leadershipThatComesBackSoonStaysForLonger() {
     lead();
     assertThat(inTheLongRun()).isEqualTo(TO_OTHER);
