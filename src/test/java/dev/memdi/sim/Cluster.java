@@ -232,7 +232,8 @@ final class Cluster {
                   parts.self(),
                   settings.cluster().expect(),
                   guardian,
-                  this::leave));
+                  () -> leave(machine),
+                  this::down));
           guardian.tell(new NodeGuardian.DescribeSessions(context.getSelf()));
           return Behaviors.receiveMessage(sessions -> {
             lives(
@@ -275,8 +276,9 @@ final class Cluster {
     return members.keySet().stream().anyMatch(member -> machines.get(member) == machine);
   }
 
-  private void leave(String address) {
-    leave(world.node(address.substring(0, address.indexOf(':'))));
+  private void down(NodeId member) {
+    members.remove(member);
+    spread();
   }
 
   private Optional<CatalogFiles> storedCatalog(SimNode machine) {

@@ -3,6 +3,7 @@ package dev.memdi.sim;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.Findings;
 import dev.memdi.api.KeyspaceLayout;
+import dev.memdi.api.NodeId;
 import dev.memdi.cluster.admission.AdmissionController;
 import dev.memdi.cluster.admission.AdmissionRules;
 import dev.memdi.cluster.admission.Identity;
@@ -22,6 +23,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -70,6 +72,7 @@ final class Directories {
   private final Map<String, Identity> identities = new TreeMap<>();
   private final Map<String, ActorRef<AdmissionController.Command>> admissionControllers =
       new TreeMap<>();
+  private final Map<String, ClusterView> views = new TreeMap<>();
   private final Map<String, String> refusals = new TreeMap<>();
   private final Set<String> watched = new TreeSet<>();
 
@@ -144,7 +147,8 @@ final class Directories {
   /**
    * Starts the admission controller of a process, before its guardian runs.
    *
-   * @param leave removes the node at an address from the cluster
+   * @param leave removes this node from the cluster
+   * @param down removes another member
    */
   void guard(
       SimNode machine,
@@ -152,7 +156,8 @@ final class Directories {
       Peer self,
       int expect,
       ActorRef<NodeGuardian.Command> guardian,
-      Consumer<String> leave) {
+      Runnable leave,
+      Consumer<NodeId> down) {
     Options given = options(machine.name());
     if (given.isEarlierRelease) {
       return;
@@ -168,7 +173,7 @@ final class Directories {
                   () -> {
                     if (machine.alive() && machine.incarnation() == life) {
                       machine.kill();
-                      leave.accept(self.address());
+                      leave.run();
                     }
                   });
         };
@@ -189,12 +194,21 @@ final class Directories {
             new AdmissionController.Actions(
                 view -> guardian.tell(new NodeGuardian.ViewChanged(view)),
                 stop,
-                leave,
+                address -> seenAt(address, machine).forEach(down),
                 new Findings())));
+  }
+
+  /** Pekko marks the member as down that the node sees at an address, and no later process. */
+  private List<NodeId> seenAt(String address, SimNode machine) {
+    return views.get(machine.name()).nodes().stream()
+        .filter(node -> node.address().equals(address))
+        .map(ClusterView.Node::id)
+        .toList();
   }
 
   /** Passes the view to the machine's admission controller. Returns whether it has one. */
   boolean show(SimNode machine, ClusterView view) {
+    views.put(machine.name(), view);
     Optional<ActorRef<AdmissionController.Command>> controller =
         Optional.ofNullable(admissionControllers.get(machine.name()));
     controller.ifPresent(actor -> actor.tell(new AdmissionController.ViewChanged(view)));

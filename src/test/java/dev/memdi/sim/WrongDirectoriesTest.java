@@ -238,6 +238,8 @@ class WrongDirectoriesTest {
           it.write(it.n(1), "acknowledged");
           it.n(1).kill();
           it.n(2).kill();
+          // A last handshake between the two would show a new process that its directory is in use.
+          it.world.run(Duration.ofMillis(50));
           Directories.Image first = it.directories.copy(it.n(1));
           Directories.Image second = it.directories.copy(it.n(2));
           it.directories.restore(it.n(1), second);
