@@ -127,7 +127,8 @@ def large(run, folder, args):
          seconds_of(lambda: wait("the new replicas", is_filled_after_writes, 1200)))
     note("writes meanwhile", {"per_second": round(sum(row["per_second"] for row in rows) / len(rows)),
                               "max_ms": max(row["max_ms"] for row in rows),
-                              "errors": sum(row["errors"] for row in rows)})
+                              "errors": sum(row["errors"] for row in rows),
+                              "error_texts": sorted({row["last_error"] for row in rows if row["errors"]})})
     nodes[1].await_ready()
     note("verified at the new node", load.run(nodes[1], "local", 16, 1, args.seconds))
     memory.stopped.set()
