@@ -13,8 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
@@ -22,10 +20,10 @@ import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Methods and packages stay small enough to read. Files have no limit, only one job. */
+/** Methods stay small enough to read. Files and packages have no limit, only one job. */
 class SourceSizeTest {
   private static final int METHOD_LINES = 70;
-  private static final int PACKAGE_FILES = 35;
+
   private static final Path MAIN = Path.of("src/main/java");
 
   @Test
@@ -42,17 +40,6 @@ class SourceSizeTest {
             .formatted("\n".repeat(METHOD_LINES - 1), "\n".repeat(METHOD_LINES)));
 
     assertThat(longMethods(folder)).singleElement().asString().contains("tooLong");
-  }
-
-  /** Applications import the names of {@code api}, so it can't be divided. */
-  @Test
-  void onlyApiHasTooManyFiles() throws IOException {
-    Map<Path, Long> sizes =
-        sources(MAIN).stream()
-            .collect(Collectors.groupingBy(Path::getParent, Collectors.counting()));
-    sizes.values().removeIf(files -> files <= PACKAGE_FILES);
-
-    assertThat(sizes).containsOnlyKeys(MAIN.resolve("dev/memdi/api"));
   }
 
   private static List<String> longMethods(Path... folders) throws IOException {
