@@ -94,8 +94,14 @@ public record ClusterView(List<Node> nodes) {
     /** The lowest level of a node that can read a {@link SetRun}. */
     public static final int SET_RUNS = 7;
 
+    /** The lowest level of a node that undoes a whole transaction if memdi refuses one step. */
+    public static final int WHOLE_TRANSACTIONS = 8;
+
+    /** The lowest level of a node that reads seals of sessions which name their cluster. */
+    public static final int CLUSTER_SEALS = 8;
+
     /** The level of this version. */
-    public static final int LATEST = FOLLOWER_COMMITS;
+    public static final int LATEST = WHOLE_TRANSACTIONS;
 
     /** A node that holds data. */
     public Node(
