@@ -20,7 +20,6 @@ import dev.memdi.metrics.StatusBoard;
 import dev.memdi.node.NodeGuardian;
 import dev.memdi.node.NodeStart;
 import dev.memdi.node.embedded.EmbeddedBackend;
-import dev.memdi.node.embedded.FirstViewWait;
 import dev.memdi.node.embedded.PendingWatchPolls;
 import dev.memdi.node.engine.DiskGuard;
 import dev.memdi.node.engine.NodeEngines;
@@ -291,8 +290,8 @@ public final class Memdi implements Extension {
   }
 
   private KeyValues keyValues(Router router) {
-    FirstViewWait cluster = new FirstViewWait(board.limits().whenKnown());
-    return new KeyValues(new EmbeddedBackend(live, router, cluster, administration, questions));
+
+    return new KeyValues(new EmbeddedBackend(live, router, administration, questions));
   }
 
   /** The routers of all keyspaces, for code that serves clients. */

@@ -215,8 +215,10 @@ public sealed interface Operation {
    * Executes steps on keys, in order and without other writes in between. If a check fails, the
    * operation is refused. Otherwise each step sees those before it; a step that is impossible
    * changes nothing, and the next one follows. Returns {@link Result.Many}, with one result for
-   * each step and {@link Result.Failed} for a refused one. A transaction changes nothing if the
-   * memory for data has no room for one of its steps.
+   * each step and {@link Result.Failed} for a refused one.
+   *
+   * <p>A transaction is refused as a whole if memory has no room for one of its steps, or if one
+   * exceeds a limit of memdi. Other steps are refused together if they are too large.
    */
   record Steps(List<Check> checks, List<Step> steps) implements Write {
     public Steps {

@@ -260,6 +260,7 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
         withoutData.viewChanged(view);
         leaders.viewChanged(view);
         catalog.ifPresent(present -> present.viewChanged(view));
+        tellSessions(); // before an edge can plan for a higher level
         limits.accept(view);
         leaderless.viewChanged(view);
         administrator.tell(new Administrator.ViewChanged(view));
@@ -327,6 +328,7 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
 
   private void follow(CreatedKeyspaces changed) {
     if (created.follow(changed)) {
+      tellSessions();
       forwardView();
     }
     catalog.ifPresent(
@@ -347,6 +349,9 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
             .viewChanged(
                 new ShardReplica.ViewChanged(
                     view, everUnwanted, assignments.of(Keyspaces.SYSTEM_SHARD))));
+  }
+
+  private void tellSessions() {
     ofKeyspaces().forEach(shard -> shard.session().tell(new ShardSession.ViewChanged(view)));
   }
 

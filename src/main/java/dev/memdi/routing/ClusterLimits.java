@@ -1,9 +1,8 @@
 package dev.memdi.routing;
 
 import dev.memdi.api.ClusterView;
+import dev.memdi.api.Refusal;
 import dev.memdi.api.WriteBounds.Room;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
@@ -13,10 +12,16 @@ import java.util.stream.IntStream;
  * Thread-safe.
  */
 public final class ClusterLimits {
+  /** The level while this node has not joined its cluster. */
+  public static final int UNKNOWN = -1;
+
+  public static final Refusal NOT_JOINED =
+      new Refusal.Unavailable(
+          "this node is not in its cluster yet: try again, or ask another node");
+
   private final BooleanSupplier mayBeFull;
   private final IntFunction<Room> room;
-  private final CompletableFuture<Void> known = new CompletableFuture<>();
-  private volatile int level;
+  private volatile int level = UNKNOWN;
 
   /**
    * Creates the limits of a node that has not seen the cluster yet.
@@ -33,20 +38,15 @@ public final class ClusterLimits {
   public static ClusterLimits none() {
     ClusterLimits limits = new ClusterLimits(() -> false, _ -> Room.FREE);
     limits.level = ClusterView.Node.LATEST;
-    limits.known.complete(null);
     return limits;
   }
 
   public void viewChanged(ClusterView view) {
-    level = view.nodes().stream().mapToInt(ClusterView.Node::level).min().orElse(0);
-    if (!view.nodes().isEmpty()) {
-      known.complete(null);
-    }
+    level = levelOf(view);
   }
 
-  /** Completes when the node has seen the cluster. */
-  public CompletionStage<Void> whenKnown() {
-    return known.minimalCompletionStage();
+  static int levelOf(ClusterView view) {
+    return view.nodes().stream().mapToInt(ClusterView.Node::level).min().orElse(UNKNOWN);
   }
 
   /** Whether any shard from {@code first} to below {@code end} has no room for more data. */
@@ -59,7 +59,10 @@ public final class ClusterLimits {
     return room.apply(shard);
   }
 
-  /** The lowest feature level of all nodes. A node can't read log entries above its level. */
+  /**
+   * The lowest feature level of all nodes, or {@link #UNKNOWN}. A node can't read log entries above
+   * its level.
+   */
   public int level() {
     return level;
   }

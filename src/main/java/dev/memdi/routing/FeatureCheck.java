@@ -25,19 +25,22 @@ public final class FeatureCheck {
 
   /**
    * Refuses an operation that a node of an earlier release could not read in its log, such as one
-   * on a hash. Callers ask before they submit.
+   * on a hash. The sessions check that too, but an edge can refuse several operations before it
+   * submits the first.
    */
   public static Optional<Refusal> ofCluster(Router router, Operation operation) {
-    int needed = level(operation);
-    if (needed == 0 || router.level() >= needed) {
+    return ofLevel(router.level(), operation);
+  }
+
+  static Optional<Refusal> ofLevel(int level, Operation operation) {
+    int needed = level >= ClusterView.Node.LATEST ? 0 : level(operation);
+    if (level >= needed) {
       return Optional.empty();
     }
     String what = needed == ClusterView.Node.COLLECTIONS ? "hashes and sets" : "these operations";
     return Optional.of(
         new Refusal.Unavailable(
-            what
-                + " need all nodes of the cluster to know them: this node is not in it yet, or one"
-                + " has an earlier version"));
+            what + " need all nodes of the cluster to know them: one has an earlier version"));
   }
 
   /** Whether a leaderless keyspace refuses an operation with {@link #CANNOT_MERGE}. */
@@ -45,8 +48,23 @@ public final class FeatureCheck {
     return level(operation) >= ClusterView.Node.COMMANDS;
   }
 
-  private static int level(Operation operation) {
+  /** Whether a shard may refuse one step for a limit, and the fate of others depends on that. */
+  static boolean mayMeetLimit(Operation operation) {
+    if (operation instanceof Operation.Steps all
+        && (all.isTransaction() || all.steps().size() > 1)) {
+      for (Step step : all.steps()) {
+        if (!(step instanceof Step.Make(var change)) || change instanceof Operation.Append) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  static int level(Operation operation) {
     return switch (operation) {
+      case Operation.Names _ -> ClusterView.Node.COLLECTIONS;
+      case Operation.Steps steps when steps.isAllOrNothing() -> ClusterView.Node.TRANSACTIONS;
       case Operation.Elements read -> level(read.type());
       case Operation.Call call -> Math.max(ClusterView.Node.COMMANDS, call.call().level());
       case Operation.Exec _, Operation.Coordination _, Operation.Fetch _ ->
@@ -54,7 +72,9 @@ public final class FeatureCheck {
       case SetRun _ -> ClusterView.Node.SET_RUNS;
       case Operation.UnchangedSince _ -> ClusterView.Node.UNCHANGED_SINCE;
       case Operation.ReadEach(List<Operation.Read> reads) ->
-          reads.stream().mapToInt(FeatureCheck::level).max().orElse(0);
+          reads.stream()
+              .mapToInt(FeatureCheck::level)
+              .reduce(ClusterView.Node.COLLECTIONS, Math::max);
       case Operation.Steps steps ->
           steps.steps().stream().mapToInt(FeatureCheck::level).max().orElse(0);
       default -> 0;

@@ -87,6 +87,11 @@ public abstract class ForwardingRouter implements Router {
   }
 
   @Override
+  public boolean knowsCluster() {
+    return delegate().knowsCluster();
+  }
+
+  @Override
   public int level() {
     return delegate().level();
   }

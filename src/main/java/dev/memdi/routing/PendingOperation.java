@@ -18,6 +18,8 @@ final class PendingOperation {
   private List<Consumer<Outcome>> others = List.of();
   int bytes;
   boolean waiting = true; // for the next burst
+  boolean needsView; // it is not sent until the node knows its cluster
+  boolean whole; // its burst needs version 2
   int attempts;
   int unresolved; // attempts that a leader may have accepted
   long burst;
@@ -37,6 +39,10 @@ final class PendingOperation {
     unresolved++;
     burst = inBurst;
     sentAt = now;
+  }
+
+  boolean isDue() {
+    return waiting && !needsView;
   }
 
   /** The session of the client that numbered it, or {@link #OWN}. */

@@ -1,6 +1,7 @@
 package dev.memdi.routing;
 
 import dev.memdi.api.Answers;
+import dev.memdi.api.ClusterView;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.NumberedRead;
 import dev.memdi.api.Operation;
@@ -15,6 +16,7 @@ import dev.memdi.config.Limits;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.function.Consumer;
@@ -23,6 +25,9 @@ import java.util.function.Predicate;
 /**
  * The unanswered operations of a {@link ShardSession}. It numbers them, unless a client has, and
  * tracks whether a leader may have accepted each.
+ *
+ * <p>It sends no operation that a node of the cluster could not read. Until this node knows its
+ * cluster, operations wait if their execution depends on the feature level.
  */
 final class PendingRequests {
   /**
@@ -45,6 +50,7 @@ final class PendingRequests {
   private final WriteBursts bursts;
   private final SequencedMap<Long, PendingOperation> writes = new LinkedHashMap<>(); // as arrived
   private final SequencedMap<Long, PendingOperation> reads = new LinkedHashMap<>();
+  private int level = ClusterLimits.UNKNOWN;
   private long lastSequence;
   private long lastBurst;
   private long bytes;
@@ -80,6 +86,10 @@ final class PendingRequests {
     }
     PendingOperation pending =
         new PendingOperation(request, whenDone, now + request.timeout().toNanos(), size);
+    Optional<Refusal> unreadable = fitToLevel(pending);
+    if (unreadable.isPresent()) {
+      return unreadable;
+    }
     PendingOperation same =
         switch (request.operation()) {
           case Operation.Write write -> writes.putIfAbsent(sequence(request), pending);
@@ -93,6 +103,36 @@ final class PendingRequests {
     }
     bytes += size;
     return Optional.empty();
+  }
+
+  private Optional<Refusal> fitToLevel(PendingOperation pending) {
+    Operation operation = pending.request.operation();
+    if (isOfCoordinator(pending.request)) {
+      return Optional.empty(); // it works for nodes that have checked the level
+    }
+    boolean mayMeetLimit = FeatureCheck.mayMeetLimit(operation);
+    pending.whole = mayMeetLimit && level >= ClusterView.Node.WHOLE_TRANSACTIONS;
+    pending.needsView =
+        level == ClusterLimits.UNKNOWN && (mayMeetLimit || FeatureCheck.level(operation) > 0);
+    return level == ClusterLimits.UNKNOWN
+        ? Optional.empty()
+        : FeatureCheck.ofLevel(level, operation);
+  }
+
+  /** Releases or refuses the operations that have waited for a view. Returns whether any had. */
+  boolean viewChanged(ClusterView view) {
+    level = ClusterLimits.levelOf(view);
+    boolean any = false;
+    Map<PendingOperation, Refusal> refused = new LinkedHashMap<>();
+    for (PendingOperation pending : all()) {
+      if (pending.needsView) {
+        any = true;
+        fitToLevel(pending).ifPresent(refusal -> refused.put(pending, refusal));
+      }
+    }
+    var _ = remove(refused::containsKey);
+    refused.forEach((pending, refusal) -> conclude(pending, new Outcome.Refused(refusal)));
+    return any;
   }
 
   /**
@@ -153,7 +193,7 @@ final class PendingRequests {
     List<NumberedRead> taken = new ArrayList<>();
     for (var entry : reads.entrySet()) {
       PendingOperation pending = entry.getValue();
-      if (pending.waiting && pending.request.consistency() == consistency) {
+      if (pending.isDue() && pending.request.consistency() == consistency) {
         if (taken.isEmpty()) {
           lastBurst++;
         }
@@ -245,7 +285,10 @@ final class PendingRequests {
       String why =
           "shard %d did not answer within %d ms"
               .formatted(shard, pending.request.timeout().toMillis());
-      giveUp(pending, new Refusal.Unavailable(why), why);
+      giveUp(
+          pending,
+          pending.needsView ? ClusterLimits.NOT_JOINED : new Refusal.Unavailable(why),
+          why);
     }
   }
 

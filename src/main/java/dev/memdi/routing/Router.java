@@ -84,9 +84,18 @@ public interface Router {
     return false;
   }
 
-  /** The lowest {@link ClusterView.Node#level} in the cluster, which limits what a log may hold. */
+  /**
+   * The lowest {@link ClusterView.Node#level} in the cluster, which limits what a log may hold.
+   * Until this node {@link #knowsCluster}, it is the latest. A request that relies on that waits,
+   * and is refused as a whole if the cluster turns out to be older.
+   */
   default int level() {
     return ClusterView.Node.LATEST;
+  }
+
+  /** Whether this node has joined its cluster, so that {@link #level} is certain. */
+  default boolean knowsCluster() {
+    return true;
   }
 
   /** Whether that shard of the keyspace has room, as in {@link #isMemoryFull()}. */

@@ -260,7 +260,15 @@ public final class ShardRouter implements Router {
 
   @Override
   public int level() {
-    return keyspace.isLeaderless() ? ClusterView.Node.LATEST : limits.level();
+    int level = limits.level();
+    return keyspace.isLeaderless() || level == ClusterLimits.UNKNOWN
+        ? ClusterView.Node.LATEST
+        : level;
+  }
+
+  @Override
+  public boolean knowsCluster() {
+    return limits.level() != ClusterLimits.UNKNOWN;
   }
 
   @Override
@@ -290,6 +298,8 @@ public final class ShardRouter implements Router {
       int shard, Revision floor, Duration timeout, Consumer<Optional<Refusal>> whenDone) {
     if (limits.allowsSkips()) {
       sessions.get(shard).tell(new ShardSession.Raise(floor, timeout, whenDone));
+    } else if (!knowsCluster()) {
+      whenDone.accept(Optional.of(ClusterLimits.NOT_JOINED));
     } else {
       whenDone.accept(
           Optional.of(
@@ -315,21 +325,16 @@ public final class ShardRouter implements Router {
                 sessions
                     .getFirst()
                     .tell(new ShardSession.ResumeSnapshots(done.result(), whenOpen, whenRefused));
-            case Outcome.Refused(Refusal refusal) -> whenRefused.accept(refusal);
+            case Outcome.Refused(Refusal refusal) -> // the level may have been unknown
+                whenRefused.accept(hasCoordinators() ? refusal : new Refusal.CrossShard());
             case Outcome.Unknown(String why) -> whenRefused.accept(new Refusal.Unavailable(why));
           }
         };
-    // A node that has not seen the cluster yet would report that there are no transactions.
-    var _ =
-        limits
-            .whenKnown()
-            .thenRun(() -> {
-              if (hasCoordinators()) {
-                send(0, request, resume);
-              } else {
-                whenRefused.accept(new Refusal.CrossShard());
-              }
-            });
+    if (hasCoordinators()) {
+      send(0, request, resume);
+    } else {
+      whenRefused.accept(new Refusal.CrossShard());
+    }
   }
 
   @Override

@@ -217,7 +217,7 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
       case Answered answered -> pending.answered(answered.answers(), clock.nanos());
       case Rejected rejected -> rejected(rejected.rejected());
       case LeaderChanged changed -> leaderChanged(changed.change());
-      case ViewChanged changed -> search.viewChanged(changed.view().holders());
+      case ViewChanged changed -> viewChanged(changed.view());
       case ReadOwnReplica read -> readOwnReplica(read);
       case Poll poll -> spawn(changesQuery(poll));
       case OpenSnapshot open ->
@@ -377,6 +377,13 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
           pending.busy(
               rejected.burst(), new Refusal.Busy("the queue of shard " + shard + "'s leader"));
       case RejectedBurst.Reason.OverRate over -> pending.busy(rejected.burst(), Refusal.Busy.RATE);
+    }
+  }
+
+  private void viewChanged(ClusterView view) {
+    search.viewChanged(view.holders());
+    if (pending.viewChanged(view)) {
+      flushSoon();
     }
   }
 

@@ -49,7 +49,7 @@ final class WriteBursts {
       if (floor == 0 && session == PendingOperation.OWN) {
         floor = entry.getKey(); // this node's own sequences arrive in order
       }
-      if (pending.waiting) {
+      if (pending.isDue()) {
         boolean ackLeader = mayAckByLeader(pending);
         if (last == null || last.session() != session || last.ackLeader() != ackLeader) {
           long key = ackLeader ? 1 : session; // no session has the number 1
@@ -89,6 +89,9 @@ final class WriteBursts {
         floor = pending.request.number().map(WriteNumber::loggedFloor).orElse(floor);
       }
       encoder.add(write.getKey(), (Operation.Write) pending.request.operation());
+      if (pending.whole) {
+        encoder.markWhole();
+      }
       sequences.add(write.getKey());
       pending.sent(number, now);
     }

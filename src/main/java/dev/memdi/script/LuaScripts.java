@@ -8,6 +8,7 @@ import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
 import dev.memdi.api.SizeEstimate;
 import dev.memdi.command.CommandException;
+import dev.memdi.command.OwnRefusals;
 import dev.memdi.command.ScriptKeys;
 import dev.memdi.lua.LuaError;
 import dev.memdi.lua.LuaLimitException;
@@ -163,7 +164,7 @@ public final class LuaScripts {
       return new Outcome.Refused(e.refusal);
     } catch (LuaLimitException e) {
       return new Outcome.Refused(
-          Refusal.Invalid.ofCommand("ERR " + e.getMessage() + ". It changed nothing"));
+          Refusal.Invalid.ofCommand("ERR " + e.getMessage() + OwnRefusals.SCRIPT_LIMIT));
     } finally {
       keys.countSteps(lua.stepsUsed());
     }

@@ -6,6 +6,7 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Step;
 import dev.memdi.command.CommandException;
+import dev.memdi.command.OwnRefusals;
 import dev.memdi.command.ScriptKeys;
 import dev.memdi.command.StepAnswers;
 import dev.memdi.lua.LuaState;
@@ -106,21 +107,14 @@ final class ScriptRun {
             .<Outcome>map(Outcome.Refused::new)
             .orElseGet(() -> charged(() -> keys.run(step)));
     if (outcome instanceof Outcome.Refused(Refusal refusal)) {
-      throw isOfRedis(refusal) ? new CommandException(refusal) : new ScriptAbort(refusal);
+      throw OwnRefusals.contains(refusal)
+          ? new ScriptAbort(refusal)
+          : new CommandException(refusal);
     }
     if (outcome instanceof Outcome.Unknown(String why)) {
       throw new ScriptAbort(new Refusal.Unavailable(why));
     }
     return new StepAnswers(outcome);
-  }
-
-  private static boolean isOfRedis(Refusal refusal) {
-    if (refusal instanceof Refusal.Invalid invalid && invalid.commandError().isPresent()) {
-      String line = invalid.commandError().get();
-      return !line.equals(CommandException.TOO_MUCH_WORK)
-          && !line.contains(CommandException.INTERNAL);
-    }
-    return refusal.isOfTheData() || (refusal instanceof Refusal.Busy busy && busy.isLackOfRoom());
   }
 
   /** Charges for a command, and for the work that it counts. */

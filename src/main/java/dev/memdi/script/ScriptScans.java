@@ -9,6 +9,7 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Step;
 import dev.memdi.command.CommandException;
+import dev.memdi.command.OwnRefusals;
 import dev.memdi.command.StepAnswers;
 import dev.memdi.command.Words;
 import dev.memdi.command.scan.Glob;
@@ -166,7 +167,7 @@ record ScriptScans(ScriptRun run) {
           Refusal.Invalid.ofCommand(
               "ERR the scripts of this node do not know the cursor "
                   + text
-                  + ": start again with 0"));
+                  + OwnRefusals.UNKNOWN_CURSOR));
     }
     return last;
   }

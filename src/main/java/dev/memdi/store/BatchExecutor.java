@@ -11,6 +11,7 @@ import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
 import dev.memdi.api.WriteBounds;
+import dev.memdi.command.OwnRefusals;
 import dev.memdi.command.ScriptKeys;
 import dev.memdi.command.Scripts;
 import dev.memdi.store.transaction.MergedTable;
@@ -127,7 +128,7 @@ public final class BatchExecutor {
           Refusal.Invalid.ofCommand(
               "ERR earlier scripts of this request have used "
                   + MOST_STEPS
-                  + " steps: send this one on its own. It changed nothing"));
+                  + OwnRefusals.NO_STEPS_LEFT));
     }
     int actions = afterCommit.size();
     KeysOfScript keys = new KeysOfScript(executor.transaction().size(), script.reportsReads());

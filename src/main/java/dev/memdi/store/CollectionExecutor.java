@@ -11,6 +11,7 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Result;
+import dev.memdi.command.OwnRefusals;
 import dev.memdi.store.history.Causes;
 import dev.memdi.table.ElementReader;
 import dev.memdi.table.Elements;
@@ -76,7 +77,7 @@ final class CollectionExecutor {
           new Refusal.Invalid("only its Redis commands change a " + type.text()));
     }
     if (stored == null && !transaction.elements().canCreate()) {
-      return new Outcome.Refused(new Refusal.Invalid("one write creates too many collections"));
+      return new Outcome.Refused(new Refusal.Invalid(OwnRefusals.TOO_MANY_COLLECTIONS));
     }
     Target target = new Target(key, type, stored);
     return switch (edit) {
@@ -140,12 +141,10 @@ final class CollectionExecutor {
     }
     // Logs have larger copies of hashes and sets.
     if (from.type().needsCommands() && cells.count(source) > CommandKeys.MOST_WORK / 2) {
-      return new Outcome.Refused(
-          Refusal.Invalid.ofCommand(
-              "ERR this key has too many elements to be copied at once: copy it in ranges"));
+      return new Outcome.Refused(Refusal.Invalid.ofCommand(OwnRefusals.TOO_MANY_TO_COPY));
     }
     if (!transaction.elements().canCreate()) {
-      return new Outcome.Refused(new Refusal.Invalid("one write creates too many collections"));
+      return new Outcome.Refused(new Refusal.Invalid(OwnRefusals.TOO_MANY_COLLECTIONS));
     }
     Target target = new Target(to, from.type(), null);
     List<StoredValue> all = new ArrayList<>();

@@ -11,6 +11,7 @@ import dev.memdi.api.Result;
 import dev.memdi.api.SizeEstimate;
 import dev.memdi.command.CollectionView;
 import dev.memdi.command.CommandException;
+import dev.memdi.command.OwnRefusals;
 import dev.memdi.store.history.Causes;
 import dev.memdi.table.BPlusTree;
 import dev.memdi.table.Cell;
@@ -244,7 +245,7 @@ final class CommandCollection implements CollectionView {
       keys.spendOn((long) name.length() + value.length());
       if (!hasNumber) {
         if (!transaction.elements().canCreate()) {
-          throw new CommandException("ERR one write creates too many collections");
+          throw new CommandException("ERR " + OwnRefusals.TOO_MANY_COLLECTIONS);
         }
         number = transaction.elements().create();
         hasNumber = true;

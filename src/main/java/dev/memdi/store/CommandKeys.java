@@ -15,6 +15,7 @@ import dev.memdi.api.Step;
 import dev.memdi.command.CollectionView;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.Keys;
+import dev.memdi.command.OwnRefusals;
 import dev.memdi.command.registry.DataCommands;
 import dev.memdi.engine.EngineException;
 import dev.memdi.store.eviction.KeyAccesses;
@@ -179,7 +180,7 @@ final class CommandKeys implements Keys {
   @Override
   public OptionalLong use(Key key, boolean frequency) {
     if (accesses == null) {
-      throw new CommandException("ERR the use of keys can't be read in a script or with a write");
+      throw new CommandException(OwnRefusals.USE_IN_A_WRITE);
     }
     return accesses.use(key, frequency, fieldTime);
   }

@@ -60,7 +60,7 @@ final class SetRunExecutor {
     long index = firstIndex;
     for (Operation.Steps write : run.asSteps()) {
       // Steps without checks are never refused as a whole.
-      Outcome.Done done = (Outcome.Done) writes.execute(write, bounds, index++, stamp);
+      Outcome.Done done = (Outcome.Done) writes.execute(write, bounds, false, index++, stamp);
       results.addAll(((Result.Many) done.result()).results());
     }
     return WriteTransaction.done(

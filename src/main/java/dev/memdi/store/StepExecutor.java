@@ -14,6 +14,7 @@ import dev.memdi.api.Result;
 import dev.memdi.api.SizeEstimate;
 import dev.memdi.api.Step;
 import dev.memdi.command.DataCommand;
+import dev.memdi.command.OwnRefusals;
 import dev.memdi.command.registry.DataCommands;
 import dev.memdi.store.history.Causes;
 import dev.memdi.table.StoredValue;
@@ -51,10 +52,12 @@ final class StepExecutor {
   }
 
   /**
-   * All answers together have to fit in one message, and so do all written values. If a transaction
-   * is refused halfway, the caller undoes its changes.
+   * All answers together have to fit in one message, and so do all written values. If the write is
+   * refused halfway, the caller undoes its changes.
+   *
+   * @param whole false for the log entries of earlier releases, which went on after an own refusal
    */
-  Outcome execute(Operation.Steps write) {
+  Outcome execute(Operation.Steps write, boolean whole) {
     Outcome.@Nullable Refused failed = transaction.firstFailure(write.checks());
     if (failed != null && rules.holdsStepsToChecks()) {
       return failed;
@@ -85,18 +88,23 @@ final class StepExecutor {
         transaction.undoDownTo(before);
         transaction.setWritten(writtenBefore);
       }
-      if (write.isTransaction()
-          && result instanceof Result.Failed(Refusal.Busy busy)
-          && busy.isLackOfRoom()) {
-        return new Outcome.Refused(busy);
-      }
-      if (result instanceof Result.Failed(Refusal refusal) && write.isAllOrNothing()) {
+      if (result instanceof Result.Failed(Refusal refusal) && refusesAll(write, refusal, whole)) {
         return new Outcome.Refused(refusal);
       }
       answered += size;
       results.add(result);
     }
     return WriteTransaction.done(new Result.Many(results));
+  }
+
+  /** An edge sends a refused pipeline again in parts, so no command fails for its neighbours. */
+  private static boolean refusesAll(Operation.Steps write, Refusal ofStep, boolean whole) {
+    if (!write.isTransaction()) {
+      return whole && write.steps().size() > 1 && OwnRefusals.isOfSharedLimit(ofStep);
+    }
+    return write.isAllOrNothing()
+        || (ofStep instanceof Refusal.Busy busy && busy.isLackOfRoom())
+        || (whole && OwnRefusals.contains(ofStep));
   }
 
   /** Consumers must go on while memory is full, although a group notes what they have read. */

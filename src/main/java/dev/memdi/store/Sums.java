@@ -4,6 +4,7 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Step;
+import dev.memdi.command.OwnRefusals;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.nio.charset.StandardCharsets;
@@ -34,8 +35,7 @@ public sealed interface Sums {
   static Sums add(Key key, @Nullable Bytes text, BigDecimal delta) {
     BigDecimal number = text == null ? BigDecimal.ZERO : decimal(text);
     if (number == null) {
-      return new None(
-          new Refusal.Invalid("the value of key '%s' is not a decimal number".formatted(key)));
+      return new None(OwnRefusals.notADecimal(key));
     }
     BigDecimal sum =
         number

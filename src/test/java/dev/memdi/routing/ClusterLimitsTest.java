@@ -7,7 +7,6 @@ import dev.memdi.api.NodeId;
 import dev.memdi.api.WriteBounds.Room;
 import java.util.Arrays;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 class ClusterLimitsTest {
@@ -24,11 +23,10 @@ class ClusterLimitsTest {
 
   @Test
   void clusterIsKnownWhenItHasANode() {
-    CompletableFuture<Void> known = limits.whenKnown().toCompletableFuture();
     limits.viewChanged(ClusterView.EMPTY);
-    assertThat(known).isNotDone();
+    assertThat(limits.level()).isEqualTo(ClusterLimits.UNKNOWN);
     assertThat(allowed(0)).isFalse();
-    assertThat(known).isCompleted();
+    assertThat(limits.level()).isZero();
   }
 
   private boolean allowed(int... levels) {
@@ -37,7 +35,7 @@ class ClusterLimitsTest {
     return limits.allowsCollections();
   }
 
-  private static ClusterView.Node node(int level) {
+  static ClusterView.Node node(int level) {
     return new ClusterView.Node(
         new NodeId("n" + level, 1),
         "",

@@ -7,15 +7,19 @@ import dev.memdi.api.Ack;
 import dev.memdi.api.Answers;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.ClientSession;
+import dev.memdi.api.ClusterView;
+import dev.memdi.api.Condition;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
+import dev.memdi.api.Step;
 import dev.memdi.api.WriteNumber;
 import dev.memdi.api.codec.BurstDecoder;
 import dev.memdi.api.codec.LoggedCommand;
+import dev.memdi.command.RandomCalls;
 import dev.memdi.config.Settings;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,7 +28,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class PendingRequestsTest {
   private static final long MILLI = 1_000_000;
@@ -66,6 +73,68 @@ class PendingRequestsTest {
 
     pending.answered(new Answers(0, List.of(new Answers.Answer(1, new Outcome.Unknown("")))), 0);
     assertThat(add(set)).containsInstanceOf(Refusal.Busy.class);
+  }
+
+  private CompletableFuture<Outcome> addTransaction() {
+    Operation transaction =
+        new Operation.Steps(
+            List.of(new Operation.Check(Key.utf8("n"), Condition.ALWAYS)),
+            List.of(
+                new Step.Make(new Operation.Increment(Key.utf8("n"), 1)),
+                RandomCalls.of("RPUSH l x")));
+    CompletableFuture<Outcome> outcome = new CompletableFuture<>();
+    var request =
+        new Request(transaction, Ack.QUORUM, Consistency.LINEARIZABLE, Duration.ofSeconds(1));
+    pending
+        .add(request, 0, outcome::complete)
+        .map(Outcome.Refused::new)
+        .ifPresent(outcome::complete);
+    return outcome;
+  }
+
+  private void seeCluster(int level) {
+    var _ = pending.viewChanged(new ClusterView(List.of(ClusterLimitsTest.node(level))));
+  }
+
+  private LoggedCommand.Client onlySentWrite() {
+    List<WriteBursts.WriteBurst> bursts = pending.writeBursts(0);
+    assertThat(bursts).map(sent -> sent.burst().count()).containsExactly(1);
+    return (LoggedCommand.Client) new BurstDecoder(bursts.getFirst().burst()).next();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"7, false", "8, true"})
+  void transactionWaitsUntilTheLevelIsKnownButAPlainSetDoesNot(int level, boolean whole) {
+    var _ = addTransaction();
+    write();
+    LoggedCommand.Client set = onlySentWrite();
+    assertThat(set.write()).isInstanceOf(Operation.Set.class);
+    assertThat(set.floor()).as("the transaction may still come").isEqualTo(1);
+
+    seeCluster(level);
+
+    assertThat(onlySentWrite().whole()).isEqualTo(whole);
+  }
+
+  @Test
+  void transactionIsRefusedIfANodeCouldNotReadOneStep() {
+    CompletableFuture<Outcome> early = addTransaction();
+    seeCluster(ClusterView.Node.COMMANDS - 1);
+
+    assertThat(List.of(early, addTransaction()))
+        .allSatisfy(
+            outcome -> assertThat(outcome.getNow(null)).isInstanceOf(Outcome.Refused.class));
+    assertThat(pending.isEmpty()).isTrue();
+  }
+
+  @Test
+  void waitForTheClusterEndsWithACertainRefusal() {
+    CompletableFuture<Outcome> outcome = addTransaction();
+    assertThat(pending.writeBursts(0)).isEmpty();
+
+    pending.expire(1000 * MILLI);
+
+    assertThat(outcome).isCompletedWithValue(new Outcome.Refused(ClusterLimits.NOT_JOINED));
   }
 
   @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.memdi.api.Ack;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Clock;
+import dev.memdi.api.ClusterView;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Durability;
 import dev.memdi.api.Key;
@@ -67,7 +68,7 @@ class ShardRouterTest {
             sessions.stream().map(TestInbox::getRef).toList(),
             reads,
             Long.MAX_VALUE,
-            new ClusterLimits(() -> full, shard -> isFull(shard) ? Room.FULL : Room.FREE));
+            limitsWithoutCoordinators());
   }
 
   @Test
@@ -105,6 +106,12 @@ class ShardRouterTest {
     assertThat(asked(sets("a", "c"))).as("shards that have room").hasSize(2);
     assertThat(asked(sets("{t}a", "{t}b"))).hasSize(1);
     assertThat(asked(new Operation.Count(Bytes.EMPTY))).hasSize(SHARDS);
+  }
+
+  private ClusterLimits limitsWithoutCoordinators() {
+    var limits = new ClusterLimits(() -> full, shard -> isFull(shard) ? Room.FULL : Room.FREE);
+    limits.viewChanged(new ClusterView(List.of(ClusterLimitsTest.node(ClusterView.Node.COMMANDS))));
+    return limits;
   }
 
   private boolean isFull(int shard) {

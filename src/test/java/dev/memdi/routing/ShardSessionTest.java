@@ -88,7 +88,16 @@ class ShardSessionTest {
   }
 
   private static ClusterView.Node node(Peer peer) {
-    return new ClusterView.Node(peer.id(), peer.address(), Optional.empty(), true, false);
+    return new ClusterView.Node(
+        peer.id(),
+        peer.address(),
+        Optional.empty(),
+        Optional.empty(),
+        true,
+        false,
+        Optional.empty(),
+        false,
+        ClusterView.Node.LATEST);
   }
 
   private Clock clock() {

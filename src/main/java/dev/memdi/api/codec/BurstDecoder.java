@@ -20,16 +20,18 @@ public final class BurstDecoder implements Iterator<LoggedCommand> {
   private final long incarnation;
   private final long floor;
   private final WriteBounds bounds;
+  private final boolean whole;
   private int left;
   private long sequence;
 
   public BurstDecoder(Burst burst) {
     this.in = new ByteReader(burst.bytes());
     int version = in.takeByte();
-    if (version != BurstEncoder.VERSION) {
+    this.whole = version == BurstEncoder.WHOLE_VERSION;
+    if (version != BurstEncoder.VERSION && !whole) {
       throw new MalformedBytesException(
-          "the burst has format version %d; this node reads version %d"
-              .formatted(version, BurstEncoder.VERSION));
+          "the burst has format version %d; this node reads versions up to %d"
+              .formatted(version, BurstEncoder.WHOLE_VERSION));
     }
     this.kind = in.takeByte();
     if (kind < BurstEncoder.CLIENT || kind > BurstEncoder.EVICT) {
@@ -114,7 +116,7 @@ public final class BurstDecoder implements Iterator<LoggedCommand> {
           default -> {
             sequence += in.takeSigned();
             Operation.Write write = OperationCodec.readWrite(in);
-            yield new LoggedCommand.Client(incarnation, floor, sequence, write, bounds);
+            yield new LoggedCommand.Client(incarnation, floor, sequence, write, bounds, whole);
           }
         };
     left -= command.indices();

@@ -24,12 +24,15 @@ import java.util.Map;
  *   version 1 | 8 EVICT | count | { key, revision }*
  * </pre>
  *
+ * <p>Version 2 has the same layout. Its writes are {@link LoggedCommand.Client#whole}.
+ *
  * <p>While the memory for data is full, a leader turns BOUNDED into FULL; into OVER_QUOTA while the
  * quota of the keyspace is used up, or DISK_FULL while an engine's disk is full. Versions of memdi
  * that do not know a kind can't read a log that contains it.
  */
 public final class BurstEncoder {
   static final int VERSION = 1;
+  static final int WHOLE_VERSION = 2;
   static final int CLIENT = 1;
   static final int EXPIRE = 2;
   static final int FORGET = 3;
@@ -76,6 +79,11 @@ public final class BurstEncoder {
     OperationCodec.writeWrite(write, out);
     previous = sequence;
     count += SetRun.indicesOf(write);
+  }
+
+  /** Gives the next burst version 2, which nodes of memdi 0.2 and before can't read. */
+  public void markWhole() {
+    out.array()[0] = WHOLE_VERSION;
   }
 
   public int count() {

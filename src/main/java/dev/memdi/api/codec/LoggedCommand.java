@@ -19,10 +19,22 @@ public sealed interface LoggedCommand {
    * @param incarnation the incarnation of the edge that sent the write
    * @param floor the lowest sequence for which that edge still waits at this shard
    * @param sequence the number that the edge gave to the write
+   * @param whole whether one of memdi's own limits refuses all steps of the write, and not just one
    */
   record Client(
-      long incarnation, long floor, long sequence, Operation.Write write, WriteBounds bounds)
+      long incarnation,
+      long floor,
+      long sequence,
+      Operation.Write write,
+      WriteBounds bounds,
+      boolean whole)
       implements LoggedCommand {
+    /** Creates a write of a burst of version 1. */
+    public Client(
+        long incarnation, long floor, long sequence, Operation.Write write, WriteBounds bounds) {
+      this(incarnation, floor, sequence, write, bounds, false);
+    }
+
     /** Creates a write without bounds. */
     public Client(long incarnation, long floor, long sequence, Operation.Write write) {
       this(incarnation, floor, sequence, write, WriteBounds.WIDEST);

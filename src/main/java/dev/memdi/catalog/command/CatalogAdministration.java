@@ -57,8 +57,7 @@ public final class CatalogAdministration implements CommandExecutor {
   /** The default timeout of the command line. */
   private static final Duration USUAL_TIMEOUT = Duration.ofSeconds(15);
 
-  private static final String CANNOT_EVICT =
-      "an earlier release runs on some nodes, which can't evict keys: upgrade all nodes first";
+  private static final String CANNOT_EVICT = "can't evict keys";
 
   /**
    * This node's part in the catalog.
@@ -159,7 +158,7 @@ public final class CatalogAdministration implements CommandExecutor {
   private CompletionStage<Verdict> createEvicting(
       Keyspace wanted, String engine, EvictionPolicy policy) {
     if (policy.evicts() && parts.level().getAsInt() < ClusterView.Node.EVICTION) {
-      return impossible(CANNOT_EVICT);
+      return KeyspaceChanges.needsUpgrade(parts.level(), CANNOT_EVICT);
     }
     ClusterCatalog cached = parts.cache().get();
     String set = SettingEntries.values(cached).get(LiveSettings.evictionKey(wanted.name()));
@@ -183,7 +182,7 @@ public final class CatalogAdministration implements CommandExecutor {
     }
     boolean evicts = value.flatMap(EvictionPolicy::of).filter(EvictionPolicy::evicts).isPresent();
     if (evicts && parts.level().getAsInt() < ClusterView.Node.EVICTION) {
-      return impossible(CANNOT_EVICT);
+      return KeyspaceChanges.needsUpgrade(parts.level(), CANNOT_EVICT);
     }
     Key entry = SettingEntries.keyOf(key);
     Verdict done =

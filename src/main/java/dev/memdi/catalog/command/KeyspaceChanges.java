@@ -19,6 +19,7 @@ import dev.memdi.catalog.entry.CreatedKeyspace;
 import dev.memdi.config.ClusterSettings;
 import dev.memdi.routing.Administration;
 import dev.memdi.routing.Administration.Verdict;
+import dev.memdi.routing.ClusterLimits;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -85,14 +86,21 @@ record KeyspaceChanges(
         : wanted.refuseMode(wanted.read()).map(Refusal::message);
   }
 
+  /** Refuses a command because the cluster's level is too low, or not known yet. */
+  static CompletionStage<Verdict> needsUpgrade(IntSupplier level, String lack) {
+    return impossible(
+        level.getAsInt() == ClusterLimits.UNKNOWN
+            ? ClusterLimits.NOT_JOINED.message()
+            : "an earlier release runs on some nodes, which %s: upgrade all nodes first"
+                .formatted(lack));
+  }
+
   /** See {@link Administration#createKeyspace}. */
   CompletionStage<Verdict> create(LeaderlessKeyspace wanted, String engine) {
     return level.getAsInt() >= ClusterView.Node.CREATES_LEADERLESS
         ? create(
             wanted.from(0).view(), engine, (plan, cluster) -> plan.create(wanted, engine, cluster))
-        : impossible(
-            "an earlier release runs on some nodes, which can't create keyspaces without leaders:"
-                + " upgrade all nodes first");
+        : needsUpgrade(level, "can't create keyspaces without leaders");
   }
 
   private CompletionStage<Verdict> create(
@@ -138,8 +146,7 @@ record KeyspaceChanges(
       return impossible("the engine '%s' %s".formatted(engine, EngineNames.RULE));
     }
     if (level.getAsInt() < ClusterView.Node.ENGINES) {
-      return impossible(
-          "an earlier release runs on some nodes, which has no storage engines: upgrade all nodes first");
+      return needsUpgrade(level, "has no storage engines");
     }
     if (!settings.keyspaces().areOnDisk()) {
       return impossible(

@@ -13,6 +13,7 @@ import dev.memdi.api.Step;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.KeySpec;
+import dev.memdi.command.OwnRefusals;
 import dev.memdi.command.Words;
 import dev.memdi.command.bitmap.BitmapCommands;
 import dev.memdi.command.dump.DumpCommands;
@@ -191,10 +192,7 @@ public final class DataCommands {
     for (Key prefix : shards == 1 ? List.<Key>of() : prefixes(call)) {
       if (!HashSlot.isShared(prefix.bytes())
           || HashSlot.of(prefix) != HashSlot.of(call.keys().getFirst())) {
-        return Optional.of(
-            Refusal.Invalid.ofCommand(
-                "CROSSSLOT Keys of a pattern may be in different shards, and redirects are on or"
-                    + " a node has an earlier version: put the key's {hash tag} before the *"));
+        return Optional.of(Refusal.Invalid.ofCommand(OwnRefusals.PATTERN_LEAVES_SHARD));
       }
     }
     return Optional.empty();

@@ -14,23 +14,20 @@ import dev.memdi.client.protocol.ChangesQuestion;
 import dev.memdi.config.LiveSettings;
 import dev.memdi.config.RequestDefaults;
 import dev.memdi.routing.Administration;
+import dev.memdi.routing.BlockingCall;
 import dev.memdi.routing.CommandSubmission;
 import dev.memdi.routing.QuorumRead;
 import dev.memdi.routing.Router;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
+import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** A keyspace of a node in this JVM. */
 public record EmbeddedBackend(
-    LiveSettings live,
-    Router router,
-    FirstViewWait cluster,
-    Administration administration,
-    PendingWatchPolls questions)
+    LiveSettings live, Router router, Administration administration, PendingWatchPolls questions)
     implements Backend {
   @Override
   public Request withDefaults(Operation operation) {
@@ -43,7 +40,7 @@ public record EmbeddedBackend(
     Database.refuseSpelled(request.operation())
         .ifPresentOrElse(
             refusal -> whenDone.accept(new Outcome.Refused(refusal)),
-            () -> cluster.submit(router, request, whenDone));
+            () -> router.submit(request, whenDone));
   }
 
   /** The node's own queues serve the calls that wait, in the order of their arrival. */
@@ -53,24 +50,13 @@ public record EmbeddedBackend(
       boolean reads,
       Function<Operation, Request> options,
       Consumer<Outcome> whenDone) {
-    CompletableFuture<Refusal> cancelled = new CompletableFuture<>();
+
     Consumer<Outcome> answer = questions.untilStopped(whenDone);
     long seed = ThreadLocalRandom.current().nextLong();
-    cluster.whenSeen(
-        options.apply(new Operation.Count(Bytes.EMPTY)).timeout(),
-        () ->
-            CommandSubmission.submit(
-                    router,
-                    words,
-                    System.currentTimeMillis(),
-                    seed,
-                    options,
-                    Integer.MAX_VALUE,
-                    answer)
-                .ifPresent(call -> {
-                  var _ = cancelled.thenAccept(call::end);
-                }));
-    return () -> cancelled.complete(CANCELLED);
+    Optional<BlockingCall> waiting =
+        CommandSubmission.submit(
+            router, words, System.currentTimeMillis(), seed, options, Integer.MAX_VALUE, answer);
+    return () -> waiting.ifPresent(call -> call.end(CANCELLED));
   }
 
   @Override

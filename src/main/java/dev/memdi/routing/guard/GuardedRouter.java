@@ -312,6 +312,11 @@ public final class GuardedRouter implements Router {
   }
 
   @Override
+  public boolean knowsCluster() {
+    return router.knowsCluster();
+  }
+
+  @Override
   public int level() {
     return router.level();
   }

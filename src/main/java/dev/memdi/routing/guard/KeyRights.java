@@ -199,6 +199,9 @@ record KeyRights(
 
   /** A check of a writable key reveals no more than the condition of a write would. */
   private Optional<Denial> checking(Operation.Check check) {
+    if (check.key().bytes().isEmpty() && check.condition() instanceof Condition.Always) {
+      return Optional.empty(); // only marks a transaction that names no key
+    }
     return check.condition() instanceof Condition.Holds
             || !writable.matches(Database.name(check.key()))
         ? reading(check.key())

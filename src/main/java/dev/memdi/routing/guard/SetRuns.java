@@ -80,6 +80,7 @@ public final class SetRuns {
     if (router == null
         || ack == Ack.LEADER // only a single set is answered before its commit
         || router.keyspace().isLeaderless()
+        || !router.knowsCluster() // plain sets need not wait for that
         || router.level() < ClusterView.Node.SET_RUNS) {
       return false;
     }

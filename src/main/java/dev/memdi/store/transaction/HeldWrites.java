@@ -31,6 +31,9 @@ public final class HeldWrites {
     if (bytes < MOST_BYTES) {
       BurstEncoder encoder = new BurstEncoder(write.incarnation(), write.bounds());
       encoder.add(write.sequence(), write.write());
+      if (write.whole()) {
+        encoder.markWhole();
+      }
       bytes += encoder.sizeInBytes();
       held.put(
           new HeldNumber(write.incarnation(), write.sequence()),

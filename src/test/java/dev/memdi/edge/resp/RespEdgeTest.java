@@ -194,7 +194,7 @@ class RespEdgeTest {
   }
 
   @Test
-  void aKeyOverTheLimitFailsOnlyItsOwnCommand() {
+  void aKeyOverTheLimitFailsItsCommandAndItsTransaction() {
     String key = "{t}" + "k".repeat(1022);
     String error = "-ERR the key of 1025 bytes is over the limit of 1024";
     try (RawRespClient client = nodes.raw(0)) {
@@ -209,8 +209,8 @@ class RespEdgeTest {
       client.call("MULTI");
       assertThat(client.call("SET", key, "3")).contains("QUEUED");
       client.call("SET", "{t}a", "4");
-      assertThat(client.call("EXEC")).isEqualTo("[" + error + ", " + ok + "]");
-      assertThat(client.call("GET", "{t}a")).isEqualTo("4");
+      assertThat(client.call("EXEC")).startsWith("-EXECABORT ").endsWith(error.substring(1));
+      assertThat(client.call("GET", "{t}a")).isEqualTo("1");
     }
   }
 

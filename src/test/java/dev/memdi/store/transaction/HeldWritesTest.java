@@ -50,6 +50,14 @@ class HeldWritesTest {
   }
 
   @Test
+  void transactionKeepsTheVersionOfItsBurst() {
+    var whole = new LoggedCommand.Client(1, 3, 7, write(7, Bytes.EMPTY).write(), BOUNDS, true);
+    held.add(whole, edge);
+
+    assertThat(new BurstDecoder(propose().getFirst()).next()).isEqualTo(whole);
+  }
+
+  @Test
   void keepsNothingOfAnEarlierLeadership() {
     held.add(write(7, Bytes.EMPTY), edge);
     Burst proposed = propose().getFirst();

@@ -32,11 +32,6 @@ public final class Topology {
     this.leaders = leaders;
   }
 
-  /** Whether this node has joined its cluster. */
-  public boolean hasJoined() {
-    return !leaders.view().nodes().isEmpty();
-  }
-
   /** The slots of a keyspace, for a client that has connected to this node at {@code local}. */
   public CompletionStage<SlotMap> slotMap(Keyspace keyspace, String local) {
     return shards(keyspace)

@@ -83,11 +83,10 @@ public record Call(
     if (client.router().keyspace().isLeaderless()) {
       return CommandContext.super.unsupported();
     }
-    return !backend.topology().hasJoined()
-        ? Errors.of(new Refusal.Unavailable("this node is not in its cluster yet"))
-        : new CommandException(
-            "ERR this command needs all nodes of the cluster to know it: a node of an earlier"
-                + " version is among them");
+    return Errors.of(
+        new Refusal.Invalid(
+            "this command needs all nodes of the cluster to know it: a node of an earlier"
+                + " version is among them"));
   }
 
   public int size() {

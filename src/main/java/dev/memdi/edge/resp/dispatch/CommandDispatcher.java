@@ -95,6 +95,7 @@ public final class CommandDispatcher {
       return Plan.now(Reply.error(e.line()));
     } catch (RuntimeException e) {
       LOG.error("the command {} failed with an internal error", request.name(), e);
+      client.transaction().ifPresent(Transaction::abort);
       return Plan.now(Reply.error(Errors.INTERNAL));
     }
   }

@@ -3,6 +3,7 @@ package dev.memdi.edge.resp.dispatch;
 import dev.memdi.api.Bytes;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.Numbers;
+import dev.memdi.command.OwnRefusals;
 import dev.memdi.edge.resp.protocol.WireRequest;
 import java.util.LinkedHashMap;
 import java.util.Optional;
@@ -72,7 +73,7 @@ public final class Cursors {
     Optional<Bytes> name = Numbers.integer(cursor).flatMap(this::use);
     if (name.isEmpty()) {
       throw new CommandException(
-          "ERR this node does not know the cursor " + text + ": start again with 0");
+          "ERR this node does not know the cursor " + text + OwnRefusals.UNKNOWN_CURSOR);
     }
     return name;
   }

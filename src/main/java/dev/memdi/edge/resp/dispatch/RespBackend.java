@@ -59,13 +59,8 @@ public record RespBackend(
     return live.get();
   }
 
-  /**
-   * Whether work over several shards goes to a coordinator. A node that has not joined its cluster
-   * can't know yet. It assumes so, since the router's refusal is better than a write in parts.
-   */
+  /** Whether work over several shards goes to a coordinator. */
   public boolean usesCoordinators(Client client) {
-    int level = client.router().level();
-    return !client.router().keyspace().isLeaderless()
-        && (level >= ClusterView.Node.TRANSACTIONS || (level == 0 && !topology.hasJoined()));
+    return client.leadersHave(ClusterView.Node.TRANSACTIONS);
   }
 }

@@ -3,6 +3,7 @@ package dev.memdi.edge.resp.dispatch;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Condition;
 import dev.memdi.api.Consistency;
+import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
@@ -11,6 +12,7 @@ import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
 import dev.memdi.command.CommandException;
+import dev.memdi.command.OwnRefusals;
 import dev.memdi.command.StepAnswers;
 import dev.memdi.edge.resp.client.Client;
 import dev.memdi.edge.resp.client.Transaction;
@@ -31,7 +33,8 @@ import java.util.function.Supplier;
 /**
  * One {@code EXEC}. The steps of all commands are one atomic write. Commands without steps run in
  * order after it has succeeded. Only a read of all keys, such as {@code DBSIZE}, runs first if it
- * was queued before the writes. Runs on the connection's thread.
+ * was queued before the writes. One of {@link OwnRefusals} discards the whole transaction. Runs on
+ * the connection's thread.
  */
 public final class TransactionRun {
   /** Without an element they reply as {@code LMOVE} does here, and not as after a timeout. */
@@ -97,6 +100,9 @@ public final class TransactionRun {
       return CommandDispatcher.tracked(
           CommandDispatcher.planIfAllowed(call), Optional.of(call.command()), call.client());
     } catch (CommandException e) {
+      if (OwnRefusals.contains(e.refusal())) {
+        throw Errors.aborted(e.refusal());
+      }
       return Plan.now(Reply.error(e.line()));
     }
   }
@@ -104,11 +110,20 @@ public final class TransactionRun {
   private Plan readFirst(int from) {
     for (int i = from; i < calls.size() && !calls.get(i).command().writes(); i++) {
       if (calls.get(i).command().readsAllKeys() && plans.get(i) instanceof Plan.Later later) {
-        int next = i + 1;
-        return await(i, later, () -> readFirst(next));
+        int read = i;
+        return await(read, later, () -> afterRead(read));
       }
     }
     return watched.ifStillAbsent(client, this::write);
+  }
+
+  /** The arguments were checked, so Redis would have answered. */
+  private Plan afterRead(int read) {
+    if (((Plan.Now) plans.get(read)).reply().get() instanceof Reply.Failure(String line)
+        && calls.stream().anyMatch(call -> call.command().writes())) {
+      throw Errors.aborted(Refusal.Invalid.ofCommand(line));
+    }
+    return readFirst(read + 1);
   }
 
   private Plan await(int command, Plan.Later later, Supplier<Plan> rest) {
@@ -149,12 +164,12 @@ public final class TransactionRun {
         return finish(new ArrayList<>());
       }
       // a check, even one that always holds, makes the steps atomic
-      checks =
+      Key any =
           steps.stream()
               .flatMap(step -> step.keys().stream())
-              .limit(1) // a script may have no key
-              .map(key -> new Operation.Check(key, Condition.ALWAYS))
-              .toList();
+              .findFirst()
+              .orElse(new Key(Bytes.EMPTY)); // scripts may have no key
+      checks = List.of(new Operation.Check(any, Condition.ALWAYS));
     }
     Operation.Steps all = new Operation.Steps(checks, steps);
     boolean coordinated =
@@ -179,7 +194,10 @@ public final class TransactionRun {
       case Outcome.Refused(Refusal.ConditionFailed _) -> Plan.now(Reply.NULL_ARRAY);
       case Outcome.Refused(Refusal.Busy busy) when busy.isLackOfRoom() ->
           throw Errors.aborted(busy);
-      case Outcome.Refused(Refusal refusal) -> throw Errors.of(refusal);
+      case Outcome.Refused(Refusal refusal) -> // clients act on other codes, such as CLUSTERDOWN
+          throw CommandException.line(refusal).startsWith("ERR ")
+              ? Errors.aborted(refusal)
+              : Errors.of(refusal);
       case Outcome.Unknown unknown -> throw Errors.of(unknown);
     };
   }

@@ -34,6 +34,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Adjacent commands for a coordinator are one operation. It begins when the commands before it
  * are done, and those after it wait for it.
+ *
+ * <p>An operation that is over a limit has no effect. Its two halves are then sent one after the
+ * other, so no command fails because of its neighbours.
  */
 public final class CommandBatch {
   /**
@@ -53,6 +56,7 @@ public final class CommandBatch {
     final boolean reads;
     int[] numbers = new int[USUAL_STEPS];
     int size;
+    @Nullable ShardSteps next; // is sent when this one has its outcome
 
     ShardSteps(int shard, boolean reads) {
       this.shard = shard;
@@ -66,10 +70,11 @@ public final class CommandBatch {
       numbers[size++] = number;
     }
 
-    ShardSteps part(int from, int to) {
+    ShardSteps part(int from, int to, @Nullable ShardSteps then) {
       ShardSteps part = new ShardSteps(shard, reads);
       part.numbers = Arrays.copyOfRange(numbers, from, to);
       part.size = to - from;
+      part.next = then;
       return part;
     }
 
@@ -102,7 +107,7 @@ public final class CommandBatch {
   private final AtomicInteger waiting = new AtomicInteger();
   private @Nullable BitSet coordinated; // by step; most batches have none
   private int submitted; // steps
-  private int splitAt; // the step before which a refused operation of a coordinator is split
+  private @Nullable List<ShardSteps> parts; // of refused operations, for the next round
   private Runnable whenDone = () -> {};
 
   public CommandBatch(Router router, Options options) {
@@ -175,11 +180,15 @@ public final class CommandBatch {
 
   /** Submits the remaining steps until some have to be waited for. */
   private void proceed() {
-    while (submitted < steps.size()) {
+    while (parts != null || submitted < steps.size()) {
       waiting.set(1);
       int from = submitted;
-      if (coordinated != null && coordinated.get(from)) {
-        submitted = splitAt > from ? splitAt : coordinated.nextClearBit(from);
+      if (parts != null) {
+        List<ShardSteps> due = parts;
+        parts = null;
+        due.forEach(this::submit);
+      } else if (coordinated != null && coordinated.get(from)) {
+        submitted = coordinated.nextClearBit(from);
         ShardSteps group = new ShardSteps(COORDINATOR, false);
         for (int i = from; i < submitted; i++) {
           group.add(i);
@@ -312,32 +321,34 @@ public final class CommandBatch {
   }
 
   private void onOutcome(ShardSteps group, Outcome outcome) {
-    boolean tooLarge = outcome instanceof Outcome.Refused(Refusal.TooLarge _);
     boolean splits =
-        group.shard == COORDINATOR
-            ? tooLarge || outcome instanceof Outcome.Refused(Refusal.Invalid _)
-            : tooLarge && group.reads;
+        outcome instanceof Outcome.Refused(Refusal why)
+            && (why instanceof Refusal.TooLarge || why instanceof Refusal.Invalid);
     int middle = splits ? middle(group) : 0;
-    if (middle > 0 && group.shard == COORDINATOR) {
-      // nothing was done, and a single command may be the cause: go on with the first half
-      submitted = group.numbers[0];
-      splitAt = group.numbers[middle];
-    } else if (middle > 0) {
-      // the result is too large, but belongs to several commands: read it in halves
-      submit(group.part(0, middle));
-      submit(group.part(middle, group.size));
-    } else if (outcome instanceof Outcome.Done(Result.Many(var parts), Assurance assurance)) {
-      for (int i = 0; i < parts.size(); i++) {
-        outcomes[group.numbers[i]] = outcomeOf(parts.get(i), assurance);
+    ShardSteps next = group.next;
+    if (middle > 0) {
+      next = group.part(0, middle, group.part(middle, group.size, next));
+    } else if (outcome instanceof Outcome.Done(Result.Many(var results), Assurance assurance)) {
+      for (int i = 0; i < results.size(); i++) {
+        outcomes[group.numbers[i]] = outcomeOf(results.get(i), assurance);
       }
     } else {
       for (int i = 0; i < group.size; i++) {
         outcomes[group.numbers[i]] = outcome;
       }
     }
+    if (next != null) {
+      sendInNextRound(next);
+    }
     if (waiting.decrementAndGet() == 0) {
       proceed();
     }
+  }
+
+  /** The shards answer on different threads. */
+  private synchronized void sendInNextRound(ShardSteps part) {
+    parts = parts == null ? new ArrayList<>() : parts;
+    parts.add(part);
   }
 
   /** The start of a command near the middle, to split at; 0 if there is only one command. */
