@@ -165,7 +165,9 @@ public final class KeyOperations {
       case Step.Alter alter -> edit(alter);
       case Step.OnStrings(Step inner) -> {
         Optional<Result> wrong =
-            inner.keys().stream().flatMap(key -> notString(key).stream()).findFirst();
+            inner.keys().stream()
+                .flatMap(key -> notString(key).or(() -> hasSiblings(key)).stream())
+                .findFirst();
         yield wrong.orElseGet(() -> step(inner));
       }
       case Step.Retime(Key key, Optional<Duration> ttl, Step.When when)
@@ -194,6 +196,13 @@ public final class KeyOperations {
         .map(shown -> new Result.Failed(KeyReader.wrongType(key, shown)));
   }
 
+  /** A command that can't return the value, such as {@code GETDEL}, must not change it either. */
+  private Optional<Result> hasSiblings(Key key) {
+    return Optional.of(reader.read(new Operation.Get(key)))
+        .filter(
+            read -> read instanceof Result.Failed(Refusal.Invalid why) && why.isAboutSiblings());
+  }
+
   /** A command of several changes. Without conditions, each is done for itself. */
   private Optional<Refusal> refuse(Step.Together together) {
     return together.batch().checks().isEmpty()
@@ -203,9 +212,9 @@ public final class KeyOperations {
 
   /** Changes the deadline alone, so that a value that was set at the same time stays. */
   private Result retime(Key key, Optional<Duration> ttl, Step.When when) {
-    if (reader.read(new Operation.Get(key)) instanceof Result.Failed(Refusal.Invalid why)
-        && why.isAboutSiblings()) {
-      return new Result.Failed(why);
+    Optional<Result> several = hasSiblings(key);
+    if (several.isPresent()) {
+      return several.get();
     }
     Optional<Version> before = reader.shown(key);
     boolean persists = when == Step.When.SOME;

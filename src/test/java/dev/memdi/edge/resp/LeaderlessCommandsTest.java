@@ -179,6 +179,8 @@ class LeaderlessCommandsTest {
     assertThat(client.call("SET", "a", "2")).isEqualTo("+OK");
     assertThat(client.call("GET", "a")).startsWith("-SIBLINGS key 'a' has 2 versions");
     assertThat(client.call("MGET", "a", "b")).startsWith("-SIBLINGS key 'a' has 2 versions");
+    assertThat(client.call("GETDEL", "a")).startsWith("-SIBLINGS");
+    assertThat(client.call("GETSET", "a", "9")).startsWith("-SIBLINGS");
     String both = client.call("VGET", "a");
     assertThat(both).endsWith(", [2, 1]]");
     String context = both.substring(1, both.indexOf(','));
