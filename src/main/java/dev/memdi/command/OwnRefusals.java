@@ -20,6 +20,15 @@ public final class OwnRefusals {
   public static final String USE_IN_A_WRITE =
       "ERR the use of keys can't be read in a script or with a write";
 
+  public static final String NO_POSITION_LEFT =
+      "ERR this list has no position left at this end: move its elements to a new list";
+
+  /** The start of the error for a payload whose checksum is right, so that Redis could read it. */
+  public static final String UNREADABLE_DUMP = "ERR Bad data format: ";
+
+  /** The end of the error for one library too many. */
+  public static final String TOO_MANY_LIBRARIES = " libraries: delete or merge some";
+
   /** The end of the error for a cursor that another node or an earlier process has returned. */
   public static final String UNKNOWN_CURSOR = ": start again with 0";
 
@@ -41,6 +50,8 @@ public final class OwnRefusals {
           TOO_MANY_COLLECTIONS,
           TOO_MANY_TO_COPY,
           USE_IN_A_WRITE,
+          NO_POSITION_LEFT,
+          TOO_MANY_LIBRARIES,
           UNKNOWN_CURSOR,
           SCRIPT_LIMIT,
           PATTERN_LEAVES_SHARD);
@@ -53,6 +64,7 @@ public final class OwnRefusals {
       case Refusal.Busy busy -> !busy.isLackOfRoom();
       case Refusal.Invalid error when error.commandError().isPresent() ->
           error.message().contains(CommandException.INTERNAL)
+              || error.commandError().get().startsWith(UNREADABLE_DUMP)
               || ENDINGS.stream().anyMatch(error.message()::endsWith);
       case Refusal.Invalid other ->
           !(other.isWrongType() || other.isDenied() || other.message().endsWith(NO_DECIMAL));

@@ -21,6 +21,9 @@ public final class FeatureCheck {
   public static final Refusal CANNOT_MERGE =
       Refusal.Invalid.needsLeader("replicas can't merge concurrent runs of this command, so it");
 
+  private static final Refusal LACKS_COLLECTIONS = lackedByANode("hashes and sets");
+  private static final Refusal LACKS_OPERATIONS = lackedByANode("these operations");
+
   private FeatureCheck() {}
 
   /**
@@ -37,10 +40,18 @@ public final class FeatureCheck {
     if (level >= needed) {
       return Optional.empty();
     }
-    String what = needed == ClusterView.Node.COLLECTIONS ? "hashes and sets" : "these operations";
     return Optional.of(
-        new Refusal.Unavailable(
-            what + " need all nodes of the cluster to know them: one has an earlier version"));
+        needed == ClusterView.Node.COLLECTIONS ? LACKS_COLLECTIONS : LACKS_OPERATIONS);
+  }
+
+  private static Refusal lackedByANode(String what) {
+    return new Refusal.Unavailable(
+        what + " need all nodes of the cluster to know them: one has an earlier version");
+  }
+
+  /** Whether {@link #ofCluster} has given this refusal. */
+  public static boolean isOfLevel(Refusal refusal) {
+    return refusal.equals(LACKS_COLLECTIONS) || refusal.equals(LACKS_OPERATIONS);
   }
 
   /** Whether a leaderless keyspace refuses an operation with {@link #CANNOT_MERGE}. */

@@ -2,6 +2,7 @@ package dev.memdi.script;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.command.CommandException;
+import dev.memdi.command.OwnRefusals;
 import dev.memdi.lua.LuaChunk;
 import dev.memdi.lua.LuaError;
 import dev.memdi.lua.LuaLimitException;
@@ -47,7 +48,7 @@ public record FunctionLibrary(String name, Bytes text, LuaChunk chunk, List<Entr
           "ERR "
               + (e.kind() == LuaLimitException.Kind.STEPS
                   ? "FUNCTION LOAD timeout"
-                  : e.getMessage());
+                  : e.getMessage() + OwnRefusals.SCRIPT_LIMIT);
     }
     throw new CommandException("ERR Error registering functions: " + ScriptReplies.line(problem));
   }

@@ -6,6 +6,7 @@ import dev.memdi.api.Element;
 import dev.memdi.api.ElementEdit;
 import dev.memdi.api.Key;
 import dev.memdi.command.CommandException;
+import dev.memdi.command.OwnRefusals;
 import dev.memdi.command.ScriptKeys;
 import dev.memdi.command.Words;
 import dev.memdi.command.registry.ScriptCommand;
@@ -75,7 +76,7 @@ final class FunctionTexts {
     }
     if (old.isEmpty() && hash.all(LIBRARY).size() >= MOST_LIBRARIES) {
       throw new CommandException(
-          "ERR a keyspace may have %d libraries: delete or merge some".formatted(MOST_LIBRARIES));
+          "ERR a keyspace may have " + MOST_LIBRARIES + OwnRefusals.TOO_MANY_LIBRARIES);
     }
     List<Element> fields = fields(library);
     hash.put(fields); // only the first write of a run needs room

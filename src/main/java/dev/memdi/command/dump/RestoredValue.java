@@ -7,6 +7,7 @@ import dev.memdi.api.Key;
 import dev.memdi.command.CollectionView;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.Keys;
+import dev.memdi.command.OwnRefusals;
 import dev.memdi.command.Words;
 import dev.memdi.command.hash.FieldTtlCommands;
 import dev.memdi.command.list.ListView;
@@ -136,6 +137,6 @@ final class RestoredValue implements RdbListener {
   }
 
   private static CommandException badData(String reason) {
-    return new CommandException("ERR Bad data format: " + reason);
+    return new CommandException(OwnRefusals.UNREADABLE_DUMP + reason);
   }
 }

@@ -8,6 +8,7 @@ import dev.memdi.api.Key;
 import dev.memdi.command.CollectionView;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.Keys;
+import dev.memdi.command.OwnRefusals;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -168,8 +169,7 @@ public final class ListView {
   private static long next(long position, long step) {
     long next = position + step;
     if ((next > position) != (step > 0)) {
-      throw new CommandException(
-          "ERR this list has no position left at this end: move its elements to a new list");
+      throw new CommandException(OwnRefusals.NO_POSITION_LEFT);
     }
     return next;
   }

@@ -66,6 +66,7 @@ class OwnLimitsTest {
         "HRANDFIELD {n}h -9000000",
         "HSCAN {n}h 123456",
         "SET LONG 1",
+        "SWAPDB 0 1",
         "EVAL \"return string.rep('x', 1e9)\" 0",
         "EVAL \"return redis.pcall('setbit', 'b', 1e8, 1)\" 0"
       })
@@ -113,6 +114,13 @@ class OwnLimitsTest {
     client.call("HSET", "{n}h", "f", "text");
 
     assertThat(exec("INCR n", failing, "INCR n")).matches("(?s)\\[:1, -.*, :2]");
+  }
+
+  @Test
+  void errorOfRedisBeforeTheWritesUndoesNothing() {
+    client.call("SET", "k", "v");
+
+    assertThat(exec("OBJECT FREQ k", "INCR n")).matches("\\[-ERR An LFU .*, :1]");
   }
 
   @Test

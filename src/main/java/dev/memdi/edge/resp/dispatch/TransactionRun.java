@@ -117,11 +117,12 @@ public final class TransactionRun {
     return watched.ifStillAbsent(client, this::write);
   }
 
-  /** The arguments were checked, so Redis would have answered. */
+  /** The arguments were checked, so in Redis only the data of a named key could fail the read. */
   private Plan afterRead(int read) {
     if (((Plan.Now) plans.get(read)).reply().get() instanceof Reply.Failure(String line)
-        && calls.stream().anyMatch(call -> call.command().writes())) {
-      throw Errors.aborted(Refusal.Invalid.ofCommand(line));
+        && (calls.get(read).keys().isEmpty() || line.startsWith("CLUSTERDOWN "))
+        && !calls.stream().allMatch(call -> call.command().readsAllKeys())) {
+      throw discarded(Refusal.Invalid.ofCommand(line));
     }
     return readFirst(read + 1);
   }
@@ -194,12 +195,16 @@ public final class TransactionRun {
       case Outcome.Refused(Refusal.ConditionFailed _) -> Plan.now(Reply.NULL_ARRAY);
       case Outcome.Refused(Refusal.Busy busy) when busy.isLackOfRoom() ->
           throw Errors.aborted(busy);
-      case Outcome.Refused(Refusal refusal) -> // clients act on other codes, such as CLUSTERDOWN
-          throw CommandException.line(refusal).startsWith("ERR ")
-              ? Errors.aborted(refusal)
-              : Errors.of(refusal);
+      case Outcome.Refused(Refusal refusal) -> throw discarded(refusal);
       case Outcome.Unknown unknown -> throw Errors.of(unknown);
     };
+  }
+
+  /** Keeps a code on which clients act, such as {@code CLUSTERDOWN}. */
+  private static CommandException discarded(Refusal refusal) {
+    return CommandException.line(refusal).startsWith("ERR ")
+        ? Errors.aborted(refusal)
+        : Errors.of(refusal);
   }
 
   private void answerSteps(Outcome.Done done) {

@@ -14,6 +14,7 @@ import dev.memdi.api.Result;
 import dev.memdi.api.Step;
 import dev.memdi.command.StepAnswers;
 import dev.memdi.command.registry.DataCommands;
+import dev.memdi.routing.FeatureCheck;
 import dev.memdi.routing.Router;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -323,7 +324,9 @@ public final class CommandBatch {
   private void onOutcome(ShardSteps group, Outcome outcome) {
     boolean splits =
         outcome instanceof Outcome.Refused(Refusal why)
-            && (why instanceof Refusal.TooLarge || why instanceof Refusal.Invalid);
+            && (why instanceof Refusal.TooLarge
+                || why instanceof Refusal.Invalid
+                || FeatureCheck.isOfLevel(why));
     int middle = splits ? middle(group) : 0;
     ShardSteps next = group.next;
     if (middle > 0) {

@@ -64,7 +64,8 @@ public final class KeyspaceCommands {
     throw call.redirects()
         ? CommandException.inClusterMode("SWAPDB")
         : new CommandException(
-            "ERR SWAPDB is not supported, since it would rewrite all keys of both databases: use SELECT or MOVE");
+            new Refusal.Invalid(
+                "SWAPDB is not supported, since it would rewrite all keys of both databases: use SELECT or MOVE"));
   }
 
   /** The stored form of a name's prefix in the client's database. */
