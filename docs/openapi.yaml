@@ -907,6 +907,22 @@ paths:
         '507': {$ref: '#/components/responses/full'}
 
   /import:
+    get:
+      operationId: importLimits
+      tags: [many]
+      summary: Read the limits that an import checks first
+      responses:
+        '200':
+          description: The longest key and the largest value, in bytes
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [key, value]
+                properties:
+                  key: {type: integer}
+                  value: {type: integer}
+        '400': {$ref: '#/components/responses/invalid'}
     post:
       operationId: importWrites
       tags: [many]

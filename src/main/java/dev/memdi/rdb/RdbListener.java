@@ -5,6 +5,11 @@ import java.io.IOException;
 
 /** Takes the contents of an RDB file in their order, also keys and fields that have expired. */
 public interface RdbListener {
+  /** Whether to pass on the keys of that database. */
+  default boolean wants(long database) {
+    return true;
+  }
+
   void key(RdbKey key) throws IOException;
 
   /** A part of the last key's value. A key without any is empty, and so does not exist. */

@@ -31,6 +31,18 @@ public final class RdbReader {
   private static final String MODULE_LETTERS =
       "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
 
+  private static final RdbListener SKIPPING =
+      new RdbListener() {
+        @Override
+        public void key(RdbKey key) {}
+
+        @Override
+        public void piece(Piece piece) {}
+
+        @Override
+        public void unsupported(RdbException why) {}
+      };
+
   private final Crc64 checksum = new Crc64();
   private final RdbInput in;
   private final RdbListener listener;
@@ -84,28 +96,41 @@ public final class RdbReader {
 
   /** Reads a payload of {@code DUMP}, as a key of database 0 without a TTL. */
   public static void readDump(Bytes payload, Bytes key, RdbListener listener) throws IOException {
+    readDump(payload, 0, key, RdbKey.NEVER, listener);
+  }
+
+  /** Reads a payload of {@code DUMP}, as a key of that database with that deadline. */
+  public static void readDump(
+      Bytes payload, long database, Bytes key, long expiresAt, RdbListener listener)
+      throws IOException {
     if (!isIntact(payload)) {
       throw new RdbException(
           "the payload has a wrong version or checksum", "key '%s'".formatted(key));
     }
-    readIntactDump(payload, key, Long.MAX_VALUE, listener);
+    RdbReader reader = new RdbReader(body(payload), listener);
+    reader.database = database;
+    reader.expiresAt = expiresAt;
+    reader.dump(payload, key, Long.MAX_VALUE);
   }
 
   /** Reads a payload that {@link #isIntact}, if its compressed strings expand to so many bytes. */
   public static void readIntactDump(Bytes payload, Bytes key, long mostBytes, RdbListener listener)
       throws IOException {
-    RdbReader reader = new RdbReader(body(payload), listener);
-    reader.version = footer(payload).getChar();
-    reader.in.limitDecompression(mostBytes);
+    new RdbReader(body(payload), listener).dump(payload, key, mostBytes);
+  }
+
+  private void dump(Bytes payload, Bytes name, long mostBytes) throws IOException {
+    version = footer(payload).getChar();
+    in.limitDecompression(mostBytes);
     try {
-      int code = reader.in.next();
-      if (code == Codes.KEY_METADATA_OR_SLOT_IMPORT && !reader.isValkey()) {
-        reader.skipKeyMetadata();
-        code = reader.in.next();
+      int code = in.next();
+      if (code == Codes.KEY_METADATA_OR_SLOT_IMPORT && !isValkey()) {
+        skipKeyMetadata();
+        code = in.next();
       }
-      reader.value(code, key);
+      value(code, name);
     } catch (BadData bad) {
-      throw reader.located(String.valueOf(bad.getMessage()));
+      throw located(String.valueOf(bad.getMessage()));
     }
   }
 
@@ -182,18 +207,20 @@ public final class RdbReader {
     databaseOfKey = database;
     isInKey = true;
     String type = ValueReader.typeOf(code, isValkey());
+    boolean isWanted = listener.wants(database);
+    RdbListener receiver = isWanted ? listener : SKIPPING;
     if (type != null) {
-      listener.key(new RdbKey(database, name, type, expiresAt));
-      values.read(code);
-      listener.endOfKey();
+      receiver.key(new RdbKey(database, name, type, expiresAt));
+      (isWanted ? values : new ValueReader(in, SKIPPING)).read(code);
+      receiver.endOfKey();
     } else if (code == Codes.MODULE) {
       RdbException why = lacks("the type '%s' of a module".formatted(moduleType(in.number())));
       skipModuleData();
-      listener.unsupported(why);
+      receiver.unsupported(why);
     } else if (code == Codes.ARRAY && !isValkey()) {
       RdbException why = lacks("the type 'array'");
       skipArray();
-      listener.unsupported(why);
+      receiver.unsupported(why);
     } else {
       throw new BadData(
           "type %d of RDB version %d is unknown: the data is damaged, or needs a newer memdi"

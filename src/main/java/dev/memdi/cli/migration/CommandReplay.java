@@ -31,6 +31,8 @@ final class CommandReplay implements RdbListener {
   private static final long LATEST_FIELD = (1L << 46) - 1;
   private static final Set<String> IGNORED =
       Set.of("PING", "REPLCONF", "PUBLISH", "SPUBLISH", "EXEC");
+  private static final Set<String> WITHOUT_DATABASE =
+      Set.of("FLUSHALL", "SWAPDB", "FUNCTION", "SCRIPT");
 
   /** {@code HSET} that keeps the TTLs of its fields. */
   private static final String KEEPING_HSET =
@@ -43,6 +45,7 @@ final class CommandReplay implements RdbListener {
       """;
 
   private final ImportTarget target;
+  private final KeyScope scope;
   private @Nullable List<List<Bytes>> transaction;
   private int selected;
   private boolean holds;
@@ -59,7 +62,8 @@ final class CommandReplay implements RdbListener {
   /**
    * @param holds whether commands may follow, so that keys need the {@link ExpiryHold}
    */
-  CommandReplay(ImportTarget target, boolean holds) {
+  CommandReplay(ImportTarget target, KeyScope scope, boolean holds) {
+    this.scope = scope;
     this.target = target;
     this.holds = holds;
   }
@@ -85,12 +89,15 @@ final class CommandReplay implements RdbListener {
     return isOpen;
   }
 
-  void startExpiry() {
-    if (hasHeld) {
-      target.startExpiry();
-    }
+  /** Gives later keys their real deadlines. Returns whether an earlier one is held. */
+  boolean endHold() {
     holds = false;
-    hasHeld = false;
+    return hasHeld;
+  }
+
+  @Override
+  public boolean wants(long database) {
+    return scope.has(database);
   }
 
   @Override
@@ -107,18 +114,9 @@ final class CommandReplay implements RdbListener {
     add(0, words("FUNCTION", "LOAD", "REPLACE", code));
   }
 
-  /** Loads a payload of {@code FUNCTION DUMP}. */
-  void libraries(Bytes payload) {
-    add(0, words("FUNCTION", "RESTORE", payload, "REPLACE"));
-  }
-
   @Override
   public void key(RdbKey next) {
     keys++;
-    begin(next);
-  }
-
-  private void begin(RdbKey next) {
     key = next;
     isNew = true;
     needsTtl = key.expiresAt() != RdbKey.NEVER;
@@ -157,24 +155,6 @@ final class CommandReplay implements RdbListener {
     }
   }
 
-  /** Replaces a key with a payload of {@code DUMP}. */
-  void restore(int database, Bytes name, long expiresAt, Bytes payload) throws IOException {
-    begin(new RdbKey(database, name, "", expiresAt));
-    RdbReader.readDump(
-        payload,
-        name,
-        new RdbListener() {
-          @Override
-          public void key(RdbKey withoutTtl) {}
-
-          @Override
-          public void piece(Piece piece) {
-            CommandReplay.this.piece(piece);
-          }
-        });
-    endOfKey();
-  }
-
   void command(List<Bytes> words) throws IOException {
     String name = upper(words.getFirst());
     List<List<Bytes>> queued = transaction;
@@ -201,11 +181,28 @@ final class CommandReplay implements RdbListener {
       selected = Math.clamp(number(in.get(1)), -1, Integer.MAX_VALUE);
       return;
     }
+    boolean isInside = scope.has(selected) || WITHOUT_DATABASE.contains(name);
+    long destination = destination(name, in);
+    boolean crosses = scope.has(destination) != scope.has(selected);
+    if (crosses && !isInside) {
+      throw unsupported(
+          in, "its key comes from database %d, which is left out".formatted(selected));
+    } else if (!isInside || (crosses && name.equals("COPY"))) {
+      return;
+    }
     writes++;
     deletions += name.equals("DEL") || name.equals("UNLINK") || name.equals("HDEL") ? 1 : 0;
     switch (name) {
-      case "FLUSHALL" -> target.clear(ImportTarget.ALL_DATABASES);
-      case "FLUSHDB" -> target.clear(selected);
+      case "FLUSHALL" -> target.clear(scope);
+      case "FLUSHDB" -> target.clear(scope.in(selected));
+      case "MOVE" -> add(selected, crosses ? words("DEL", in.get(1)) : in);
+      case "FUNCTION" -> // each primary of a cluster loads the same library
+          add(
+              0,
+              upper(in.get(1)).equals("LOAD")
+                  ? words("FUNCTION", "LOAD", "REPLACE", in.getLast())
+                  : in);
+      case "XGROUP" -> changeGroup(in);
       case "DEL", "UNLINK" -> in.stream().skip(1).forEach(it -> delete(selected, it));
       case "SET" -> set(selected, in.get(1), in.get(2), ttlOption(in.subList(3, in.size())));
       case "SETEX", "PSETEX" ->
@@ -224,17 +221,30 @@ final class CommandReplay implements RdbListener {
       case "RESTORE", "RESTORE-ASKING" -> {
         boolean isAbsolute = indexOf("ABSTTL", in, 4) < in.size();
         long ttl = number(in.get(2));
-        restore(
-            selected,
-            in.get(1),
-            ttl == 0 ? RdbKey.NEVER : ttl + (isAbsolute ? 0 : System.currentTimeMillis()),
-            in.get(3));
+        long at = ttl == 0 ? RdbKey.NEVER : ttl + (isAbsolute ? 0 : System.currentTimeMillis());
+        RdbReader.readDump(in.get(3), selected, in.get(1), at, this);
+        keys--; // it counts as a command
       }
       case "XADD", "XTRIM" -> changeStream(name, in);
       case "XDELEX" -> changeStream(name, optionsFirst(in, "IDS", 2, 1));
       case "XACKDEL" -> changeStream(name, optionsFirst(in, "IDS", 3, 1));
       default -> add(selected, in);
     }
+  }
+
+  /** The database that a command writes to. */
+  private long destination(String name, List<Bytes> in) {
+    int at = name.equals("MOVE") ? 2 : name.equals("COPY") ? indexOf("DB", in, 3) + 1 : in.size();
+    return at < in.size() ? number(in.get(at)) : selected;
+  }
+
+  /** memdi's {@code DELCONSUMER} removes only a part of very many pending entries. */
+  private void changeGroup(List<Bytes> in) {
+    do {
+      add(selected, in);
+    } while (upper(in.get(1)).equals("DELCONSUMER")
+        && target.finds(
+            step(selected, words("XPENDING", in.subList(2, 4), "-", "+", 1, in.get(4)))));
   }
 
   /** Redis 8 also takes options behind a counted list, whose items have {@code width} words. */
@@ -413,11 +423,11 @@ final class CommandReplay implements RdbListener {
         .orElse(words.size());
   }
 
-  private static String upper(Bytes word) {
+  static String upper(Bytes word) {
     return word.utf8().toUpperCase(Locale.ROOT);
   }
 
-  private static long number(Bytes word) {
+  static long number(Bytes word) {
     try {
       return Long.parseLong(word.utf8());
     } catch (NumberFormatException e) {

@@ -7,8 +7,8 @@ package dev.memdi.cli.migration;
  */
 final class ExpiryHold {
   static final long SHIFT = 1L << 45;
+  static final long LATEST_HELD = SHIFT / 2; // the year 2527
 
-  private static final long LATEST_HELD = SHIFT / 2; // the year 2527
   private static final long MARGIN = 86_400_000; // for clocks that differ
 
   private ExpiryHold() {}

@@ -1,14 +1,18 @@
 package dev.memdi.cli.migration;
 
+import dev.memdi.api.Bytes;
 import dev.memdi.api.Keyspace;
 import dev.memdi.cli.client.ClusterCa;
 import dev.memdi.cli.client.CommandEnvironment;
+import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.client.NodeSignIn;
 import dev.memdi.cli.client.NodeUrl;
 import dev.memdi.cli.client.NodesOption;
+import dev.memdi.cli.migration.RedisConnection.Server;
 import dev.memdi.cli.terminal.NotEmpty;
 import dev.memdi.cli.terminal.ProgressPrinter;
 import dev.memdi.cli.terminal.TerminalText;
+import dev.memdi.json.ImportLimitsJson;
 import dev.memdi.tls.OutgoingTls;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
@@ -22,7 +26,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import javax.net.ssl.SSLException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
@@ -38,9 +41,9 @@ import picocli.CommandLine.Spec;
     description = {
       "Copies the keys and functions of Redis or Valkey into a running cluster, with their TTLs and databases.",
       "",
-      "A file is checked before the first key is written. A server is copied and then followed. When memdi has caught up, stop the writes to Redis, and press Ctrl-C. No key expires in memdi until then. An interrupted import can be run again.",
+      "The source is checked before memdi is changed. A server is then copied and followed. It may be a Sentinel, or any node of a Redis Cluster. When memdi has caught up, stop the writes to Redis, and press Ctrl-C. No key expires in memdi until then. At the end all keys are compared. An interrupted import can be run again.",
       "",
-      "Set REDISCLI_AUTH in the environment to the password of Redis.",
+      "Set REDISCLI_AUTH in the environment to the password of Redis, and SENTINEL_AUTH if a Sentinel has another one.",
       "",
       NodeSignIn.HELP + " An import takes the roles writer and operator.",
       "",
@@ -48,7 +51,7 @@ import picocli.CommandLine.Spec;
     },
     footer = {
       "",
-      "Exit codes: 0 memdi has all keys, 1 it lacks some, 2 the command line is wrong.",
+      "Exit codes: 0 memdi has all keys, 1 it may lack some or differ, 2 the command line is wrong.",
       "",
       "  memdi import dump.rdb",
       "  memdi import --check appendonlydir",
@@ -58,7 +61,8 @@ import picocli.CommandLine.Spec;
     sortOptions = false)
 public final class ImportCommand implements Callable<Integer> {
   private static final Pattern URL =
-      Pattern.compile("redis(s)?://(?:(?:([^:]*):)?(.*)@)?(\\[[^]]+]|[^:/@]+)(?::(\\d{1,5}))?/?");
+      Pattern.compile(
+          "redis(s)?://(?:(?:([^:]*):)?(.*)@)?(\\[[^]]+]|[^:/@]+)(?::(\\d{1,5}))?(?:/(\\d|1[0-5])?)?");
 
   @Spec private CommandSpec spec;
 
@@ -70,10 +74,15 @@ public final class ImportCommand implements Callable<Integer> {
       description = "The keyspace that gets the keys (default: default).")
   private String keyspace = Keyspace.DEFAULT;
 
-  @Option(names = "--check", description = "Read the source and count its keys. Write nothing.")
+  @Option(
+      names = "--check",
+      description = "Read the source, and list the keys above memdi's limits. Write nothing.")
   private boolean check;
 
-  @Option(names = "--replace", description = "Delete all keys and functions of the keyspace first.")
+  @Option(
+      names = "--replace",
+      description =
+          "Delete all keys and functions of the keyspace first; only the keys of DATABASE if the URL has one.")
   private boolean replace;
 
   @Option(
@@ -92,6 +101,23 @@ public final class ImportCommand implements Callable<Integer> {
       paramLabel = "SECONDS",
       description = "End without Ctrl-C, when Redis has had no write for that many seconds.")
   private Optional<Integer> untilIdle = Optional.empty();
+
+  @Option(
+      names = "--primary",
+      paramLabel = "NAME",
+      description = "With a Sentinel that watches several primaries: the one to copy.")
+  private Optional<String> primary = Optional.empty();
+
+  @Option(
+      names = "--allow-eviction",
+      description = "Go on if Redis is full and evicts keys, as a cache does.")
+  private boolean allowEviction;
+
+  @Option(
+      names = "--redis-name",
+      paramLabel = "HOST",
+      description = "With rediss://: the name in the certificate of Redis, if the URL has another.")
+  private Optional<String> tlsName = Optional.empty();
 
   @Option(
       names = "--redis-ca",
@@ -113,7 +139,7 @@ public final class ImportCommand implements Callable<Integer> {
       arity = "0..1",
       converter = NotEmpty.class,
       description =
-          "An RDB file, an append-only file or directory, or redis://[USER[:PASSWORD]@]HOST[:PORT]; rediss:// for TLS.")
+          "An RDB file, an append-only file or directory, or redis://[USER[:PASSWORD]@]HOST[:PORT][/DATABASE]; rediss:// for TLS.")
   private String source = "";
 
   private final CompletableFuture<Integer> exitCode = new CompletableFuture<>();
@@ -132,19 +158,23 @@ public final class ImportCommand implements Callable<Integer> {
         untilIdle.isEmpty() || (isServer && untilIdle.get() >= 0),
         "--until-idle needs a server, and 0 or more seconds");
     require(
-        source.startsWith("rediss://") || (ca.isEmpty() && certificate.isEmpty()),
+        source.startsWith("rediss://")
+            || (ca.isEmpty() && certificate.isEmpty() && tlsName.isEmpty()),
         "certificates need a URL with rediss://");
+    require(
+        isServer || (primary.isEmpty() && !allowEviction),
+        "--primary and --allow-eviction need a server");
     require(key.isEmpty() || certificate.isPresent(), "--redis-key needs --redis-cert");
     ProgressPrinter progress =
         new ProgressPrinter(TerminalText.guarded(spec.commandLine().getErr()));
     try {
       if (startTtls) {
-        ImportTarget target = target("", progress);
+        ImportTarget target = target("", KeyScope.ALL, progress);
         target.end(); // stops an import that still runs
         target.startExpiry();
         print("the keys of keyspace %s have their real TTLs".formatted(keyspace));
       } else if (isServer) {
-        importServer(server(), progress);
+        importServer(progress);
       } else {
         importFiles(Path.of(source), progress);
       }
@@ -161,11 +191,13 @@ public final class ImportCommand implements Callable<Integer> {
 
   private void importFiles(Path path, ProgressPrinter progress) throws IOException {
     RedisFiles files = RedisFiles.at(path);
-    ImportTarget target = target(path.toRealPath().toString(), progress);
-    CommandReplay checked = new CommandReplay(new ImportTarget() {}, false);
+    String name = path.toRealPath().toString();
+    LimitCheck limits = limits(progress);
+    CommandReplay checked = new CommandReplay(limits, KeyScope.ALL, false);
     files
         .read(checked, "checking", progress)
         .ifPresent(it -> progress.print("memdi: warning: " + it));
+    limits.end();
     print("%s: readable; %s".formatted(path, amount(checked)));
     if (check) {
       return;
@@ -174,94 +206,71 @@ public final class ImportCommand implements Callable<Integer> {
           "%s has commands, which would mix with existing keys: --into-existing needs an RDB file"
               .formatted(path));
     }
+    ImportTarget target = target(name, KeyScope.ALL, progress);
     target.begin();
-    CommandReplay replay = new CommandReplay(target, checked.writes() > 0);
+    CommandReplay replay = new CommandReplay(target, KeyScope.ALL, checked.writes() > 0);
     var _ = files.read(replay, "importing", progress);
-    replay.startExpiry();
+    if (replay.endHold()) {
+      target.startExpiry();
+    }
     target.end();
     print("imported %s into keyspace %s".formatted(amount(replay), keyspace));
   }
 
-  private void importServer(RedisConnection.Server server, ProgressPrinter progress)
-      throws InterruptedException {
-    ImportTarget target = target(server.toString(), progress);
-    try {
-      try (RedisConnection first = RedisConnection.open(server)) {
-        if (first.info("server").containsKey("memdi_version")) { // it may be the target itself
-          throw new ImportException(
-              server + " is a node of memdi: copy its keys with memdi backup and memdi restore");
-        } else if ("1".equals(first.info("cluster").get("cluster_enabled"))) {
-          progress.print(
-              "memdi: warning: this is one node of a Redis Cluster, with a part of its keys");
-        }
-      }
-      try {
-        follow(server, target, progress);
-      } catch (RedisFollower.ForbiddenException e) {
-        progress.print(
-            "memdi: warning: Redis refuses PSYNC (%s). Copying with SCAN and DUMP: writes from now on may be missed, so stop them first"
-                .formatted(e.getMessage()));
-        try (RedisConnection connection = RedisConnection.open(server)) {
-          target.begin();
-          long keys = connection.scan(new CommandReplay(target, false), progress);
-          target.end();
-          print(
-              "%s %s. %s"
-                  .formatted(
-                      check ? "read" : "imported",
-                      ProgressPrinter.keys(keys),
-                      check
-                          ? "All are readable"
-                          : "Clients can switch to memdi if none has written since the import began"));
-        }
-      }
-    } catch (IOException e) {
-      String why = String.valueOf(e.getMessage());
-      throw new ImportException(
-          "%s: %s"
-              .formatted(
-                  server,
-                  e instanceof SSLException
-                      ? "no secure connection: " + why + "; see --redis-ca and --redis-cert"
-                      : why.matches("(NOAUTH|WRONGPASS) .*")
-                          ? why + " Set REDISCLI_AUTH to the password"
-                          : NodeUrl.reason(e)));
+  private void importServer(ProgressPrinter progress) throws IOException, InterruptedException {
+    Matcher url = URL.matcher(source);
+    Server server = server(url);
+    KeyScope scope =
+        url.group(6) == null ? KeyScope.ALL : KeyScope.ALL.in(Integer.parseInt(url.group(6)));
+    String name = server + (url.group(6) == null ? "" : "/" + url.group(6));
+    Server sentinel =
+        new Server(
+            server.host(), server.port(), server.tls(), signIn("", variable("SENTINEL_AUTH")));
+    RedisTopology topology =
+        RedisTopology.find(server, new RedisTopology.Sentinel(sentinel, primary), scope);
+    ServerImport servers = new ServerImport(topology, scope, allowEviction, progress);
+    if (check) {
+      print("%s: readable; %s".formatted(name, servers.check(limits(progress))));
+      return;
     }
-  }
-
-  private void follow(RedisConnection.Server server, ImportTarget target, ProgressPrinter progress)
-      throws IOException, InterruptedException {
-    RedisFollower follower =
-        new RedisFollower(
-            server,
-            target,
-            (check ? Optional.of(0) : untilIdle).map(Duration::ofSeconds),
-            progress);
+    String marker = name + primary.map(it -> " " + it).orElse("");
+    var _ = target(marker, scope, progress).check(); // fails sooner than the check of the source
+    var _ = servers.check(limits(progress));
     Runtime.getRuntime()
         .addShutdownHook(
             new Thread(() -> {
-              if (!exitCode.isDone() && follower.askToEnd()) {
+              if (!exitCode.isDone() && servers.askToEnd()) {
                 Runtime.getRuntime().halt(exitCode.join());
               }
             }));
-    boolean isComplete = follower.run();
-    if (check) {
-      print("%s: readable; %s".formatted(server, amount(follower.replay())));
-    } else if (isComplete) {
-      target.end();
-      print(
-          "imported %s into keyspace %s. Clients can switch to memdi now"
-              .formatted(amount(follower.replay()), keyspace));
-    } else {
-      throw new ImportException(
-          "clients still write to Redis, and memdi lacks their writes from now on. Run the import again, and stop them before it ends");
+    print(
+        "imported %s into keyspace %s, and compared all keys. Clients can switch to memdi %s"
+            .formatted(
+                servers.run(target(marker, scope, progress), untilIdle.map(Duration::ofSeconds)),
+                keyspace,
+                servers.follows() ? "now" : "if none has written since the import began"));
+  }
+
+  /** Asks the cluster for its limits. {@code --check} also works without a cluster. */
+  private LimitCheck limits(ProgressPrinter progress) {
+    NodesOption.Nodes nodes = at.nodes();
+    try {
+      return new LimitCheck(nodes.client().get("/import", ImportLimitsJson.class));
+    } catch (IOException e) {
+      String why = "%s: %s".formatted(nodes, NodeUrl.reason(e));
+      if (check) {
+        progress.print("memdi: warning: checking against the default limits; " + why);
+        return new LimitCheck(LimitCheck.defaults());
+      } else if (e instanceof NodeClient.RefusedException no && no.is("method-not-allowed")) {
+        progress.print(
+            "memdi: warning: sizes are not checked first, since the node has version 0.2");
+        return new LimitCheck(new ImportLimitsJson(Long.MAX_VALUE, Long.MAX_VALUE));
+      }
+      throw new ImportException(why);
     }
   }
 
-  private ImportTarget target(String name, ProgressPrinter progress) {
-    if (check) {
-      return new ImportTarget() {};
-    }
+  private ImportedKeyspace target(String name, KeyScope scope, ProgressPrinter progress) {
     NodesOption.Nodes nodes = at.nodes();
     try {
       var existing =
@@ -269,38 +278,44 @@ public final class ImportCommand implements Callable<Integer> {
               ? ImportedKeyspace.Existing.DELETED
               : intoExisting ? ImportedKeyspace.Existing.KEPT : ImportedKeyspace.Existing.REFUSED;
       return new ImportedKeyspace(
-          RemoteKeyspace.find(nodes.client(), keyspace), name, existing, progress);
+          RemoteKeyspace.find(nodes.client(), keyspace), name, scope, existing, progress);
     } catch (IOException e) {
       throw new ImportException("%s: %s".formatted(nodes, NodeUrl.reason(e)));
     }
   }
 
   /** The messages quote nothing of the URL, which may have a password. */
-  private RedisConnection.Server server() throws IOException {
-    Matcher url = URL.matcher(source);
+  private Server server(Matcher url) throws IOException {
     require(
         url.matches() && (url.group(5) == null || Integer.parseInt(url.group(5)) < 65_536),
-        "a server is redis://[USER[:PASSWORD]@]HOST[:PORT] or rediss://…, without a database: all are copied");
+        "a server is redis://[USER[:PASSWORD]@]HOST[:PORT][/DATABASE] or rediss://…, with a database from 0 to 15");
     require(!source.matches(".*%(?!\\p{XDigit}{2}).*"), "write a % in the URL as %25");
     boolean hasPassword = url.group(2) != null;
     String user = NodeUrl.decode(Objects.toString(url.group(hasPassword ? 2 : 3), ""));
-    String password =
-        hasPassword
-            ? NodeUrl.decode(url.group(3))
-            : CommandEnvironment.of(spec).variables().getOrDefault("REDISCLI_AUTH", "");
-    return new RedisConnection.Server(
+    String password = hasPassword ? NodeUrl.decode(url.group(3)) : variable("REDISCLI_AUTH");
+    return new Server(
         url.group(4),
         Integer.parseInt(Objects.toString(url.group(5), "6379")),
-        url.group(1) == null ? Optional.empty() : Optional.of(OutgoingTls.of(ca, certificate, key)),
-        user.isEmpty()
-            ? CommandReplay.words(password.isEmpty() ? List.of() : password)
-            : CommandReplay.words(user, password));
+        url.group(1) == null
+            ? Optional.empty()
+            : Optional.of(new RedisConnection.Tls(OutgoingTls.of(ca, certificate, key), tlsName)),
+        signIn(user, password));
+  }
+
+  private static List<Bytes> signIn(String user, String password) {
+    return user.isEmpty()
+        ? CommandReplay.words(password.isEmpty() ? List.of() : password)
+        : CommandReplay.words(user, password);
+  }
+
+  private String variable(String name) {
+    return CommandEnvironment.of(spec).variables().getOrDefault(name, "");
   }
 
   /** As in {@code 12 keys and 3 commands}. */
-  static String amount(CommandReplay replay) {
-    long writes = replay.writes();
-    return ProgressPrinter.keys(replay.keys())
+  static String amount(CommandReplay... replays) {
+    long writes = Stream.of(replays).mapToLong(CommandReplay::writes).sum();
+    return ProgressPrinter.keys(Stream.of(replays).mapToLong(CommandReplay::keys).sum())
         + (writes == 0 ? "" : " and " + writes + (writes == 1 ? " command" : " commands"));
   }
 

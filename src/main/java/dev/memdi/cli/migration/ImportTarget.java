@@ -4,8 +4,6 @@ import dev.memdi.api.Step;
 
 /** Receives the steps of an import. The default methods do nothing, as {@code --check} needs it. */
 interface ImportTarget {
-  int ALL_DATABASES = -1;
-
   /** Prepares for a source's first key. Deletes what an earlier attempt has written. */
   default void begin() {}
 
@@ -14,8 +12,13 @@ interface ImportTarget {
   /** Returns when all steps are committed. */
   default void flush() {}
 
-  /** Deletes the keys of a database. */
-  default void clear(int database) {}
+  /** Whether a read returns any element, after all earlier steps. */
+  default boolean finds(Step read) {
+    return false;
+  }
+
+  /** Deletes keys. */
+  default void clear(KeyScope scope) {}
 
   /** Ends the {@link ExpiryHold} of all keys and fields. */
   default void startExpiry() {}

@@ -11,6 +11,7 @@ import dev.memdi.api.Result;
 import dev.memdi.api.Step;
 import dev.memdi.cli.terminal.ProgressPrinter;
 import dev.memdi.command.registry.ScriptCommand;
+import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,12 +29,18 @@ final class ImportedKeyspace implements ImportTarget {
   private final RemoteKeyspace keyspace;
   private final ImportWriter writer;
   private final String source;
+  private final KeyScope scope;
   private final ProgressPrinter progress;
   private Existing existing;
   private long keys;
 
   ImportedKeyspace(
-      RemoteKeyspace keyspace, String source, Existing existing, ProgressPrinter progress) {
+      RemoteKeyspace keyspace,
+      String source,
+      KeyScope scope,
+      Existing existing,
+      ProgressPrinter progress) {
+    this.scope = scope;
     this.keyspace = keyspace;
     this.source = source + "\n";
     this.existing = existing;
@@ -44,8 +51,8 @@ final class ImportedKeyspace implements ImportTarget {
         new ImportWriter(keyspace, markers, line -> progress.update("memdi: warning: " + line));
   }
 
-  @Override
-  public void begin() {
+  /** Throws if the keyspace can't take an import. Returns whether keys must be deleted first. */
+  boolean check() {
     String policy = keyspace.entry().eviction();
     if (!policy.isEmpty() && !policy.equals(EvictionPolicy.NOEVICTION.text())) {
       throw new ImportException(
@@ -53,12 +60,20 @@ final class ImportedKeyspace implements ImportTarget {
               .formatted(keyspace.entry().keyspace(), policy));
     }
     flush();
-    boolean deletes =
-        existing == Existing.DELETED || (existing == Existing.REFUSED && hasLeftovers());
-    if (deletes) {
+    return existing == Existing.DELETED || (existing == Existing.REFUSED && hasLeftovers());
+  }
+
+  @Override
+  public void begin() {
+    if (check()) {
+      if (existing == Existing.REFUSED) {
+        progress.print("deleting %s of an unfinished import".formatted(ProgressPrinter.keys(keys)));
+      }
       writer.takeOver();
-      clear(ALL_DATABASES); // before new markers, which need room
-      writer.add(CommandReplay.step(0, CommandReplay.words("FUNCTION", "FLUSH")));
+      clear(scope); // before new markers, which need room
+      if (scope.equals(KeyScope.ALL)) {
+        writer.add(CommandReplay.step(0, CommandReplay.words("FUNCTION", "FLUSH")));
+      }
       existing = Existing.REFUSED;
     }
     writer.mark(source);
@@ -70,15 +85,18 @@ final class ImportedKeyspace implements ImportTarget {
     long[] written = new long[marked.length];
     keyspace.retry(() -> {
       keys = 0;
-      keyspace.read((shard, _, entry, part) -> {
-        if (writer.isMarker(shard, entry.key()) && entry.value().startsWith(Bytes.utf8(source))) {
-          marked[shard] = entry.revision().index();
-        } else if (Database.of(entry.key()) != Database.SCRIPTS
-            || entry.key().equals(ScriptCommand.LIBRARIES)) {
-          written[shard] = Math.max(written[shard], entry.revision().index());
-          keys += part == null || part.first() ? 1 : 0;
-        }
-      });
+      read(
+          "counting the keys",
+          (shard, _, entry, part) -> {
+            if (writer.isMarker(shard, entry.key())
+                && entry.value().startsWith(Bytes.utf8(source))) {
+              marked[shard] = entry.revision().index();
+            } else if (scope.has(entry.key())
+                || (scope.equals(KeyScope.ALL) && entry.key().equals(ScriptCommand.LIBRARIES))) {
+              written[shard] = Math.max(written[shard], entry.revision().index());
+              keys += part == null || part.first() ? 1 : 0;
+            }
+          });
     });
     if (IntStream.range(0, marked.length).anyMatch(shard -> written[shard] > marked[shard])) {
       throw new ImportException(
@@ -89,9 +107,6 @@ final class ImportedKeyspace implements ImportTarget {
                   writer.hasMarkers()
                       ? ". An import has not ended there: to keep its keys, run memdi import --start-ttls"
                       : ""));
-    }
-    if (keys > 0) {
-      progress.print("deleting %s of an unfinished import".formatted(ProgressPrinter.keys(keys)));
     }
     return keys > 0;
   }
@@ -107,17 +122,51 @@ final class ImportedKeyspace implements ImportTarget {
   }
 
   @Override
-  public void clear(int database) {
+  public boolean finds(Step read) {
+    flush();
+    return writer.read(read) instanceof Result.Replied(ReplyValue.Aggregate all)
+        && !all.elements().isEmpty();
+  }
+
+  /**
+   * Adds the digests of all keys. Returns the time afterwards, by memdi's clock if that is later.
+   */
+  long digest(DigestFiles digests) {
+    flush();
+    long[] latest = {0};
+    keyspace.retry(() -> {
+      CopyTranslator translator = new CopyTranslator(new KeyDigests(scope, digests::add));
+      read(
+          "comparing: reading memdi",
+          (_, millis, entry, part) -> {
+            latest[0] = Math.max(latest[0], millis);
+            if (scope.has(entry.key()) || entry.key().equals(ScriptCommand.LIBRARIES)) {
+              var _ = translator.add(millis, entry, part);
+            }
+          });
+      translator.endKey();
+    });
+    return Math.max(latest[0], System.currentTimeMillis());
+  }
+
+  private void read(String task, RemoteKeyspace.Visitor visitor) throws IOException {
+    keyspace.read((shard, millis, entry, part) -> {
+      progress.update(task + ": shard " + (shard + 1) + " of " + keyspace.entry().shards());
+      visitor.visit(shard, millis, entry, part);
+    });
+  }
+
+  @Override
+  public void clear(KeyScope deleted) {
     keyspace.retry(() -> {
       flush();
-      keyspace.read((_, _, entry, part) -> {
-        int own = Database.of(entry.key());
-        if (own != Database.SCRIPTS
-            && (database == ALL_DATABASES || database == own)
-            && (part == null || part.first())) {
-          add(new Step.Make(Operation.Delete.of(entry.key())));
-        }
-      });
+      read(
+          "deleting keys",
+          (_, _, entry, part) -> {
+            if (deleted.has(entry.key()) && (part == null || part.first())) {
+              add(new Step.Make(Operation.Delete.of(entry.key())));
+            }
+          });
     });
   }
 
@@ -126,24 +175,24 @@ final class ImportedKeyspace implements ImportTarget {
     keyspace.retry(() -> {
       flush();
       Map<Integer, Long> times = new HashMap<>();
-      keyspace.read((shard, millis, entry, part) -> {
-        progress.update(
-            "starting the TTLs: shard %d of %d".formatted(shard + 1, keyspace.entry().shards()));
-        if (entry.ttl().isPresent() && (part == null || part.first())) {
-          release(entry.key(), List.of(), entry.ttl().get().toMillis(), millis, shard, times);
-        }
-        if (part != null && RemoteKeyspace.hasFieldTtls(part)) {
-          for (Element field : part.elements()) {
-            release(
-                entry.key(),
-                List.of("FIELDS", 1, field.name()),
-                RemoteKeyspace.millisLeft(field),
-                millis,
-                shard,
-                times);
-          }
-        }
-      });
+      read(
+          "starting the TTLs",
+          (shard, millis, entry, part) -> {
+            if (entry.ttl().isPresent() && (part == null || part.first())) {
+              release(entry.key(), List.of(), entry.ttl().get().toMillis(), millis, shard, times);
+            }
+            if (part != null && RemoteKeyspace.hasFieldTtls(part)) {
+              for (Element field : part.elements()) {
+                release(
+                    entry.key(),
+                    List.of("FIELDS", 1, field.name()),
+                    RemoteKeyspace.millisLeft(field),
+                    millis,
+                    shard,
+                    times);
+              }
+            }
+          });
     });
     flush();
   }

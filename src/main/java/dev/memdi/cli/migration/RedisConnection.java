@@ -1,31 +1,67 @@
 package dev.memdi.cli.migration;
 
 import dev.memdi.api.Bytes;
-import dev.memdi.cli.terminal.ProgressPrinter;
-import dev.memdi.rdb.RdbKey;
+import dev.memdi.cli.client.NodeUrl;
+import dev.memdi.rdb.RdbListener;
+import dev.memdi.rdb.RdbReader;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 
 /** A connection to a Redis server. Two threads may send. */
 final class RedisConnection implements Closeable {
+  static final String NO_PRIMARY = "this replica has lost its primary, and may lack writes";
+
   private static final int CONNECT_MILLIS = 5_000;
   private static final int READ_MILLIS = 60_000; // Redis' own repl-timeout
 
+  /** Work on a connection. */
+  interface Request<T> {
+    T on(RedisConnection redis) throws IOException;
+  }
+
+  /** TLS, and the name that the certificate must have if it is not the host's. */
+  record Tls(SSLContext context, Optional<String> name) {}
+
   /** A server, and the words of {@code AUTH} if it needs them. Its text has no password. */
-  record Server(String host, int port, Optional<SSLContext> tls, List<Bytes> signIn) {
+  record Server(String host, int port, Optional<Tls> tls, List<Bytes> signIn) {
+    /** Another server of the same deployment. */
+    Server at(String otherHost, String otherPort) {
+      return new Server(otherHost, Integer.parseInt(otherPort), tls, signIn);
+    }
+
+    /** Uses a new connection. A failure ends the import. */
+    <T> T ask(Request<T> request) {
+      try (RedisConnection redis = open(this)) {
+        return request.on(redis);
+      } catch (IOException e) {
+        throw failure(e);
+      }
+    }
+
+    ImportException failure(IOException e) {
+      String why = String.valueOf(e.getMessage());
+      if (e instanceof SSLException) {
+        why = "no secure connection: " + why + "; see --redis-ca, --redis-cert and --redis-name";
+      } else if (why.matches("(NOAUTH|WRONGPASS) .*")) {
+        why += " Set REDISCLI_AUTH to the password, or SENTINEL_AUTH to that of a Sentinel";
+      } else {
+        why = NodeUrl.reason(e);
+      }
+      return new ImportException(this + ": " + why);
+    }
+
     @Override
     public String toString() {
       return (tls.isPresent() ? "rediss://" : "redis://") + host + ":" + port;
@@ -56,13 +92,11 @@ final class RedisConnection implements Closeable {
       socket.setSoTimeout(READ_MILLIS);
       socket.setTcpNoDelay(true);
       if (server.tls.isPresent()) {
+        Tls tls = server.tls.get();
+        String name = tls.name.orElse(server.host);
         SSLSocket secure =
             (SSLSocket)
-                server
-                    .tls
-                    .get()
-                    .getSocketFactory()
-                    .createSocket(socket, server.host, server.port, true);
+                tls.context.getSocketFactory().createSocket(socket, name, server.port, true);
         SSLParameters parameters = secure.getSSLParameters();
         parameters.setEndpointIdentificationAlgorithm("HTTPS"); // checks the host's name
         secure.setSSLParameters(parameters);
@@ -92,6 +126,23 @@ final class RedisConnection implements Closeable {
     return in.reply();
   }
 
+  /** Returns an empty reply if the server lacks or forbids the command. */
+  List<Bytes> callIfAllowed(Object... words) throws IOException {
+    send(List.of(CommandReplay.words(words)));
+    return replyIfAllowed();
+  }
+
+  List<Bytes> replyIfAllowed() throws IOException {
+    try {
+      return in.reply();
+    } catch (RespInput.ErrorReply e) {
+      if (!e.isRefusal()) {
+        throw e;
+      }
+      return List.of();
+    }
+  }
+
   synchronized void send(List<List<Bytes>> commands) throws IOException {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     for (List<Bytes> words : commands) {
@@ -107,50 +158,39 @@ final class RedisConnection implements Closeable {
     out.writeTo(socket.getOutputStream());
   }
 
-  /** The fields of a section of {@code INFO}. */
-  Map<String, String> info(String section) throws IOException {
-    return call("INFO", section).stream()
+  /** The fields of {@code INFO}. If that is forbidden, those of {@code HELLO}, which never is. */
+  Map<String, String> describe() throws IOException {
+    Map<String, String> fields = new HashMap<>();
+    callIfAllowed("INFO").stream()
         .flatMap(text -> text.utf8().lines())
         .map(line -> line.split(":", 2))
         .filter(pair -> pair.length == 2)
-        .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1], (first, _) -> first));
+        .forEach(pair -> fields.putIfAbsent(pair[0], pair[1]));
+    List<Bytes> hello = fields.isEmpty() ? call("HELLO", 2) : List.of();
+    for (int at = 1; at < hello.size(); at += 2) {
+      fields.putIfAbsent(hello.get(at - 1).utf8(), hello.get(at).utf8());
+    }
+    return fields;
   }
 
-  /** Copies the keys with {@code SCAN} and {@code DUMP}, and returns their number. */
-  long scan(CommandReplay replay, ProgressPrinter progress) throws IOException {
-    long keys = 0;
-    for (String name : new TreeMap<>(info("keyspace")).keySet()) {
-      int database = Integer.parseInt(name.substring("db".length()));
-      if (database != 0) { // it comes first, and a cluster has no SELECT
-        var _ = call("SELECT", database);
-      }
-      Bytes cursor = Bytes.utf8("0");
-      do {
-        List<Bytes> page = call("SCAN", cursor, "COUNT", 500);
-        cursor = page.removeFirst();
-        send(
-            page.stream()
-                .flatMap(key ->
-                    Stream.of(CommandReplay.words("PTTL", key), CommandReplay.words("DUMP", key)))
-                .toList());
-        long now = System.currentTimeMillis();
-        for (Bytes key : page) {
-          long ttl = Long.parseLong(in.reply().getFirst().utf8());
-          List<Bytes> payload = in.reply();
-          if (ttl != -2 && !payload.isEmpty()) { // else it has gone meanwhile
-            replay.restore(database, key, ttl < 0 ? RdbKey.NEVER : now + ttl, payload.getFirst());
-            keys++;
-          }
-        }
-        progress.update("copying: " + ProgressPrinter.keys(keys));
-      } while (!cursor.utf8().equals("0"));
-    }
+  /** Asks for the writes from an offset on, or else for a snapshot. Returns the answer's words. */
+  String[] psync(String id, long offset) throws IOException {
+    var _ = callIfAllowed("REPLCONF", "capa", "eof", "capa", "psync2");
+    // Only Valkey knows a version: without it, it sends no TTLs of fields.
+    var _ = callIfAllowed("REPLCONF", "version", "9.0.0");
     try {
-      replay.libraries(call("FUNCTION", "DUMP").getFirst());
+      return call("PSYNC", id, offset).getFirst().utf8().split(" ", -1);
     } catch (RespInput.ErrorReply e) {
-      progress.print("memdi: warning: functions are not copied: " + e.getMessage());
+      throw String.valueOf(e.getMessage()).startsWith("NOMASTERLINK ")
+          ? new IOException(NO_PRIMARY, e)
+          : e;
     }
-    return keys;
+  }
+
+  /** Reads a snapshot. Its first line has the length, or a mark that also follows the snapshot. */
+  void readSnapshot(String head, RdbListener listener) throws IOException {
+    var _ = RdbReader.read(in, listener);
+    in.skipNBytes(head.startsWith("$EOF:") ? head.length() - "$EOF:".length() : 0);
   }
 
   @Override

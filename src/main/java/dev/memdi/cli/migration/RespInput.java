@@ -20,6 +20,11 @@ final class RespInput extends InputStream {
     ErrorReply(String line) {
       super(line);
     }
+
+    /** Whether the server lacks or forbids the command, and a later try would not help. */
+    boolean isRefusal() {
+      return !String.valueOf(getMessage()).matches("(LOADING|BUSY|NOAUTH|DENIED) .*");
+    }
   }
 
   /** Fills a buffer like {@link InputStream#read(byte[])}. */

@@ -245,6 +245,7 @@ public final class HttpEdge {
     routes.addAll(RegistryRoutes.routes());
     routes.addAll(BackupRoutes.routes());
     routes.add(ImportRoute.route());
+    routes.add(ImportRoute.limits());
     routes.addAll(new ProbeRoutes(administration, meters).routes());
     routes.addAll(AccessRoute.routes());
     routes.addAll(ConsoleRoutes.routes());

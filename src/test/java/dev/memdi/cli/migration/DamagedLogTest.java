@@ -38,7 +38,10 @@ class DamagedLogTest {
       try {
         var _ =
             RedisFiles.at(Files.write(file, changed))
-                .read(new CommandReplay(new ImportTarget() {}, true), "checking", progress);
+                .read(
+                    new CommandReplay(new LimitCheck(LimitCheck.defaults()), KeyScope.ALL, true),
+                    "checking",
+                    progress);
         read++;
       } catch (ImportException e) {
         assertThat(e.getMessage()).as("run %d", run).isNotBlank().doesNotContain("null");

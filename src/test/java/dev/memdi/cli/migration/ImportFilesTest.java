@@ -211,6 +211,7 @@ class ImportFilesTest {
     return new ImportedKeyspace(
         RemoteKeyspace.find(at.nodes().client(), "default"),
         "source",
+        KeyScope.ALL,
         Existing.DELETED,
         new ProgressPrinter(new PrintWriter(Writer.nullWriter())));
   }
@@ -346,6 +347,26 @@ class ImportFilesTest {
   }
 
   @Test
+  void keysAboveTheLimitsOfTheClusterAreListedBeforeAnyChange() throws Exception {
+    assertThat(memdi.call("SET", "mine", "v")).isEqualTo("+OK");
+    Path file =
+        aof(
+            """
+            SET text %s%<s; HSET hash f %<s%<s; APPEND log %<s; APPEND log %<s; SETBIT bits 8192 1
+            APPEND fits %<s; DEL fits; APPEND fits %<s; SETBIT fits 8191 1\
+            """
+                .formatted("x".repeat(600)));
+
+    String url = HttpOf.url(cluster.kit.node(0), FixedAccess.OPEN, "memdi.limits.value = 1KiB");
+    for (String option : List.of("--check", "--replace")) {
+      assertThat(refused("--at", url, option, file))
+          .contains("'text'", "'hash'", "'log'", "'bits'", "memdi.limits.value is 1024")
+          .doesNotContain("'fits'");
+    }
+    assertThat(ServerContents.of(memdi).values()).containsOnlyKeys("0/mine");
+  }
+
+  @Test
   void importNeedsTheRightsToWriteAndToOperate() throws Exception {
     FixedAccess users =
         new FixedAccess()
@@ -363,7 +384,7 @@ class ImportFilesTest {
   @Test
   void wrongUrlIsRefusedWithoutShowingItsPassword() {
     for (String rest :
-        List.of("hunter2@127.0.0.1:99999", "hunter2@127.0.0.1/3", "hunter2%@127.0.0.1")) {
+        List.of("hunter2@127.0.0.1:99999", "hunter2@127.0.0.1/16", "hunter2%@127.0.0.1")) {
       Ended ended = cluster.run(new ImportCommand(), "redis://:" + rest);
       assertThat(ended.code()).isEqualTo(2);
       assertThat(ended.err()).doesNotContain("hunter2");

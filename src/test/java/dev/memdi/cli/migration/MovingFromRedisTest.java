@@ -160,24 +160,27 @@ class MovingFromRedisTest {
             .flatMap(String::lines)
             .iterator();
     try (ServedCluster memdi = new ServedCluster(3, "");
-        RedisServer server =
-            RedisServer.start(Files.createDirectory(directory.resolve("old")), PROMPT);
-        RawRespClient redis = server.raw()) {
+        WatchedRedis watched = new WatchedRedis(directory);
+        RawRespClient redis = watched.primary.raw()) {
+      RedisServer server = watched.primary;
+      String sentinel = "" + watched.port;
       fill(redis);
-      succeeds(started(page.next(), server, memdi));
+      succeeds(started(page.next().replace("26379", sentinel), memdi));
       assertThat(output()).contains("readable");
 
-      Process importing = started(page.next(), server, memdi);
+      Process importing = started(page.next().replace("26379", sentinel), memdi);
       try {
         writeUntil(redis, importing, "memdi has caught up");
         breakLinkBeyondTheBacklog(redis);
         writeUntil(redis, importing, "copying all keys again");
         Await.that("the second copy", () -> output().split("memdi has caught up", -1).length == 3);
-        assertThat(redis.call("CLIENT", "KILL", "TYPE", "replica")).isEqualTo(":1");
+        assertThat(redis.call("CLIENT", "KILL", "TYPE", "replica")).isIn(":1", ":2");
         writeUntil(redis, importing, "no write was missed");
         write(redis, 1000);
         memdi.kit.kill(0); // the import's node, which also leads a shard
         write(redis, 1000);
+        var _ = ShellPage.run(page.next().replace("26379", sentinel));
+        assertThat(watched.sentinel.waitFor()).isZero();
         assertThat(ShellPage.run(page.next().replace("6379", "" + server.port()))).contains("OK");
         importing.toHandle().destroy();
         succeeds(importing);
@@ -205,7 +208,7 @@ class MovingFromRedisTest {
         redis.pipeline(
             List.of(
                 List.of("SET", "stale", "v"),
-                List.of("WAIT", "1", "0"),
+                List.of("WAIT", "2", "0"),
                 List.of("MULTI"),
                 List.of("CLIENT", "KILL", "TYPE", "replica"),
                 List.of("DEL", "stale"),
@@ -261,6 +264,32 @@ class MovingFromRedisTest {
         importing.destroyForcibly();
       }
       assertThat(output()).contains("primary").doesNotContain("Clients can switch");
+    }
+  }
+
+  @Test
+  void replicaIsASourceOnlyWhileItHasItsPrimary() throws Exception {
+    try (WatchedRedis watched = new WatchedRedis(directory);
+        RawRespClient redis = watched.primary.raw();
+        RawRespClient replica = watched.replica.raw()) {
+      watched.sentinel.destroyForcibly();
+      fill(redis);
+      assertThat(redis.call("WAIT", "1", "0")).isEqualTo(":1");
+      String url = "redis://127.0.0.1:" + watched.replica.port();
+      imported(Map.of(), "--replace", "--until-idle", 0, url);
+      assertSame(shared.resp, redis);
+
+      Process importing = started("./memdi import --replace " + url, shared);
+      try {
+        Await.that("the copy", () -> output().contains("memdi has caught up"));
+        watched.primary.close();
+        Await.that("the loss", () -> replica.call("INFO").contains("master_link_status:down"));
+        importing.toHandle().destroy();
+        assertThat(importing.waitFor()).as(this::output).isOne();
+      } finally {
+        importing.destroyForcibly();
+      }
+      assertThat(output()).contains("lost its primary").doesNotContain("Clients can switch");
     }
   }
 
@@ -363,6 +392,22 @@ class MovingFromRedisTest {
       assertThat(shared.run(new ImportCommand(), "--check", hosted).err())
           .contains("REDISCLI_AUTH");
 
+      for (String name : List.of("localhost", "other.invalid")) {
+        Ended named =
+            shared.run(
+                new ImportCommand(),
+                "--check",
+                "--redis-name",
+                name,
+                "--redis-ca",
+                ca,
+                "--redis-cert",
+                certificate,
+                "--redis-key",
+                key,
+                secure);
+        assertThat(named.code()).as(named.err()).isEqualTo(name.equals("localhost") ? 0 : 1);
+      }
       imported(
           Map.of(),
           "--replace",

@@ -1,5 +1,6 @@
 package dev.memdi.edge.http.data;
 
+import dev.memdi.access.Need;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.CommandCall;
@@ -22,8 +23,11 @@ import dev.memdi.edge.http.route.Rejection;
 import dev.memdi.edge.http.route.RequestContext;
 import dev.memdi.edge.http.route.Responses;
 import dev.memdi.edge.http.route.Route;
+import dev.memdi.json.ImportLimitsJson;
+import dev.memdi.json.RecordJson;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadLocalRandom;
@@ -39,6 +43,20 @@ public final class ImportRoute {
 
   public static Route route() {
     return Route.write(HttpMethods.POST, "/import", ImportRoute::answer);
+  }
+
+  /** {@code GET /import}: the limits that an import checks before it changes anything. */
+  public static Route limits() {
+    return new Route(
+        HttpMethods.GET,
+        "/import",
+        Need.STATUS,
+        Set.of(),
+        context -> {
+          var limits = new ImportLimitsJson(context.limits().key(), context.limits().value());
+          return CompletableFuture.completedFuture(
+              Responses.json(200, json -> RecordJson.write(json, limits)));
+        });
   }
 
   private static CompletionStage<HttpResponse> answer(RequestContext context) {

@@ -1,0 +1,169 @@
+package dev.memdi.cli.migration;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.rdb.Piece;
+import dev.memdi.rdb.RdbKey;
+import dev.memdi.rdb.RdbListener;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.BitSet;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * Reduces each key to a digest that does not depend on its encoding. A field with a TTL gets its
+ * own digest, since it may expire between two readings. The digest of a stream leaves out what
+ * Redis does not replicate exactly: times, counters, and consumers without pending entries.
+ */
+final class KeyDigests implements RdbListener {
+  private static final Bytes HYPERLOGLOG = Bytes.utf8("HYLL");
+  private static final int HEADER = 16;
+  private static final int REGISTERS = 16_384;
+  private static final int REGISTER_BITS = 6;
+
+  /**
+   * The digest of a key, a field or a library.
+   *
+   * @param id the hash of its whole name, which {@code label} may shorten
+   * @param deadline {@link Long#MAX_VALUE} without a TTL
+   */
+  record Digest(long id, String label, long value, long deadline) {}
+
+  private final KeyScope scope;
+  private final Consumer<Digest> out;
+  private final MessageDigest ordered = sha256();
+  private final MessageDigest scratch = sha256();
+  private RdbKey key = new RdbKey(0, Bytes.EMPTY, "", RdbKey.NEVER);
+  private long unordered;
+  private boolean hasContent;
+
+  KeyDigests(KeyScope scope, Consumer<Digest> out) {
+    this.scope = scope;
+    this.out = out;
+  }
+
+  @Override
+  public boolean wants(long database) {
+    return scope.has(database);
+  }
+
+  @Override
+  public void library(Bytes code) {
+    Bytes head = Bytes.utf8(code.utf8().lines().findFirst().orElse(""));
+    out.accept(new Digest(hash(head), "library '" + head + "'", hash(code), Long.MAX_VALUE));
+  }
+
+  @Override
+  public void key(RdbKey next) {
+    key = next;
+    unordered = 0;
+    hasContent = false;
+  }
+
+  @Override
+  public void piece(Piece piece) {
+    hasContent |= !(piece instanceof Piece.Fields);
+    switch (piece) {
+      case Piece.Text text ->
+          ordered.update(
+              text.isFirst() && text.isLast() ? canonical(text.bytes()) : text.bytes().array());
+      case Piece.Items(var values) -> update(ordered, values);
+      case Piece.Members(var members) -> members.forEach(this::element);
+      // Adding 0.0 turns -0 into 0, as some of Redis' encodings do.
+      case Piece.Scores(var scores) -> scores.forEach(it -> element(it.member(), it.score() + 0.0));
+      case Piece.Fields(var fields) -> fields.forEach(this::field);
+      case Piece.Entry(var id, var fields) -> element("entry", id, fields);
+      case Piece.Counters counters -> element("last", counters.last());
+      case Piece.Group group -> element("group", group.name(), group.lastDelivered());
+      case Piece.Pending(var group, var all) ->
+          all.forEach(it -> element("pending", group, it.id()));
+      case Piece.Consumer it ->
+          it.owned().forEach(id -> element("owner", it.group(), it.name(), id));
+    }
+  }
+
+  private void field(Piece.Field field) {
+    if (field.expiresAt() == RdbKey.NEVER) {
+      hasContent = true;
+      element(field.name(), field.value());
+    } else {
+      out.accept(
+          new Digest(
+              hash(key.database(), key.name(), field.name()),
+              "field '%s' of %s".formatted(field.name(), Findings.key(key.database(), key.name())),
+              hash(field.value()),
+              Math.min(deadline(field.expiresAt()), deadline(key.expiresAt()))));
+    }
+  }
+
+  @Override
+  public void endOfKey() {
+    if (hasContent) {
+      out.accept(
+          new Digest(
+              hash(key.database(), key.name()),
+              Findings.key(key.database(), key.name()),
+              hash(key.type(), unordered, Bytes.wrap(ordered.digest())),
+              deadline(key.expiresAt())));
+    }
+  }
+
+  private static long deadline(long expiresAt) {
+    return expiresAt == RdbKey.NEVER ? Long.MAX_VALUE : Math.min(expiresAt, ExpiryHold.LATEST_HELD);
+  }
+
+  /** Equal HyperLogLogs may differ in their cached count and their encoding. */
+  private static byte[] canonical(Bytes text) {
+    if (!text.startsWith(HYPERLOGLOG) || text.length() <= HEADER) {
+      return text.array();
+    }
+    ByteBuffer in = ByteBuffer.wrap(text.array()).position(HEADER);
+    if (text.at(HYPERLOGLOG.length()) == 0) { // dense
+      return in.remaining() * Byte.SIZE == REGISTERS * REGISTER_BITS
+          ? BitSet.valueOf(in).toByteArray()
+          : text.array();
+    }
+    BitSet dense = new BitSet();
+    int register = 0;
+    while (in.hasRemaining() && register < REGISTERS) {
+      int code = in.get() & 0xFF;
+      if (code < 0x80) { // a run of zeros
+        boolean isLong = code >= 0x40 && in.hasRemaining();
+        register += 1 + (isLong ? ((code & 0x3F) << 8) + (in.get() & 0xFF) : code);
+        continue;
+      }
+      int value = ((code >> 2) & 0x1F) + 1;
+      for (int end = register + (code & 3); register <= end; register++) {
+        for (int bit = 0; bit < REGISTER_BITS; bit++) {
+          dense.set(register * REGISTER_BITS + bit, ((value >> bit) & 1) == 1);
+        }
+      }
+    }
+    return register == REGISTERS && !in.hasRemaining() ? dense.toByteArray() : text.array();
+  }
+
+  private void element(Object... parts) {
+    unordered += hash(parts);
+  }
+
+  private long hash(Object... parts) {
+    update(scratch, CommandReplay.words(parts));
+    return ByteBuffer.wrap(scratch.digest()).getLong();
+  }
+
+  private static void update(MessageDigest digest, List<Bytes> words) {
+    for (Bytes word : words) {
+      digest.update(ByteBuffer.allocate(Integer.BYTES).putInt(word.length()).array());
+      digest.update(word.array());
+    }
+  }
+
+  private static MessageDigest sha256() {
+    try {
+      return MessageDigest.getInstance("SHA-256");
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every JDK has SHA-256", e);
+    }
+  }
+}

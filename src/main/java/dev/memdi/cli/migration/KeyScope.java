@@ -1,0 +1,28 @@
+package dev.memdi.cli.migration;
+
+import dev.memdi.api.Database;
+import dev.memdi.api.HashSlot;
+import dev.memdi.api.Key;
+import java.util.BitSet;
+import java.util.Optional;
+
+/** The keys that a source supplies: those of one database or all, in some hash slots or all. */
+record KeyScope(int database, Optional<BitSet> slots) {
+  static final int ALL_DATABASES = -1;
+  static final KeyScope ALL = new KeyScope(ALL_DATABASES, Optional.empty());
+
+  KeyScope in(int other) {
+    return new KeyScope(other, slots);
+  }
+
+  boolean has(long other) {
+    return database == ALL_DATABASES || database == other;
+  }
+
+  boolean has(Key key) {
+    int own = Database.of(key);
+    return own != Database.SCRIPTS
+        && has(own)
+        && (slots.isEmpty() || slots.get().get(HashSlot.of(key)));
+  }
+}

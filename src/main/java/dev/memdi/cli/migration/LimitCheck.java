@@ -1,0 +1,95 @@
+package dev.memdi.cli.migration;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import dev.memdi.api.Bytes;
+import dev.memdi.api.CommandCall;
+import dev.memdi.api.Database;
+import dev.memdi.api.Key;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Step;
+import dev.memdi.json.ImportLimitsJson;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/** A target that writes nothing, and finds the keys and values that memdi would refuse. */
+final class LimitCheck implements ImportTarget {
+  private static final int MOST_TRACKED = 10_000;
+
+  private final ImportLimitsJson limits;
+  private final Map<Key, Long> lengths = new HashMap<>(); // at least, of strings that grow
+  private final Map<Key, Long> refused = new HashMap<>(); // with their largest values
+
+  LimitCheck(ImportLimitsJson limits) {
+    this.limits = limits;
+  }
+
+  static ImportLimitsJson defaults() {
+    Config reference = ConfigFactory.defaultReference();
+    return new ImportLimitsJson(
+        reference.getBytes("memdi.limits.key"), reference.getBytes("memdi.limits.value"));
+  }
+
+  @Override
+  public void add(Step step) {
+    if (step instanceof Step.Script) {
+      lengths.clear();
+    }
+    for (Key key : step.keys()) {
+      long before = Objects.requireNonNullElse(lengths.remove(key), 0L);
+      long size =
+          switch (step) {
+            case Step.Make(Operation.Set set) -> set.value().length();
+            case Step.Call(CommandCall call, _) -> largestValue(key, call.words(), before);
+            default -> 0;
+          };
+      if ((size > limits.value() || Database.name(key).length() > limits.key())
+          && refused.size() < MOST_TRACKED) {
+        refused.merge(key, size, Math::max);
+      }
+    }
+  }
+
+  @Override
+  public void clear(KeyScope scope) {
+    lengths.clear();
+  }
+
+  private long largestValue(Key key, List<Bytes> words, long before) {
+    return switch (CommandReplay.upper(words.getFirst())) {
+      case "SET" -> track(key, words.get(2).length());
+      case "APPEND" -> track(key, before + words.get(2).length());
+      case "SETBIT" -> CommandReplay.number(words.get(2)) / Byte.SIZE + 1;
+      case "SETRANGE" -> CommandReplay.number(words.get(2)) + words.get(3).length();
+      default -> words.stream().mapToLong(Bytes::length).max().orElseThrow();
+    };
+  }
+
+  private long track(Key key, long length) {
+    if (lengths.size() == MOST_TRACKED) {
+      lengths.clear();
+    }
+    lengths.put(key, length);
+    return length;
+  }
+
+  @Override
+  public void end() {
+    Findings findings = new Findings();
+    refused.forEach((key, size) -> {
+      Bytes name = Database.name(key);
+      findings.add(
+          Findings.key(Database.of(key), name)
+              + (name.length() > limits.key()
+                  ? " has a name of %d bytes, and memdi.limits.key is %d"
+                      .formatted(name.length(), limits.key())
+                  : " has a value of %d bytes, and memdi.limits.value is %d"
+                      .formatted(size, limits.value())));
+    });
+    findings.requireNone(
+        "the source has keys above memdi's limits",
+        "Nothing was changed. Raise the limit, or split or delete these keys");
+  }
+}

@@ -1,0 +1,106 @@
+package dev.memdi.cli.migration;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.rdb.RdbKey;
+import dev.memdi.rdb.RdbListener;
+import dev.memdi.rdb.RdbReader;
+import java.io.IOException;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Reads a server with {@code SCAN} and {@code DUMP}. Redis counts unsent replies against its {@code
+ * maxmemory}, so this asks for the size of each key first, and requests only a few at a time.
+ */
+record RedisScan(RedisSource source, RedisConnection redis, RdbListener listener) {
+  private static final int PAGE = 250;
+  private static final long IN_FLIGHT_BYTES = 64 << 10;
+  private static final int MOST_DATABASES = 1024; // a proxy may accept any SELECT
+
+  /** Returns how many keys fewer the server has than at the start. */
+  long read() throws IOException {
+    var _ = redis.callIfAllowed("CLIENT", "NO-TOUCH", "ON"); // keeps the order of eviction
+    long lost = 0;
+    for (int database : databases()) {
+      if (database != 0 && !select(database)) { // 0 comes first, and a cluster has no SELECT
+        break;
+      }
+      lost += size();
+      Bytes cursor = Bytes.utf8("0");
+      do {
+        List<Bytes> page = redis.call("SCAN", cursor, "COUNT", PAGE);
+        cursor = page.removeFirst();
+        readPage(database, page);
+      } while (!cursor.utf8().equals("0"));
+      lost -= size();
+    }
+    return lost;
+  }
+
+  private int[] databases() throws IOException {
+    List<String> listed =
+        redis.describe().keySet().stream().filter(it -> it.matches("db\\d+")).toList();
+    IntStream all =
+        listed.isEmpty()
+            ? IntStream.range(0, MOST_DATABASES)
+            : listed.stream().mapToInt(it -> Integer.parseInt(it.substring("db".length())));
+    return all.filter(listener::wants).sorted().toArray();
+  }
+
+  /** Returns whether the database exists. */
+  private boolean select(int database) throws IOException {
+    try {
+      var _ = redis.call("SELECT", database);
+      return true;
+    } catch (RespInput.ErrorReply e) {
+      if (String.valueOf(e.getMessage()).matches("ERR .*(out of range|cluster mode).*")) {
+        return false;
+      }
+      throw new IOException(e.getMessage() + ". To copy only database 0, end the URL with /0", e);
+    }
+  }
+
+  private long size() throws IOException {
+    return redis.callIfAllowed("DBSIZE").stream().mapToLong(CommandReplay::number).sum();
+  }
+
+  private void readPage(int database, List<Bytes> keys) throws IOException {
+    redis.send(
+        keys.stream().map(it -> CommandReplay.words("MEMORY", "USAGE", it, "SAMPLES", 0)).toList());
+    long[] sizes = new long[keys.size()];
+    for (int at = 0; at < sizes.length; at++) {
+      List<Bytes> size = redis.replyIfAllowed();
+      sizes[at] = size.isEmpty() ? IN_FLIGHT_BYTES : CommandReplay.number(size.getFirst());
+    }
+    for (int from = 0; from < sizes.length; ) {
+      int to = from + 1;
+      long bytes = sizes[from];
+      while (to < sizes.length && bytes + sizes[to] <= IN_FLIGHT_BYTES) {
+        bytes += sizes[to++];
+      }
+      if (from == 0 || bytes > IN_FLIGHT_BYTES) {
+        source.requireRoom(redis.describe(), bytes, Findings.key(database, keys.get(from)));
+      }
+      dump(database, keys.subList(from, to));
+      from = to;
+    }
+  }
+
+  private void dump(int database, List<Bytes> keys) throws IOException {
+    redis.send(
+        keys.stream()
+            .flatMap(
+                it -> Stream.of(CommandReplay.words("PTTL", it), CommandReplay.words("DUMP", it)))
+            .toList());
+    long now = System.currentTimeMillis();
+    for (Bytes key : keys) {
+      long ttl = CommandReplay.number(redis.in().reply().getFirst());
+      List<Bytes> payload = redis.in().reply();
+      if (ttl != -2 && !payload.isEmpty()) { // else it has gone meanwhile
+        RdbReader.readDump(
+            payload.getFirst(), database, key, ttl < 0 ? RdbKey.NEVER : now + ttl, listener);
+      }
+    }
+  }
+}

@@ -1,0 +1,216 @@
+package dev.memdi.cli.migration;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.cli.client.NodeUrl;
+import dev.memdi.cli.migration.RedisConnection.Server;
+import dev.memdi.cli.terminal.ProgressPrinter;
+import dev.memdi.rdb.RdbListener;
+import dev.memdi.rdb.RdbReader;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** One server with keys. Reads it without making it evict, and notices a failover. */
+final class RedisSource {
+  /** The memory that the import's connections and their requests take in Redis. */
+  private static final long OVERHEAD = 256 << 10;
+
+  private static final Pattern REPLICA =
+      Pattern.compile("ip=([^,]+),port=([1-9]\\d*),state=.*,lag=(\\d+).*");
+  private static final int SILENT_SECONDS = 2; // a replica acknowledges every second
+
+  final Server server;
+  final KeyScope scope;
+  private final boolean allowsEviction;
+  private final ProgressPrinter progress;
+  private final Map<String, String> atStart;
+  private final Map<Server, Boolean> replicas = new HashMap<>(); // whether each is still attached
+  private boolean replicates = true;
+
+  RedisSource(Server server, KeyScope scope, boolean allowsEviction, ProgressPrinter progress) {
+    this.server = server;
+    this.scope = scope;
+    this.allowsEviction = allowsEviction;
+    this.progress = progress;
+    this.atStart = server.ask(RedisConnection::describe);
+    observe(atStart);
+    if (!hasInfo()) {
+      useScan("INFO, so its free memory and its replicas are unknown");
+    }
+    List<String> others =
+        atStart.keySet().stream()
+            .filter(it -> it.matches("db\\d+") && !scope.has(Long.parseLong(it.substring(2))))
+            .sorted()
+            .toList();
+    if (!others.isEmpty()) {
+      progress.print(
+          "memdi: warning: the URL names database %d, so the keys of %s are left out"
+              .formatted(scope.database(), String.join(", ", others)));
+    }
+  }
+
+  private boolean hasInfo() {
+    return !atStart.containsKey("proto"); // a field of HELLO
+  }
+
+  /** Whether the server can be followed. Known after the first {@link #read}. */
+  boolean replicates() {
+    return replicates;
+  }
+
+  /** Before version 7, Redis replicates TTLs as durations, which get longer by the lag. */
+  boolean replicatesDurations() {
+    return atStart.getOrDefault("redis_version", "").matches("[1-6]\\..*");
+  }
+
+  /** Reads all keys and libraries once, from a snapshot if the server allows that. */
+  void read(RdbListener listener, String verb) {
+    progress.print(verb + " " + server);
+    var _ =
+        server.ask(redis -> {
+          redis.whenReading(() ->
+              progress.update(
+                  "%s %s: %s"
+                      .formatted(verb, server, ProgressPrinter.bytes(redis.in().position()))));
+          if (replicates && startsSnapshot(redis)) {
+            redis.readSnapshot(redis.in().line(), listener);
+          } else {
+            scan(redis, listener);
+          }
+          return true;
+        });
+  }
+
+  private boolean startsSnapshot(RedisConnection redis) throws IOException {
+    Map<String, String> info = redis.describe();
+    boolean createsBacklog = "0".equals(info.get("repl_backlog_active"));
+    requireRoom(info, createsBacklog ? number(info, "repl_backlog_size") : 0, "a snapshot");
+    try {
+      var _ = redis.psync("?", -1);
+    } catch (RespInput.ErrorReply e) {
+      if (!e.isRefusal()) {
+        throw e;
+      }
+      useScan("PSYNC (%s)".formatted(e.getMessage()));
+    }
+    return replicates;
+  }
+
+  private void useScan(String refused) {
+    replicates = false;
+    progress.print(
+        "memdi: warning: Redis refuses %s. An import uses SCAN and DUMP and follows no writes, so stop them first"
+            .formatted(refused));
+  }
+
+  private void scan(RedisConnection redis, RdbListener listener) throws IOException {
+    long lost = new RedisScan(this, redis, listener).read();
+    if (lost > 0 && !hasInfo() && !allowsEviction) {
+      throw new ImportException(
+          "%s lost %s while it was read, and only INFO shows whether they were evicted. Allow INFO, or add --allow-eviction"
+              .formatted(server, ProgressPrinter.keys(lost)));
+    }
+    try {
+      for (Bytes code :
+          RdbReader.libraries(redis.call("FUNCTION", "DUMP").getFirst(), Integer.MAX_VALUE)) {
+        listener.library(code);
+      }
+    } catch (RespInput.ErrorReply e) {
+      progress.print("memdi: warning: functions are not copied: " + e.getMessage());
+    }
+  }
+
+  /** Throws if the server would evict keys to hold that many more bytes. A replica never does. */
+  void requireRoom(Map<String, String> info, long bytes, String what) {
+    long limit = number(info, "maxmemory");
+    long free = limit - number(info, "used_memory") + number(info, "mem_not_counted_for_evict");
+    long needed = OVERHEAD + bytes + bytes / 4; // its allocator rounds sizes up
+    boolean evicts =
+        limit > 0
+            && !"noeviction".equals(info.get("maxmemory_policy"))
+            && !"slave".equals(info.get("role"));
+    if (evicts && needed > free && !allowsEviction) {
+      throw new ImportException(
+          "%s would evict keys: it needs %s to send %s, and has %s free. Raise its maxmemory, import a replica or a file, or add --allow-eviction"
+              .formatted(
+                  server,
+                  ProgressPrinter.bytes(needed),
+                  what,
+                  ProgressPrinter.bytes(Math.max(0, free))));
+    }
+  }
+
+  /**
+   * Notes the replicas in an {@code INFO}. Throws if the server has evicted, restarted or changed
+   * its role.
+   */
+  void observe(Map<String, String> info) {
+    long evicted = number(info, "evicted_keys") - number(atStart, "evicted_keys");
+    if (evicted > 0 && !allowsEviction) {
+      throw new ImportException(
+          "%s has evicted %s since this command began. Raise its maxmemory, or add --allow-eviction"
+              .formatted(server, ProgressPrinter.keys(evicted)));
+    } else if (!Objects.equals(info.get("run_id"), atStart.get("run_id"))) {
+      throw restarted();
+    } else if (!role(info).equals(role(atStart))) {
+      throw failover("%s was %s, and is now %s".formatted(server, role(atStart), role(info)));
+    }
+    replicas.replaceAll((_, _) -> false);
+    for (String value : info.values()) {
+      Matcher it = REPLICA.matcher(value);
+      if (it.matches()) {
+        replicas.put(
+            server.at(it.group(1), it.group(2)), Long.parseLong(it.group(3)) <= SILENT_SECONDS);
+      }
+    }
+  }
+
+  /** Like {@link #observe}, and asks each replica that has left whether it was promoted. */
+  void requireUndisturbed() {
+    Map<String, String> own = server.ask(RedisConnection::describe);
+    observe(own);
+    if ("down".equals(own.get("master_link_status"))) {
+      throw new ImportException(server + ": " + RedisConnection.NO_PRIMARY);
+    }
+    replicas.forEach((replica, isAttached) -> {
+      if (isAttached) {
+        return;
+      }
+      try (RedisConnection redis = RedisConnection.open(replica)) {
+        if ("master".equals(redis.describe().get("role"))) {
+          throw failover("the replica %s was promoted".formatted(replica));
+        }
+      } catch (IOException e) {
+        throw failover(
+            "the replica %s has left, and may have been promoted (%s)"
+                .formatted(replica, NodeUrl.reason(e)));
+      }
+    });
+  }
+
+  /** It may have restarted without its data. */
+  ImportException restarted() {
+    return new ImportException(
+        server
+            + " has restarted, or is another server. memdi keeps what it has: run the import again to replace that");
+  }
+
+  static ImportException failover(String what) {
+    return new ImportException(
+        what + ". memdi may lack writes: run the import again, from the current primary");
+  }
+
+  private static String role(Map<String, String> info) {
+    return info.containsKey("master_host")
+        ? "a replica of %s:%s".formatted(info.get("master_host"), info.get("master_port"))
+        : "master".equals(info.get("role")) ? "a primary" : "a replica";
+  }
+
+  private static long number(Map<String, String> info, String name) {
+    return Long.parseLong(info.getOrDefault(name, "0"));
+  }
+}

@@ -1,0 +1,380 @@
+package dev.memdi.cli.migration;
+
+import static dev.memdi.cli.migration.WatchedRedis.call;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.memdi.Ports;
+import dev.memdi.cli.admin.Ended;
+import dev.memdi.edge.resp.RawRespClient;
+import dev.memdi.edge.resp.dispatch.RedisServer;
+import dev.memdi.testing.Await;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Real servers that an import could harm, or copy only in part. */
+@Timeout(300)
+@Tag("cluster")
+@Tag("long")
+class ImportServersTest {
+  private static ServedCluster cluster;
+  private static RawRespClient memdi;
+
+  @TempDir Path directory;
+
+  @BeforeAll
+  static void start() throws Exception {
+    assumeTrue(RedisServer.isRecent(), "needs redis-server 7.4");
+    cluster = new ServedCluster(1, "");
+    memdi = cluster.resp;
+  }
+
+  @AfterAll
+  static void stop() {
+    if (cluster != null) {
+      cluster.close();
+    }
+  }
+
+  @BeforeEach
+  void oneKey() {
+    send(memdi, "SELECT 0; FLUSHALL; SET mine v");
+  }
+
+  private static void send(RawRespClient server, String commands) {
+    for (String command : commands.split("; ", 0)) {
+      assertThat(server.call(command.split(" ", 0))).as(command).doesNotStartWith("-");
+    }
+  }
+
+  private static void send(int port, String commands) {
+    try (RawRespClient client = new RawRespClient(port)) {
+      send(client, commands);
+    }
+  }
+
+  private static String url(int port) {
+    return "redis://127.0.0.1:" + port;
+  }
+
+  private static Ended replace(String url, String... options) {
+    return replace(url, () -> {}, options);
+  }
+
+  /** Holds the import up when it has caught up, and runs {@code meanwhile}. */
+  private static Ended replace(String url, Runnable meanwhile, String... options) {
+    StringWriter out = new StringWriter();
+    StringWriter err =
+        new StringWriter() {
+          private boolean hasRun;
+
+          @Override
+          public void flush() {
+            if (!hasRun && toString().contains("memdi has caught up")) {
+              hasRun = true;
+              meanwhile.run();
+            }
+          }
+        };
+    int code =
+        Ended.with(
+                Map.of("MEMDI_URL", cluster.urls.getFirst(), "SENTINEL_AUTH", "watch"),
+                new ImportCommand())
+            .setOut(new PrintWriter(out))
+            .setErr(new PrintWriter(err))
+            .execute(
+                Stream.concat(
+                        Stream.of("import", "--replace", "--until-idle", "1", url),
+                        Stream.of(options))
+                    .toArray(String[]::new));
+    return new Ended(code, out.toString(), err.toString());
+  }
+
+  private static String succeeded(Ended ended) {
+    assertThat(ended.code()).as(ended.err()).isZero();
+    return ended.out() + ended.err();
+  }
+
+  private static String failed(Ended ended) {
+    assertThat(ended.code()).as(ended.err()).isOne();
+    assertThat(ended.out()).doesNotContain("Clients can switch");
+    return ended.err();
+  }
+
+  private static Set<String> keys() {
+    return ServerContents.of(memdi).values().keySet();
+  }
+
+  private static void leaveFree(RawRespClient redis, long bytes) {
+    Matcher used = Pattern.compile("used_memory:(\\d+)").matcher(redis.call("INFO", "memory"));
+    assertThat(used.find()).isTrue();
+    send(redis, "CONFIG SET maxmemory " + (Long.parseLong(used.group(1)) + bytes));
+  }
+
+  @Test
+  void nearlyFullSourceEvictsNothing() throws IOException {
+    try (RedisServer server =
+            WatchedRedis.server(
+                directory, "--rdbcompression", "no", "--maxmemory-policy", "allkeys-lru");
+        RawRespClient redis = server.raw()) {
+      String url = url(server.port());
+      IntStream.range(0, 100).forEach(it -> send(redis, "SETRANGE k" + it + " 100000 x"));
+      send(redis, "ACL SETUSER default -psync");
+      leaveFree(redis, 2 << 20);
+      assertThat(succeeded(cluster.run(new ImportCommand(), "--check", url))).contains("100 keys");
+      send(redis, "ACL SETUSER default -memory");
+      assertThat(succeeded(replace(url))).contains("100 keys");
+
+      send(redis, "ACL SETUSER default +memory; CONFIG SET maxmemory 0; SETRANGE large 4000000 x");
+      leaveFree(redis, 2 << 20);
+      assertThat(failed(replace(url))).contains("would evict", "key 'large'");
+      send(redis, "ACL SETUSER default +psync; CONFIG SET repl-backlog-size 8mb");
+      assertThat(failed(replace(url))).contains("would evict", "a snapshot");
+      assertThat(redis.call("DBSIZE")).isEqualTo(":101");
+      assertThat(memdi.call("DBSIZE")).isEqualTo(":100");
+
+      assertThat(succeeded(replace(url, "--allow-eviction"))).contains("101 keys");
+      assertThat(failed(replace(url, () -> leaveFree(redis, -1_000_000)))).contains("has evicted");
+    }
+  }
+
+  @Test
+  void sentinelLeadsToTheChosenPrimary() throws IOException {
+    try (WatchedRedis watched = new WatchedRedis(directory);
+        RedisServer other = WatchedRedis.server(directory)) {
+      send(watched.primary.port(), "SET order 1");
+      send(watched.port, "SENTINEL MONITOR blog 127.0.0.1 %d 1".formatted(other.port()));
+      assertThat(failed(replace(url(watched.port)))).contains("[blog, shop]", "--primary");
+      assertThat(keys()).containsExactly("0/mine");
+
+      send(watched.port, "ACL SETUSER default >watch");
+      assertThat(succeeded(replace(url(watched.port), "--primary", "shop")))
+          .contains("SENTINEL RESET", "WAIT", "Clients can switch");
+      assertThat(keys()).containsExactly("0/order");
+    }
+  }
+
+  @Test
+  void clientsMayNotSwitchAfterAReplicaWasPromoted() throws IOException {
+    try (WatchedRedis watched = new WatchedRedis(directory)) {
+      int replica = watched.replica.port();
+      Runnable failover =
+          () -> {
+            try (RawRespClient listener = watched.primary.raw()) {
+              send(listener, "CONFIG RESETSTAT");
+              Await.that(
+                  "a hello", () -> listener.call("INFO", "commandstats").contains("publish"));
+            }
+            send(watched.port, "SENTINEL FAILOVER shop");
+            Await.that("the promotion", () -> call(replica, "INFO").contains("role:master"));
+            watched.sentinel.destroyForcibly(); // so the old primary does not learn of it
+            send(replica, "INCR orders");
+          };
+      assertThat(failed(replace(url(watched.primary.port()), failover)))
+          .contains("stop all Sentinels", url(replica) + " was promoted");
+    }
+  }
+
+  private RedisServer clusterNode(int bus, String slots) throws IOException {
+    RedisServer node =
+        WatchedRedis.server(directory, "--cluster-enabled", "yes", "--cluster-port", "" + bus);
+    send(node.port(), "CLUSTER ADDSLOTSRANGE " + slots);
+    return node;
+  }
+
+  @Test
+  void allPrimariesOfAClusterAreFollowed() throws IOException {
+    int bus = Ports.free();
+    try (RedisServer first = clusterNode(bus, "0 8191");
+        RedisServer second = clusterNode(Ports.free(), "8192 16383");
+        RawRespClient low = first.raw();
+        RawRespClient high = second.raw()) {
+      String url = url(first.port());
+      assertThat(failed(replace(url))).contains("no primary for slot 8192");
+      send(high, "CLUSTER MEET 127.0.0.1 %d %d".formatted(first.port(), bus));
+      Await.that(
+          "the cluster",
+          () ->
+              Stream.of(low, high)
+                  .allMatch(it -> it.call("CLUSTER", "INFO").contains("cluster_state:ok")));
+      send(low, "SET b 1");
+      send(
+          high,
+          "SET a 1; CLUSTER SETSLOT 9000 MIGRATING "
+              + low.exactly(List.of("CLUSTER", "MYID")).text());
+      assertThat(failed(replace(url))).contains("is moving the slot [9000");
+      assertThat(keys()).containsExactly("0/mine");
+      send(high, "CLUSTER SETSLOT 9000 STABLE");
+
+      Runnable writes =
+          () -> {
+            send(low, "INCR b");
+            send(high, "FLUSHALL; RPUSH d 1");
+            String library = "#!lua name=l\nredis.register_function('f', function() return 7 end)";
+            Stream.of(low, high)
+                .forEach(
+                    it -> assertThat(it.call("FUNCTION", "LOAD", library)).doesNotStartWith("-"));
+          };
+      assertThat(succeeded(replace(url, writes))).doesNotContain("warning");
+      assertThat(keys()).containsExactly("0/b", "0/d");
+      assertThat(memdi.call("INCR", "b")).isEqualTo(":3");
+
+      Runnable gap =
+          () ->
+              send(
+                  high,
+                  "MULTI; CLIENT KILL TYPE replica; DEL d; SET {d}gap %s; DEL {d}gap; SET {d}new 1; EXEC"
+                      .formatted("x".repeat(4 << 20)));
+      assertThat(succeeded(replace(url, gap))).contains("copying all keys again");
+      assertThat(keys()).containsExactly("0/b", "0/{d}new");
+
+      String moved = "CLUSTER SETSLOT 5 NODE " + high.exactly(List.of("CLUSTER", "MYID")).text();
+      Runnable resharding =
+          () -> {
+            send(high, moved + "; CLUSTER BUMPEPOCH");
+            send(low, moved);
+          };
+      assertThat(failed(replace(url, resharding))).contains("slots of", "have changed");
+
+      Stream.of(low, high).forEach(it -> send(it, "ACL SETUSER default -@dangerous"));
+      assertThat(succeeded(replace(url))).contains("2 keys", "SCAN and DUMP");
+    }
+  }
+
+  @Test
+  void urlWithADatabaseTouchesOnlyThatDatabase() throws IOException {
+    try (RedisServer server = WatchedRedis.server(directory);
+        RawRespClient redis = server.raw()) {
+      String url = url(server.port()) + "/3";
+      send(redis, "RPUSH other 1; SELECT 3; MSET a 1 b 2");
+      Runnable writes =
+          () -> send(redis, "MOVE b 0; COPY a c DB 0; COPY a d; SELECT 0; FLUSHDB; SET e 1");
+      assertThat(succeeded(replace(url, writes))).contains("db0 are left out");
+      assertThat(keys()).containsExactly("0/mine", "3/a", "3/d");
+      assertThat(failed(replace(url, () -> send(redis, "MOVE e 3"))))
+          .contains("MOVE e", "from database 0");
+    }
+  }
+
+  @Test
+  void userWithoutInfoGetsAllDatabases() throws IOException {
+    try (RedisServer server = WatchedRedis.server(directory)) {
+      send(server.port(), "SET a 1; SELECT 15; SADD b 1; ACL SETUSER default -@dangerous");
+      assertThat(succeeded(replace(url(server.port())))).contains("refuses INFO");
+      assertThat(keys()).containsExactly("0/a", "15/b");
+    }
+  }
+
+  @Test
+  void keysAboveTheLimitsAreListedBeforeAnyChange() throws IOException {
+    try (RedisServer server = WatchedRedis.server(directory)) {
+      String url = url(server.port());
+      assertThat(succeeded(cluster.run(new ImportCommand(), "--check", url)))
+          .doesNotContain("switch");
+      send(server.port(), "SETBIT seen 200000000 1; SET %s v".formatted("k".repeat(70_000)));
+      String nobody = "http://127.0.0.1:" + Ports.free();
+      for (Ended ended :
+          List.of(replace(url), cluster.run(new ImportCommand(), "--check", "--at", nobody, url))) {
+        assertThat(failed(ended))
+            .contains("'seen' in database 0 has a value of 25000001", "a name of 70000");
+      }
+      assertThat(keys()).containsExactly("0/mine");
+    }
+  }
+
+  @Test
+  void comparisonNamesEachKeyThatDiffers() throws IOException {
+    try (RedisServer server = WatchedRedis.server(directory)) {
+      send(
+          server.port(),
+          "MSET gone 1 ttl 1 text 1 same 1; RPUSH list 1 2; SADD set 1; ZADD zset 1 m; PFADD hll 1; "
+              + "HSET hash a 1 b 1; HEXPIRE hash 9000 FIELDS 1 b; XADD stream 1 f v; "
+              + "XGROUP CREATE stream g 0; XREADGROUP GROUP g c STREAMS stream >");
+      Runnable damage =
+          () ->
+              send(
+                  memdi,
+                  "DEL gone; EXPIRE ttl 9000; MSET text 2 extra 1; RPOPLPUSH list list; SADD set 2; "
+                      + "ZADD zset 2 m; PFADD hll 2; HSET hash a 2; HEXPIRE hash 5000 FIELDS 1 b; XACK stream g 1");
+      assertThat(failed(replace(url(server.port()), damage)).replace(" in database 0", ""))
+          .contains("'gone' is missing", "'extra' is only in memdi", "'ttl' has another TTL")
+          .contains("field 'b' of key 'hash' has another TTL")
+          .contains(
+              Stream.of("text", "list", "set", "zset", "hll", "hash", "stream")
+                  .map(it -> "'" + it + "' has another value")
+                  .toList())
+          .doesNotContain("'same'");
+    }
+  }
+
+  @Test
+  void encodingsAndExpiredKeysAreNoDifferences() throws IOException {
+    try (RedisServer server =
+        WatchedRedis.server(
+            directory, "--hll-sparse-max-bytes", "0", "--enable-debug-command", "yes")) {
+      Runnable writes =
+          () ->
+              send(
+                  server.port(),
+                  "DEBUG SET-ACTIVE-EXPIRE 0; PFADD hll a b c d; PFCOUNT hll; ZADD z -0 m; SET old v PX 1; "
+                      + "HSET h a 1 b 1; HPEXPIRE h 1 FIELDS 1 a; SET far v PXAT 40000000000000; XADD s 1 f v; "
+                      + "XGROUP CREATE s g 0; XREADGROUP GROUP g c STREAMS s >; XREADGROUP GROUP g c STREAMS s 0");
+      assertThat(succeeded(replace(url(server.port()), writes))).contains("compared all keys");
+    }
+  }
+
+  @Test
+  void keysAndFieldsMayExpireDuringTheComparison() throws IOException {
+    String fill =
+        """
+        for i = 1, 3000 do
+          local hash = 'h' .. i % 50
+          redis.call('set', i, 'v', 'px', 2 * i)
+          redis.call('hset', hash, i, 'v', 'stays', 'v')
+          redis.call('hpexpire', hash, 2 * i, 'fields', 1, i)
+        end
+        return 1
+        """;
+    try (RedisServer server = WatchedRedis.server(directory)) {
+      for (String right : List.of("+psync", "-psync")) {
+        send(server.port(), "ACL SETUSER default " + right);
+        assertThat(call(server.port(), "EVAL", fill, "0")).isEqualTo(":1");
+        assertThat(succeeded(replace(url(server.port())))).contains("compared all keys");
+      }
+    }
+  }
+
+  @Test
+  void consumerIsDeletedWithAllItsPendingEntries() throws IOException {
+    try (RedisServer server = WatchedRedis.server(directory);
+        RawRespClient redis = server.raw()) {
+      String fill =
+          """
+          for i = 1, 101001 do redis.call('xadd', 's', i, 'f', 'v') end
+          redis.call('xgroup', 'create', 's', 'g', 0)
+          return #redis.call('xreadgroup', 'group', 'g', 'busy', 'count', 101000, 'streams', 's', '>')
+          """;
+      assertThat(redis.call("EVAL", fill, "0")).isEqualTo(":1");
+      send(redis, "XREADGROUP GROUP g other STREAMS s >");
+      var _ =
+          succeeded(replace(url(server.port()), () -> send(redis, "XGROUP DELCONSUMER s g busy")));
+      assertThat(memdi.call("XPENDING", "s", "g")).isEqualTo(redis.call("XPENDING", "s", "g"));
+    }
+  }
+}
