@@ -4,6 +4,7 @@ import static dev.memdi.store.TestShard.bytes;
 import static dev.memdi.store.TestShard.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.api.Bytes;
 import dev.memdi.api.CollectionType;
 import dev.memdi.api.CommandCall;
 import dev.memdi.api.Element;
@@ -12,14 +13,17 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
-import dev.memdi.command.RandomCalls;
+import dev.memdi.command.DataCommand;
+import dev.memdi.command.registry.DataCommands;
 import dev.memdi.table.layered.FlushRules;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -28,13 +32,16 @@ import org.junit.jupiter.api.Test;
  * Replays a log with calls of each type. Each line of its file has a call, after a digest of the
  * call's bytes and of the state that it leaves. Replicas of all releases must agree on these, so a
  * command may write something else only from a new level on. To add a call, append a line with any
- * digest, and run this test with {@code -Dcalls.rewrite=true}. Released lines must never change.
+ * digest, and run this test with {@code -Dcalls.rewrite=true}. Released lines must never change. A
+ * word that starts with {@code 0x} is binary.
  */
 class CallLogTest {
   private static final Path FILE = Path.of("src/test/resources/dev/memdi/store/calls.txt");
 
   /** The level of these calls, whatever the latest one is. */
   private static final int LEVEL = 5;
+
+  private static final Map<String, Integer> LATER_LEVELS = Map.of("restore", 6, "xrestore", 6);
 
   private final TwinShards twins = new TwinShards(new Random(1), FlushRules.SOUND);
 
@@ -60,10 +67,37 @@ class CallLogTest {
     twins.assertSameState();
   }
 
+  @Test
+  void eachWriteCommandHasADigest() throws IOException {
+    List<String> pinned =
+        Files.readAllLines(FILE).stream()
+            .map(line -> DataCommands.of(parse(line.substring(line.indexOf(' ') + 1))).name())
+            .toList();
+
+    assertThat(
+            DataCommands.groups().stream()
+                .flatMap(group -> group.commands().stream())
+                .filter(row -> row.has(DataCommand.Trait.WRITE))
+                .map(DataCommand::name)
+                .filter(name -> !pinned.contains(name)))
+        .as("write commands without a line in %s", FILE)
+        .isEmpty();
+  }
+
+  private static List<Bytes> parse(String words) {
+    return Stream.of(words.split(" "))
+        .map(word ->
+            word.startsWith("0x")
+                ? Bytes.wrap(HexFormat.of().parseHex(word.substring(2)))
+                : bytes(word))
+        .toList();
+  }
+
   private int apply(String words) {
-    CommandCall now = RandomCalls.of(words).call();
+    CommandCall now = DataCommands.step(parse(words), 0, 1_700_000_000_000L, 1).call();
+    int level = LATER_LEVELS.getOrDefault(DataCommands.of(now.words()).name(), LEVEL);
     CommandCall call =
-        new CommandCall(now.words(), now.keyPositions(), 0, now.epochMillis(), now.seed(), LEVEL);
+        new CommandCall(now.words(), now.keyPositions(), 0, now.epochMillis(), now.seed(), level);
     Operation.Write write = new Operation.Steps(List.of(), List.of(new Step.Call(call, true)));
     Result.Many results = (Result.Many) ((Outcome.Done) twins.apply(write)).result();
     assertThat(results.results().getFirst()).as(words).isInstanceOf(Result.Replied.class);
