@@ -85,7 +85,7 @@ public final class CommandCommands {
           commands
               .named(WireRequest.lower(call.word(at)))
               .map(command -> describe(command, commands))
-              .orElse(Reply.NULL_ARRAY));
+              .orElse(Reply.NULL));
     }
     return Plan.now(Reply.array(found));
   }
