@@ -10,6 +10,7 @@ import dev.memdi.testing.TestProfile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -17,14 +18,18 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.platform.commons.support.ReflectionSupport;
 
 /**
  * Sends seeded random commands to memdi and to a real Redis. The replies must be equal in both
- * versions of the protocol, and so must the keyspace notifications of each key.
+ * versions of the protocol, and so must the keyspace notifications of each key. {@link
+ * RecordedRepliesTest} replays a few seeds of each subclass: after a change of {@link #next},
+ * record them again.
  */
 public abstract class RandomComparison {
   protected static final int COMMANDS_PER_SEED = 400;
@@ -127,6 +132,37 @@ public abstract class RandomComparison {
       }
     }
     compareEvents(seed, ours, theirs);
+  }
+
+  /** A new instance of each subclass, so that none can lack a recording. */
+  static Stream<RandomComparison> all() {
+    return ReflectionSupport.streamAllClassesInPackage(
+            RandomComparison.class.getPackageName(),
+            type -> type.getSuperclass() == RandomComparison.class,
+            name -> name.contains("Comparison"))
+        .sorted(Comparator.comparing(Class::getName))
+        .map(type -> (RandomComparison) ReflectionSupport.newInstance(type));
+  }
+
+  /** Sends the same commands in every run. A type with more commands gets more seeds. */
+  Transcript play(Supplier<RawRespClient> clients) {
+    Transcript transcript = new Transcript(toString());
+    for (int seed = 1; seed <= 2 + covers().size() / 8; seed++) {
+      Random random = new Random(seed * 0x9E3779B97F4A7C15L);
+      try (Server server = new Server(clients.get(), clients.get(), 2 + seed % 2)) {
+        for (int i = 0; i < COMMANDS_PER_SEED; i++) {
+          List<String> words = next(random);
+          transcript.add(words, comparable(words, server.client().exactly(words)));
+        }
+        server.events().forEach(transcript::addEvents);
+      }
+    }
+    return transcript;
+  }
+
+  @Override
+  public String toString() {
+    return getClass().getSimpleName().replace("ComparisonTest", "");
   }
 
   private static void compareEvents(long seed, Server ours, Server theirs) {

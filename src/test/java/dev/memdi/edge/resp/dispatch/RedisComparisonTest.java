@@ -3,6 +3,7 @@ package dev.memdi.edge.resp.dispatch;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.memdi.command.ComparisonScript;
 import dev.memdi.command.SampleRequests;
 import dev.memdi.command.registry.DataCommands;
 import dev.memdi.edge.resp.RawRespClient;
@@ -11,12 +12,10 @@ import dev.memdi.edge.resp.RespNode;
 import dev.memdi.edge.resp.StandardCommands;
 import dev.memdi.engine.ObservedEngine;
 import dev.memdi.testing.SharesClusters;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -28,26 +27,12 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 @SharesClusters
 class RedisComparisonTest {
-  private static final Path SCRIPT =
-      Path.of("src/test/resources/dev/memdi/edge/resp/comparison.txt");
-  private static final Pattern WORD = Pattern.compile("'([^']*)'|(\\S+)");
-  private static final Pattern BYTE = Pattern.compile("\\\\x([0-9a-f]{2})");
-
   private static final String WRITTEN = "update|insert|delete";
 
   @TempDir private Path directory;
 
   @Test
-  void bothAnswerAlike() throws Exception {
-    assumeTrue(RedisTools.isInstalled("redis-server"), "there is no redis-server here");
-    try (RespNode node = RespNode.sharedOne()) {
-      assertThat(differences(node)).isEmpty();
-    }
-  }
-
-  @Test
-  void bothAnswerAlikeWithRocksDbAndFrequentFlushes() throws Exception {
-    assumeTrue(RedisTools.isInstalled("redis-server"), "there is no redis-server here");
+  void repliesAreAsRecordedWithRocksDbAndFrequentFlushes() throws Exception {
     ObservedEngine.Use engine = ObservedEngine.below(directory);
     String settings =
         """
@@ -57,23 +42,9 @@ class RedisComparisonTest {
         """
             .formatted(directory.resolve("memdi"), ObservedEngine.class.getName());
     try (RespNode node = RespNode.start(1, settings)) {
-      assertThat(differences(node)).isEmpty();
+      ComparisonScript.play(() -> node.raw(0)).assertIsAsRecorded();
     }
     assertThat(engine.returned()).hasSizeGreaterThan(10);
-  }
-
-  private List<String> differences(RespNode node) throws Exception {
-    try (RedisServer redis = RedisServer.start(directory);
-        RawRespClient theirs = redis.raw();
-        RawRespClient ours = node.raw(0)) {
-      List<String> differences = new ArrayList<>();
-      for (String line : Files.readAllLines(SCRIPT)) {
-        if (!line.isBlank() && !line.startsWith("#")) {
-          compare(line, theirs, ours, differences);
-        }
-      }
-      return differences;
-    }
   }
 
   /** A key that a row does not find would be used without a check of rights, or not at all. */
@@ -150,58 +121,5 @@ class RedisComparisonTest {
 
   private static List<String> elements(String array) {
     return List.of(array.substring(1, array.length() - 1).split(", "));
-  }
-
-  private static void compare(
-      String line, RawRespClient theirs, RawRespClient ours, List<String> differences) {
-    String[] words = words(line);
-    String expected = theirs.call(words);
-    String answer = ours.call(words);
-    if (!alike(words[0], expected, answer)) {
-      differences.add(line + "\n  redis: " + expected + "\n  memdi: " + answer);
-    }
-  }
-
-  private static boolean alike(String command, String expected, String answer) {
-    return switch (command) {
-      case "KEYS", "SMEMBERS", "HGETALL", "HKEYS", "HVALS" ->
-          sorted(expected).equals(sorted(answer));
-      case "PTTL", "PEXPIRETIME" -> // to the millisecond nobody can tell
-          expected.equals(answer) || (expected.length() > 4 && answer.length() > 4);
-      case "TTL", "EXPIRETIME" -> expected.equals(answer) || areNear(expected, answer);
-      default -> expected.equals(answer);
-    };
-  }
-
-  /** Times, of which some goes by from one question to the other. */
-  private static boolean areNear(String expected, String answer) {
-    return expected.matches(":\\d+")
-        && answer.matches(":\\d+")
-        && Math.abs(Long.parseLong(expected.substring(1)) - Long.parseLong(answer.substring(1)))
-            < 10;
-  }
-
-  private static List<String> sorted(String list) {
-    String[] elements = list.replaceAll("^\\[|\\]$", "").split(", ", -1);
-    Arrays.sort(elements);
-    return List.of(elements);
-  }
-
-  private static String[] words(String line) {
-    long now = System.currentTimeMillis();
-    List<String> words = new ArrayList<>();
-    Matcher each = WORD.matcher(line);
-    while (each.find()) {
-      String word = each.group(1) == null ? each.group(2) : each.group(1);
-      String timed =
-          word.replace("@NOWMS+100000", Long.toString(now + 100_000))
-              .replace("@NOW+100", Long.toString(now / 1000 + 100));
-      words.add(
-          BYTE.matcher(timed)
-              .replaceAll(m ->
-                  Matcher.quoteReplacement(
-                      String.valueOf((char) Integer.parseInt(m.group(1), 16)))));
-    }
-    return words.toArray(String[]::new);
   }
 }

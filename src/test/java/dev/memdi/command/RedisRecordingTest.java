@@ -1,0 +1,24 @@
+package dev.memdi.command;
+
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.memdi.edge.resp.dispatch.RedisServer;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The recorded replies are those of a real Redis. {@code -Dreplies.rewrite=true} records them. */
+@Tag("long")
+class RedisRecordingTest {
+  @Test
+  void redisAnswersAsRecorded(@TempDir Path directory) throws Exception {
+    assumeTrue(RedisServer.isRecent(), "there is no redis-server 7.4 or newer here");
+    try (RedisServer redis = RedisServer.start(directory)) {
+      ComparisonScript.play(redis::raw).recordOrCheck();
+      for (RandomComparison type : RandomComparison.all().toList()) {
+        type.play(redis::raw).recordOrCheck();
+      }
+    }
+  }
+}
