@@ -931,6 +931,20 @@
               </oldVersion>
             </configuration>
           </execution>
+          <execution>
+            <id>API-of-0.2.0</id>
+            <phase>package</phase>
+            <goals>
+              <goal>cmp</goal>
+            </goals>
+            <configuration>
+              <oldVersion>
+                <file>
+                  <path>${project.basedir}/src/test/compat/api-0.2.0.jar</path>
+                </file>
+              </oldVersion>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
 

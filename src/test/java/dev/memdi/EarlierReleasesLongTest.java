@@ -27,10 +27,28 @@ class EarlierReleasesLongTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"0.1.0/stopped.tar.zst", "0.1.0/killed.tar.zst"})
+  void directoriesOfFormat3AreOpened(String sample) throws Exception {
+    try (SampleCluster cluster = new SampleCluster(folder)) {
+      CollectionSamples.assertOpensWhole(cluster, sample);
+    }
+  }
+
   @Test
   void directoriesOfStoppedNodesOfTheLastReleaseAreOpened() throws Exception {
     try (SampleCluster cluster = new SampleCluster(folder)) {
-      CollectionSamples.assertOpensWhole(cluster, "0.1.0/stopped.tar.zst");
+      RedisTypeSamples.assertOpensWhole(cluster, "0.2.0/stopped.tar.zst");
+    }
+  }
+
+  @Test
+  void backupOfVersion5IsRestoredWithAllTypesAndScripts() throws Exception {
+    try (SampleCluster cluster = new SampleCluster(folder)) {
+      cluster.start(1, RedisTypeSamples.SETTINGS);
+      cluster.restore("0.2.0/version-5.backup");
+
+      RedisTypeSamples.assertKeyspacesAreIn(cluster.node(0), "default");
     }
   }
 

@@ -24,7 +24,7 @@ class EarlierReleasesTest {
   @Test
   void directoriesOfKilledNodesOfTheLastReleaseAreOpened() throws Exception {
     try (SampleCluster cluster = new SampleCluster(folder)) {
-      CollectionSamples.assertOpensWhole(cluster, "0.1.0/killed.tar.zst");
+      RedisTypeSamples.assertOpensWhole(cluster, "0.2.0/killed.tar.zst");
     }
   }
 
