@@ -26,7 +26,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * An application of release 0.1.0, which RollingUpgradeIT compiles and runs with that release's
+ * An application of release 0.1.0, which RollingUpgrade compiles and runs with an earlier release's
  * Java client. Its arguments are the addresses of the nodes. It writes to four keyspaces all the
  * time, ends at the first fault, and answers each line of its input with "done: ":
  *

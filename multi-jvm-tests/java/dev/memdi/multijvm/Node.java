@@ -39,6 +39,7 @@ final class Node {
   private Optional<Process> process = Optional.empty();
   private Optional<Release> release = Optional.empty();
   private HttpClient http = WITHOUT_TLS;
+  private int respPort;
   private int lives;
   private volatile boolean stopped;
 
@@ -94,6 +95,17 @@ final class Node {
   /** Changes a setting, from the node's next start on. */
   void set(String key, Object value) {
     arguments.addAll(List.of("--set", key + "=" + value));
+  }
+
+  /** Serves the Redis protocol, from the node's next start on. */
+  void serveResp() {
+    respPort = Ports.free();
+    set("memdi.node.resp.enabled", "on");
+    set("memdi.node.resp.port", respPort);
+  }
+
+  int respPort() {
+    return respPort;
   }
 
   /** Selects the release for the node's next start. Empty selects the current build. */

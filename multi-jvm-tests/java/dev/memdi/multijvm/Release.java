@@ -17,6 +17,7 @@ import java.util.stream.Stream;
  */
 record Release(String version, String commit) {
   static final Release V0_1_0 = new Release("0.1.0", "7e982930757a353fb4ef9a25134dc830a05a6c47");
+  static final Release V0_2_0 = new Release("0.2.0", "8f6286a475aea635361f8e9450bdd149b7fec4e4");
 
   private static final List<String> SHORT_LIVED =
       List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
@@ -50,8 +51,8 @@ record Release(String version, String commit) {
   }
 
   /**
-   * Builds the release, unless an earlier run has. Maven only copies the libraries: the release's
-   * own build would spend minutes on linters and a start cache.
+   * Builds the release, unless an earlier run has. Maven only copies the libraries and runs protoc:
+   * the release's own build would spend minutes on linters and a start cache.
    */
   void build() throws IOException, InterruptedException {
     if (Files.exists(jar())) {
@@ -67,6 +68,9 @@ record Release(String version, String commit) {
             "dependency:copy-dependencies",
             "-DincludeScope=runtime",
             "-DoutputDirectory=lib"));
+    if (Files.exists(home().resolve("src/main/proto"))) {
+      TestCommand.run(Maven.in(home(), Maven.REPOSITORY, "protobuf:generate"));
+    }
     compile();
     Files.writeString(home().resolve("manifest"), "Implementation-Version: " + version + "\n");
     tool("jar", "cfm unfinished.jar manifest -C classes . -C src/main/resources .");
@@ -103,7 +107,7 @@ record Release(String version, String commit) {
   /** Leaves out the JCache provider, whose API is not among the libraries of a node. */
   private void compile() throws IOException, InterruptedException {
     Path sources = home().resolve("src/main/java");
-    try (Stream<Path> all = Files.walk(sources)) {
+    try (Stream<Path> all = Files.walk(home())) {
       Files.write(
           home().resolve("sources"),
           all.filter(file -> file.toString().endsWith(".java"))

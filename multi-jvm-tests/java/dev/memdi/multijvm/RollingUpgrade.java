@@ -1,0 +1,183 @@
+package dev.memdi.multijvm;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.memdi.testing.Await;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import redis.clients.jedis.Jedis;
+
+/**
+ * Three nodes of an earlier release are upgraded to this build, one after the other and under load.
+ * HTTP clients, {@link Payments} and a program with the Java client of that release work all the
+ * time.
+ */
+final class RollingUpgrade {
+  private static final Path TYPES = Path.of("multi-jvm-tests/projects/ReleasedTypes.java");
+
+  private final Release release;
+  private final RealCluster cluster;
+
+  /** Whether the release has all of Redis' types, and transactions over several shards. */
+  private final boolean hasAllTypes;
+
+  RollingUpgrade(Release release, RealCluster cluster) {
+    this.release = release;
+    this.cluster = cluster;
+    this.hasAllTypes = !release.equals(Release.V0_1_0);
+  }
+
+  static RealCluster clusterOf(Release release) {
+    return RealCluster.direct(2)
+        .on(new PlainDisks())
+        .with("memdi.keyspaces", "[{name=default},{name=presence,mode=leaderless,durability=sync}]")
+        .preparing(node -> {
+          node.install(Optional.of(release));
+          node.serveResp();
+        });
+  }
+
+  void run() throws Exception {
+    List<Node> nodes = cluster.nodes();
+    create(nodes.getFirst(), "orders", "shards=1");
+    create(nodes.getFirst(), "carts", "mode=leaderless&durability=sync&copies=3");
+    try (Application application = new Application();
+        HttpClients clients = HttpClients.start(cluster);
+        Payments payments = new Payments(nodes)) {
+      application.ask("work");
+      for (Node node : nodes) {
+        assertThat(version(node)).isEqualTo(release.version());
+        node.terminate();
+        clients.awaitProgress();
+        application.ask("work");
+
+        node.install(Optional.empty());
+        clients.startAgain(node);
+        cluster.awaitWhole();
+        assertThat(version(node)).isEqualTo(System.getProperty("memdi.version"));
+
+        // Until the last round, each version leads a shard that has a follower of the other one.
+        lead(0, node);
+        lead(1, nodes.getLast());
+        clients.awaitProgressAt(List.of(node));
+        // The catalog works between the versions, whichever of them takes the order.
+        String created = "after-" + node;
+        create(node == nodes.getFirst() ? node : nodes.getLast(), created, "shards=1");
+        application.ask("features " + created);
+        boolean allNodesHaveTypes = hasAllTypes || node == nodes.getLast();
+        useSeveralShards(node, allNodesHaveTypes);
+        if (allNodesHaveTypes) {
+          payments.awaitProgress();
+        }
+        if (hasAllTypes) {
+          TestCommand.run(release.client(TYPES, addresses()));
+        }
+      }
+      application.ask("check");
+      payments.judge();
+      clients.judge();
+      assertThat(clients.troubles()).isEmpty();
+    }
+  }
+
+  private List<String> addresses() {
+    return cluster.nodes().stream().map(node -> "127.0.0.1:" + node.respPort()).toList();
+  }
+
+  /** Transactions and backups span shards as soon as no node of 0.1.0 is left. */
+  private void useSeveralShards(Node node, boolean upgraded) {
+    try (Jedis redis = new Jedis("127.0.0.1", node.respPort())) {
+      redis.mset("{a}from", "1", "{b}to", "2");
+      if (upgraded) {
+        Await.success("the level of transactions", () -> redis.rename("{a}from", "{b}to"));
+        assertThat(redis.mget("{a}from", "{b}to")).containsExactly(null, "1");
+      } else {
+        assertThatThrownBy(() -> redis.rename("{a}from", "{b}to"))
+            .hasMessageContaining("CROSSSLOT");
+        assertThat(redis.mget("{a}from", "{b}to")).containsExactly("1", "2");
+      }
+    }
+    String file = cluster.logs().resolve("upgrade.backup").toString();
+    for (Node asked : List.of(node, cluster.nodes().getLast())) {
+      Commands.Said said = Commands.memdi(asked, "backup", "--overwrite", file);
+      assertThat(said.exitCode()).as(said.text()).isZero();
+      assertThat(said.text().contains("from different moments"))
+          .as(said.text())
+          .isEqualTo(!upgraded);
+    }
+  }
+
+  private static String version(Node node) throws Exception {
+    return node.status().path("version").asText();
+  }
+
+  /** Repeats the order: the catalog of a ready node of 0.1.0 may not have a leader yet. */
+  private void create(Node node, String keyspace, String settings) {
+    String command = "/cluster/keyspaces/%s?timeout=10s&%s".formatted(keyspace, settings);
+    awaitStatus(node, "PUT", command, 202);
+    for (Node each : cluster.nodes()) {
+      awaitStatus(each, "GET", "/kv/missing?keyspace=" + keyspace, 404);
+    }
+  }
+
+  private void awaitStatus(Node node, String method, String target, int status) {
+    Await.until(
+        "%s %s at %s".formatted(method, target, node),
+        () -> {
+          var answer = node.send(method, target);
+          return Await.unless(answer.statusCode() == status, answer.body());
+        });
+  }
+
+  private void lead(int shard, Node node) {
+    String command = "/cluster/shards/%d/leader?node=%s".formatted(shard, node);
+    Await.until(
+        node + " leads shard " + shard,
+        () ->
+            cluster.leads(node, shard)
+                ? Optional.empty()
+                : Optional.of(node.send("POST", command).body()));
+  }
+
+  /** The process of {@code ReleasedClient.java}, which describes the requests. */
+  private final class Application implements AutoCloseable {
+    private static final Path SOURCE = Path.of("multi-jvm-tests/projects/ReleasedClient.java");
+
+    private final Path log = cluster.logs().resolve("client.log");
+    private final Process process;
+    private int asked;
+
+    Application() throws IOException {
+      process = release.client(SOURCE, addresses()).redirectOutput(log.toFile()).start();
+    }
+
+    void ask(String request) throws IOException {
+      assertIsAlive();
+      asked++;
+      process.outputWriter().append(request).append('\n').flush();
+      Await.until(
+          "the release's client: " + request,
+          () -> {
+            assertIsAlive();
+            List<String> lines = Files.readAllLines(log);
+            long done = lines.stream().filter(line -> line.startsWith("done: ")).count();
+            return Await.unless(done == asked, String.join("\n", lines));
+          });
+    }
+
+    private void assertIsAlive() throws IOException {
+      if (!process.isAlive()) {
+        throw new AssertionError("the release's client has failed:\n" + Files.readString(log));
+      }
+    }
+
+    @Override
+    public void close() {
+      process.destroyForcibly().onExit().join();
+    }
+  }
+}
