@@ -1,5 +1,7 @@
 package dev.memdi.sim;
 
+import static dev.memdi.api.EngineNames.MEMORY;
+
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.admin.MembershipActions;
@@ -8,6 +10,7 @@ import dev.memdi.api.Clock;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.Durability;
 import dev.memdi.api.Key;
+import dev.memdi.api.Keyspaces;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.Seats;
 import dev.memdi.api.Status;
@@ -112,6 +115,7 @@ final class Cluster {
   private Map<Integer, Seats> assignments = new TreeMap<>();
   private long removalsSettledAt;
   private long incarnations;
+  private boolean requiresCatalog;
 
   Cluster(World world, Scenario scenario, Watchers watchers) {
     this(world, scenario, watchers, false);
@@ -533,8 +537,19 @@ final class Cluster {
     return settings.cluster().keyspaces().shards();
   }
 
+  /** From now on, the catalog counts like any shard in {@link #mayDie} and {@link #isWhole}. */
+  void requireCatalog() {
+    requiresCatalog = true;
+  }
+
+  private int[] requiredShards() {
+    IntStream catalog = requiresCatalog ? IntStream.of(Keyspaces.SYSTEM_SHARD) : IntStream.empty();
+    return IntStream.concat(IntStream.range(0, shards()), catalog).toArray();
+  }
+
   private Durability durability(int shard) {
-    return settings.cluster().keyspaces().of(shard).orElseThrow().durability();
+    Keyspaces keyspaces = settings.cluster().keyspaces();
+    return keyspaces.of(shard).orElseGet(keyspaces::system).durability();
   }
 
   /** The node that leads a shard in the highest term. */
@@ -553,7 +568,7 @@ final class Cluster {
    * must remain, since data that a majority loses at once is gone.
    */
   boolean mayDie(SimNode machine) {
-    for (int shard = 0; shard < shards(); shard++) {
+    for (int shard : requiredShards()) {
       boolean may =
           switch (durability(shard)) {
             case SYNC -> true;
@@ -675,7 +690,7 @@ final class Cluster {
 
   /** Every shard has a leader whose members are this many voters, all of them alive. */
   boolean isWhole(int voters) {
-    for (int shard = 0; shard < shards(); shard++) {
+    for (int shard : requiredShards()) {
       boolean whole = false;
       for (Invariant.Replica replica : watchers.of(shard)) {
         Configuration configuration = replica.core().log().configuration();
@@ -695,7 +710,7 @@ final class Cluster {
   /** Describes the state of each replica in a line. */
   String describe() {
     StringBuilder lines = new StringBuilder();
-    for (int shard = 0; shard < shards(); shard++) {
+    for (int shard : requiredShards()) {
       for (Invariant.Replica replica : watchers.of(shard)) {
         RaftCore core = replica.core();
         lines.append(

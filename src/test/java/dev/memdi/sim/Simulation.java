@@ -66,6 +66,7 @@ final class Simulation implements AutoCloseable {
   private final World world;
   private final Coverage coverage = new Coverage();
   private final Watchers watchers;
+  private final boolean hasCatalog;
   private final Cluster cluster;
   private final HistoryRecorder recorder;
   private final Nemesis nemesis;
@@ -97,8 +98,12 @@ final class Simulation implements AutoCloseable {
     this.scenario = scenario;
     this.world = new World(seed, trace);
     this.watchers = new Watchers(world, coverage, scenario.bug().lossRules());
+    this.hasCatalog = runsAsProduction(seed, scenario);
     this.cluster =
-        new Cluster(world, scenario, watchers, false, ConfigFactory.empty(), directories);
+        new Cluster(world, scenario, watchers, hasCatalog, ConfigFactory.empty(), directories);
+    if (hasCatalog) {
+      cluster.requireCatalog();
+    }
     this.recorder = HistoryRecorder.plain(world::nanos);
     this.nemesis =
         new Nemesis(world, cluster::start)
@@ -109,6 +114,15 @@ final class Simulation implements AutoCloseable {
             .target(() -> cluster.leaderOf(world.random().nextInt(cluster.shards())))
             .mayLosePower(cluster::mayDie)
             .mayAllLosePower(!scenario.needsMemory());
+  }
+
+  /**
+   * Half of the seeds have a catalog and an orderly start, as real nodes do. In the others, and
+   * with a planted bug, all initial voters compete. The golden ratio splits every series of seeds
+   * evenly, also if a test takes each third or tenth one.
+   */
+  private static boolean runsAsProduction(long seed, Scenario scenario) {
+    return scenario.bug().equals(Bug.NONE) && seed * 0x9E3779B97F4A7C15L < 0;
   }
 
   /** Others write fields of hashes meanwhile. */
@@ -138,7 +152,9 @@ final class Simulation implements AutoCloseable {
     transactions.ifPresent(SimTransactions::play);
     playFaults();
     disturbLeadership();
-    new Removals(world, cluster, scenario, coverage).play();
+    if (!hasCatalog) { // the catalog never takes a removed process back
+      new Removals(world, cluster, scenario, coverage).play();
+    }
     Balancers balancers = new Balancers(world, cluster, watchers, scenario, coverage);
     if (scenario.nodes() > scenario.replicas()) {
       balancers.play();
@@ -385,7 +401,8 @@ final class Simulation implements AutoCloseable {
           .filter(name -> name.startsWith("damaged-"))
           .findFirst()
           .ifPresent(name -> {
-            throw new AssertionError(node.name() + " still has " + name);
+            throw new AssertionError(
+                node.name() + " still has " + name + "\n" + cluster.describe());
           });
     }
   }
