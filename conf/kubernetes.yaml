@@ -178,7 +178,8 @@ spec:
                 # Gives Kubernetes time to stop sending clients here before the node refuses connections.
                 command: ["sleep", "5"]
           resources:
-            # The heap takes 70 % of the limit. memdi needs about 200 MB more.
+            # The heap takes 70 % of the limit. The JVM needs about 200 MB more, and network buffers take the
+            # rest. With RocksDB, set 3Gi.
             requests:
               cpu: "1"
               memory: 2Gi

@@ -28,8 +28,10 @@ import dev.memdi.cli.server.RegistryCommand;
 import dev.memdi.cli.terminal.UndecodedText;
 import dev.memdi.config.InvalidConfigException;
 import dev.memdi.config.Settings;
+import dev.memdi.node.ProcessHalt;
 import dev.memdi.node.logging.GrpcLog;
 import dev.memdi.node.lookup.RegistryServer;
+import dev.memdi.node.parts.ProcessMemory;
 import dev.memdi.node.startup.ConfigurationCheck;
 import dev.memdi.node.startup.InitialAccess;
 import dev.memdi.node.startup.PreflightChecks;
@@ -92,13 +94,20 @@ public final class Main implements Runnable {
   }
 
   private static void start(Config config) {
+    ProcessMemory.limitNetty();
+    ProcessHalt process = ProcessHalt.install(ProcessHalt.STOPS_WITHIN);
     Config whole = InitialAccess.prepare(config, System.getenv());
     PreflightChecks.check(whole);
     WarmUp.before(Settings.from(whole), Main::startForTraining);
     if (Settings.from(whole).node().grpc().enabled()) {
       GrpcLog.forward();
     }
-    var _ = Memdi.start(whole);
+    process.limitStopOf(Memdi.start(whole).system());
+  }
+
+  private static void startRegistry(Config config) {
+    var _ = ProcessHalt.install(ProcessHalt.STOPS_WITHIN);
+    RegistryServer.start(config);
   }
 
   /** Starts a node of a training run. */
@@ -161,7 +170,7 @@ public final class Main implements Runnable {
     return prepared(
         new CommandLine(new Main())
             .addSubcommand(new NodeCommand(start, Main::check))
-            .addSubcommand(new RegistryCommand(RegistryServer::start))
+            .addSubcommand(new RegistryCommand(Main::startRegistry))
             .addSubcommand(new LocalCommand(Main.class))
             .addSubcommand(CliCommand.create(System.getenv(), word))
             .addSubcommand(new MonitoringCommands.Health())

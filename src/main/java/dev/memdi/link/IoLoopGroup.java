@@ -1,5 +1,7 @@
 package dev.memdi.link;
 
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoEventLoop;
 import io.netty.channel.IoEventLoopGroup;
@@ -8,6 +10,7 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.SingleThreadIoEventLoop;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.SocketChannel;
 import io.netty.util.concurrent.RejectedExecutionHandlers;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadFactory;
@@ -31,6 +34,14 @@ final class IoLoopGroup extends MultiThreadIoEventLoopGroup {
     @Override
     public void execute(Runnable task) {
       super.execute(GuardedTask.of(task));
+    }
+
+    @Override
+    public ChannelFuture register(Channel channel) {
+      if (channel instanceof SocketChannel) {
+        channel.config().setAllocator(LoggingAllocator.INSTANCE);
+      }
+      return super.register(channel);
     }
   }
 

@@ -5,7 +5,6 @@ import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import java.util.logging.SimpleFormatter;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /** Passes what gRPC writes to {@code java.util.logging} on to the node's log. */
 public final class GrpcLog extends Handler {
@@ -26,17 +25,14 @@ public final class GrpcLog extends Handler {
 
   @Override
   public void publish(LogRecord line) {
-    Level level =
-        switch (line.getLevel().getName()) {
-          case "SEVERE" -> Level.ERROR;
-          case "WARNING" -> Level.WARN;
-          case "INFO" -> Level.INFO;
-          default -> Level.DEBUG;
-        };
-    LoggerFactory.getLogger(line.getLoggerName())
-        .atLevel(level)
-        .setCause(line.getThrown())
-        .log(() -> formatter.formatMessage(line));
+    var log = LoggerFactory.getLogger(line.getLoggerName());
+    String text = formatter.formatMessage(line);
+    switch (line.getLevel().getName()) { // atLevel would hide the cause from LoggedErrors
+      case "SEVERE" -> log.error(text, line.getThrown());
+      case "WARNING" -> log.warn(text, line.getThrown());
+      case "INFO" -> log.info(text, line.getThrown());
+      default -> log.debug(text, line.getThrown());
+    }
   }
 
   @Override

@@ -53,7 +53,7 @@ public abstract class GrpcEdgeFixture {
   public final PrometheusMeterRegistry meters =
       new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
   private ActorSystem<Void> system;
-  private EventLoopGroup threads;
+  EventLoopGroup threads;
   private GrpcServer server;
   private ManagedChannel channel;
 

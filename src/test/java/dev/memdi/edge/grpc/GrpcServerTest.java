@@ -321,6 +321,20 @@ class GrpcServerTest extends GrpcEdgeFixture {
   }
 
   @Test
+  void stopEndsWhileTheEventLoopsHang() {
+    CompletableFuture<Void> released = new CompletableFuture<>();
+    threads.forEach(loop -> loop.execute(released::join));
+    try {
+      assertThat(
+              CompletableFuture.supplyAsync(() -> server.end(Duration.ZERO))
+                  .thenCompose(end -> end))
+          .succeedsWithin(Duration.ofSeconds(30));
+    } finally {
+      released.complete(null);
+    }
+  }
+
+  @Test
   void stopAnswersWritesAndReportsTheRestAsUnknown() {
     RawCall answered = write(CallOptions.DEFAULT, EMPTY);
     RawCall stuck = write(CallOptions.DEFAULT, EMPTY);

@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.Done;
@@ -111,9 +112,14 @@ public final class GrpcServer {
    * connections are closed, or after {@code within}.
    */
   public CompletionStage<Done> drain(Duration within) {
-    server.shutdown();
-    gate.drain();
-    return gate.closed(within);
+    // shutdown waits for an event loop, without a limit
+    return CompletableFuture.runAsync(server::shutdown, Thread.ofPlatform().daemon()::start)
+        .thenCompose(_ -> {
+          gate.drain();
+          return gate.closed(within);
+        })
+        .completeOnTimeout(
+            Done.getInstance(), within.plus(LAST_MOMENT).toMillis(), TimeUnit.MILLISECONDS);
   }
 
   /**

@@ -16,6 +16,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * Netty handler that passes a channel's events to its {@link ChannelFlow}. It runs on the channel's
@@ -181,6 +182,7 @@ final class ChannelEvents extends ChannelDuplexHandler {
 
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+    LoggerFactory.getLogger(ChannelEvents.class).debug("an HTTP connection broke", cause);
     close(); // the connection is broken: no error can be sent
   }
 }

@@ -1,0 +1,59 @@
+package dev.memdi.node.parts;
+
+import com.sun.management.OperatingSystemMXBean;
+import java.lang.management.ManagementFactory;
+import java.util.Optional;
+
+/**
+ * Divides the memory that the heap leaves.
+ *
+ * @param total the bytes of the container, or else of the machine
+ */
+public record ProcessMemory(long total, long heap) {
+  private static final String NETTY_LIMIT = "io.netty.maxDirectMemory";
+
+  /** Code, classes, stacks and the collector's tables. */
+  private static final long OF_JVM = 200L << 20;
+
+  /** The links between nodes, and what Netty's pools hold unused. */
+  private static final long BESIDE_CLIENTS = 192L << 20;
+
+  public static ProcessMemory here() {
+    return new ProcessMemory(
+        ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean machine
+            ? machine.getTotalMemorySize()
+            : Long.MAX_VALUE,
+        Runtime.getRuntime().maxMemory());
+  }
+
+  /**
+   * Limits the network's buffers, unless the operator has. Call it before Netty is loaded. The
+   * JVM's own option takes no share, and a launcher does not know the heap's size.
+   */
+  public static void limitNetty() {
+    if (System.getProperty(NETTY_LIMIT) == null
+        && ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+            .noneMatch(option -> option.startsWith("-XX:MaxDirectMemorySize"))) {
+      System.setProperty(NETTY_LIMIT, Long.toString(here().directBytes()));
+    }
+  }
+
+  /**
+   * The memory that is left, but enough for the clients' budget. The JVM allows the heap's size.
+   */
+  long directBytes() {
+    return Math.min(heap, Math.max(total - heap - OF_JVM, heap / 4 + BESIDE_CLIENTS));
+  }
+
+  /** Warns if an engine leaves the network's buffers less than an eighth of the heap's size. */
+  public Optional<String> warningFor(long engineBytes) {
+    long fittingHeap = Math.max(0, total - OF_JVM - engineBytes) / 9 * 8;
+    return heap <= fittingHeap
+        ? Optional.empty()
+        : Optional.of(
+            ("the heap (%d MiB) and the storage engine (%d MiB) leave too little of %d MiB, so the"
+                    + " system may kill this node. Add memory, lower memdi.engine.memory, or lower"
+                    + " the heap (-Xmx) to %d MiB")
+                .formatted(heap >> 20, engineBytes >> 20, total >> 20, fittingHeap >> 20));
+  }
+}
