@@ -60,11 +60,29 @@ groups:
         annotations:
           summary: "The data on {{ $labels.instance }} take {{ $value | humanizePercentage }} of their limit, and nothing is evicted"
       - alert: MemdiDiskNearlyFull
-        expr: memdi_engine_disk_free_bytes / memdi_engine_disk_reserve_bytes < 2
+        # Less than twice the engine's reserve is free, or without an engine less than a fifth of the disk.
+        expr: (memdi_engine_disk_free_bytes / memdi_engine_disk_reserve_bytes or 10 * memdi_disk_free_bytes / memdi_disk_size_bytes) < 2
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "The disk of the storage engine on {{ $labels.instance }} is nearly full"
+          summary: "The disk of the data on {{ $labels.instance }} is nearly full"
+      - alert: MemdiEngineStalls
+        expr: rate(memdi_engine_stall_seconds_total[5m]) > 0.1
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "The storage engine on {{ $labels.instance }} stalls writes; its disk is too slow for this load"
+      - alert: MemdiEngineErrors
+        expr: increase(memdi_engine_errors_total[15m]) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: "A flush or a compaction has failed on {{ $labels.instance }}; read its log"
+      - alert: MemdiCompactionsBehind
+        expr: memdi_engine_pending_compaction_bytes / 2^30 > 32
+        for: 30m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} still has to compact {{ $value | humanize }} GiB; writes may stall soon"
       - alert: MemdiSlowRequests
         expr: histogram_quantile(0.99, sum by (job, instance, protocol, le) (rate(memdi_request_duration_seconds_bucket[5m]))) > 0.25
         for: 10m

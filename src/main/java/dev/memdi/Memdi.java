@@ -109,7 +109,7 @@ public final class Memdi implements Extension {
     NodeMeters.register(NodeStatistics.of(system), meters);
     StoredKeyspaces stored = DataClaim.make(system, settings);
     NodeEngines engines = NodeEngines.start(system, settings, stored);
-    DiskGuard.start(system, live, board, engines);
+    DiskGuard.start(system, live, board, engines, meters);
     StoredData.Source onDisk =
         StorageCheck.run(system, settings, board.findings(), engines::deleteUnused);
     Tls.of(system).report(meters, board.findings());

@@ -29,6 +29,11 @@ public interface Engine extends AutoCloseable {
     return 0;
   }
 
+  /** Called up to 20 times a second. It never waits for the disk, and never fails. */
+  default EngineStatistics statistics() {
+    return EngineStatistics.NONE;
+  }
+
   /** Closes all stores. Other threads may still use them, and then get an exception. */
   @Override
   void close();

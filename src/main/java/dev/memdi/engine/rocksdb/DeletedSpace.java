@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.rocksdb.Range;
 import org.rocksdb.RocksDB;
@@ -24,12 +25,16 @@ final class DeletedSpace {
   private final RocksDB db;
   private final NativeGuard guard;
   private final LongSupplier enough;
+  private final Consumer<String> failed;
   private final AtomicLong bytes = new AtomicLong();
   private final AtomicBoolean compacting = new AtomicBoolean();
+  private volatile boolean closing;
 
-  DeletedSpace(RocksDB db, NativeGuard guard, Path path, LongSupplier diskBytes) {
+  DeletedSpace(
+      RocksDB db, NativeGuard guard, Path path, LongSupplier diskBytes, RocksTroubles troubles) {
     this.db = db;
     this.guard = guard;
+    failed = why -> troubles.failed(path, "can't free the space of deleted keys: " + why);
     enough = () -> Math.min(diskBytes.getAsLong(), path.toFile().getUsableSpace()) / 10;
   }
 
@@ -52,6 +57,11 @@ final class DeletedSpace {
     }
   }
 
+  /** A compaction that is cancelled from now on has not failed. */
+  void storeCloses() {
+    closing = true;
+  }
+
   void compactIfDue() {
     if (bytes.get() > enough.getAsLong() && compacting.compareAndSet(false, true)) {
       bytes.set(0);
@@ -62,8 +72,11 @@ final class DeletedSpace {
   private void compact() {
     try {
       guard.run(db::compactRange);
-    } catch (EngineException _) {
-      return; // The store is closed, or the disk is full, or its next write reports the failure.
+    } catch (EngineException e) {
+      if (!closing) {
+        failed.accept(String.valueOf(e.getMessage()));
+      }
+      return;
     } finally {
       compacting.set(false);
     }

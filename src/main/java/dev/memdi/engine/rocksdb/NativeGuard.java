@@ -3,7 +3,6 @@ package dev.memdi.engine.rocksdb;
 import dev.memdi.engine.EngineException;
 import java.io.IOException;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
@@ -67,13 +66,15 @@ final class NativeGuard {
     }
   }
 
-  /** A size, which is 0 once the closing has begun. It never waits for the lock. */
-  long peek(LongSupplier size) {
+  /** A figure, or {@code none} once the closing has begun. It never waits for the lock. */
+  <T> T peek(Call<T> figure, T none) {
     if (!lock.readLock().tryLock()) {
-      return 0;
+      return none;
     }
     try {
-      return closed ? 0 : size.getAsLong();
+      return closed ? none : figure.call();
+    } catch (RocksDBException | IOException _) {
+      return none;
     } finally {
       lock.readLock().unlock();
     }

@@ -3,6 +3,7 @@ package dev.memdi.engine.rocksdb;
 import dev.memdi.engine.Engine;
 import dev.memdi.engine.EngineException;
 import dev.memdi.engine.EngineOptions;
+import dev.memdi.engine.EngineStatistics;
 import dev.memdi.engine.EngineStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -26,7 +27,7 @@ public final class RocksEngine implements Engine {
   private final Path directory;
   private final RocksSettings settings;
   private final NativeGuard guard;
-  private final Map<String, EngineStore> open = new ConcurrentHashMap<>();
+  private final Map<String, RocksStore> open = new ConcurrentHashMap<>();
 
   /**
    * Loads the native library, unless this JVM has it already.
@@ -66,7 +67,7 @@ public final class RocksEngine implements Engine {
       } catch (AccessDeniedException _) {
         // Windows opens no directory, and needs no such sync.
       }
-      EngineStore store = new RocksStore(path, create, settings, () -> open.remove(name));
+      RocksStore store = new RocksStore(path, create, settings, () -> open.remove(name));
       open.put(name, store);
       return store;
     });
@@ -89,7 +90,13 @@ public final class RocksEngine implements Engine {
 
   @Override
   public long memoryBytes() {
-    return guard.peek(settings::memoryBytes);
+    return guard.peek(settings::memoryBytes, 0L);
+  }
+
+  @Override
+  public EngineStatistics statistics() {
+    long pending = open.values().stream().mapToLong(RocksStore::pendingCompactionBytes).sum();
+    return guard.peek(() -> settings.statistics(pending), EngineStatistics.NONE);
   }
 
   @Override

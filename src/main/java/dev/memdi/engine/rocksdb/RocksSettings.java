@@ -1,17 +1,22 @@
 package dev.memdi.engine.rocksdb;
 
 import com.sun.management.UnixOperatingSystemMXBean;
+import dev.memdi.engine.EngineStatistics;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
+import java.util.EnumSet;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.CompressionType;
 import org.rocksdb.Env;
+import org.rocksdb.HistogramType;
 import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
 import org.rocksdb.Priority;
+import org.rocksdb.Statistics;
+import org.rocksdb.TickerType;
 import org.rocksdb.WriteBufferManager;
 
 /** The options of a node's stores, and the memory that they share. */
@@ -20,6 +25,11 @@ final class RocksSettings implements AutoCloseable {
 
   /** Pinned, so that the release before can read what a newer library has written. */
   private static final int FORMAT_VERSION = 7;
+
+  final RocksTroubles troubles = new RocksTroubles(System::nanoTime);
+
+  /** Without histograms, which would read the clock for each get. */
+  private final Statistics counters = new Statistics(EnumSet.allOf(HistogramType.class));
 
   private final LRUCache cache;
   private final WriteBufferManager memtables;
@@ -36,6 +46,7 @@ final class RocksSettings implements AutoCloseable {
     memtables = new WriteBufferManager(memoryBytes, cache, false);
     mostPinned = memoryBytes / 2;
     options
+        .setStatistics(counters)
         .setWriteBufferManager(memtables)
         .setWriteBufferSize(Math.clamp(memoryBytes / 8, MIB, 32 * MIB))
         .setArenaBlockSize(MIB / 4)
@@ -67,6 +78,15 @@ final class RocksSettings implements AutoCloseable {
     return cache.getPinnedUsage() > mostPinned;
   }
 
+  EngineStatistics statistics(long pendingCompactionBytes) {
+    return new EngineStatistics(
+        counters.getTickerCount(TickerType.BLOCK_CACHE_HIT),
+        counters.getTickerCount(TickerType.BLOCK_CACHE_MISS),
+        counters.getTickerCount(TickerType.STALL_MICROS) + troubles.stallMicros(),
+        troubles.errors(),
+        pendingCompactionBytes);
+  }
+
   long memoryBytes() {
     return cache.getUsage();
   }
@@ -75,6 +95,7 @@ final class RocksSettings implements AutoCloseable {
   public void close() {
     options.close();
     filter.close();
+    counters.close();
     memtables.close();
     cache.close();
   }
@@ -108,8 +129,6 @@ final class RocksSettings implements AutoCloseable {
         .setAllowFAllocate(false)
         .setMaxManifestFileSize(4 * MIB)
         .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
-        .setMaxLogFileSize(MIB)
-        .setKeepLogFileNum(2)
         .setStatsDumpPeriodSec(0)
         .setStatsPersistPeriodSec(0)
         // Writes out a little at a time, so that the fsyncs of the log don't wait for a whole file.

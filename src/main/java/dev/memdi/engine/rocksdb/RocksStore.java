@@ -10,6 +10,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Env;
 import org.rocksdb.FlushOptions;
+import org.rocksdb.Logger;
 import org.rocksdb.Options;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
@@ -50,6 +51,7 @@ final class RocksStore implements EngineStore {
   private final RocksSettings settings;
   private final Runnable onClose;
   private final SstFileManager files;
+  private final Logger logger;
   private final RocksDB db;
   private final Options options;
   private final WriteOptions unlogged;
@@ -65,16 +67,19 @@ final class RocksStore implements EngineStore {
     guard = new NativeGuard("the store " + path);
     files = guard.call(() -> new SstFileManager(Env.getDefault()));
     options = settings.newOptions().setCreateIfMissing(create).setSstFileManager(files);
+    logger = settings.troubles.newLogger(path);
+    options.setLogger(logger);
     try {
       db = guard.call(() -> RocksDB.open(options, path.toString()));
     } catch (RuntimeException e) {
       options.close();
       files.close();
+      logger.close();
       throw e;
     }
     unlogged = new WriteOptions().setDisableWAL(true);
     uncached = new ReadOptions().setFillCache(false);
-    deleted = new DeletedSpace(db, guard, path, this::diskBytes);
+    deleted = new DeletedSpace(db, guard, path, this::diskBytes, settings.troubles);
   }
 
   @Override
@@ -140,11 +145,16 @@ final class RocksStore implements EngineStore {
 
   @Override
   public long diskBytes() {
-    return guard.peek(files::getTotalSize);
+    return guard.peek(files::getTotalSize, 0L);
+  }
+
+  long pendingCompactionBytes() {
+    return guard.peek(() -> db.getLongProperty("rocksdb.estimate-pending-compaction-bytes"), 0L);
   }
 
   @Override
   public void close() {
+    deleted.storeCloses();
     // Ends the calls that wait for a flush or a compaction.
     guard.ifOpen(() -> db.cancelAllBackgroundWork(false));
     guard.close(() -> {
@@ -155,6 +165,7 @@ final class RocksStore implements EngineStore {
       uncached.close();
       options.close();
       files.close();
+      logger.close();
       onClose.run();
     });
   }
@@ -169,8 +180,11 @@ final class RocksStore implements EngineStore {
   }
 
   private void flush() throws RocksDBException {
+    settings.troubles.flushBegins(path);
     try (FlushOptions waiting = new FlushOptions().setWaitForFlush(true)) {
       db.flush(waiting);
+    } finally {
+      settings.troubles.flushEnded(path);
     }
     unflushedBytes = 0;
   }

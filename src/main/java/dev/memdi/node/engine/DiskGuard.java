@@ -3,6 +3,7 @@ package dev.memdi.node.engine;
 import dev.memdi.config.LiveSettings;
 import dev.memdi.metrics.StatusBoard;
 import dev.memdi.store.capacity.DataMemory;
+import io.micrometer.core.instrument.MeterRegistry;
 import java.io.File;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -21,14 +22,22 @@ public final class DiskGuard {
 
   private DiskGuard() {}
 
-  /** Also makes the replicas in engines known to the board. */
+  /** Also makes the replicas in engines known to the board, and registers the metrics. */
   public static void start(
-      ActorSystem<?> system, LiveSettings live, StatusBoard board, NodeEngines engines) {
+      ActorSystem<?> system,
+      LiveSettings live,
+      StatusBoard board,
+      NodeEngines engines,
+      MeterRegistry meters) {
+    String data = live.get().node().storage().data();
+    if (live.get().node().holdsData() && !data.isEmpty()) {
+      StorageMeters.registerDisk(new File(data), meters);
+    }
     Thread thread =
         Thread.ofPlatform()
             .daemon()
             .name("memdi-disk-guard")
-            .unstarted(() -> run(system, live, board, engines));
+            .unstarted(() -> run(system, live, board, engines, new StorageMeters(meters)));
     AtomicBoolean started = new AtomicBoolean();
     engines.onStores((stores, shard) -> {
       board.memory().share(shard).storedIn(stores);
@@ -40,7 +49,11 @@ public final class DiskGuard {
   }
 
   private static void run(
-      ActorSystem<?> system, LiveSettings live, StatusBoard board, NodeEngines engines) {
+      ActorSystem<?> system,
+      LiveSettings live,
+      StatusBoard board,
+      NodeEngines engines,
+      StorageMeters meters) {
     File disk = new File(live.get().node().storage().data()); // reports 0 if it fails
     // below keep-free no snapshot is saved, so nothing would be flushed, not even a deletion
     long least = 2 * system.settings().config().getBytes("memdi-snapshot-store.keep-free");
@@ -50,6 +63,7 @@ public final class DiskGuard {
         long reserve = Math.max(least, live.get().engines().diskReserve().of(disk.getTotalSpace()));
         Duration pause = judge(board.memory(), free, reserve);
         board.measured(engines.memoryBytes(), free, reserve);
+        meters.show(engines.statistics());
         Thread.sleep(pause);
       }
     } catch (InterruptedException e) {

@@ -10,14 +10,17 @@ import dev.memdi.config.Settings;
 import dev.memdi.engine.Engine;
 import dev.memdi.engine.EngineException;
 import dev.memdi.engine.EngineOptions;
+import dev.memdi.engine.EngineStatistics;
 import dev.memdi.engine.EngineStore;
 import dev.memdi.node.parts.KeyspaceEngines;
+import dev.memdi.node.parts.ProcessMemory;
 import dev.memdi.node.storage.EngineNotes;
 import dev.memdi.node.storage.StoredKeyspaces;
 import dev.memdi.table.layered.FlushRules;
 import dev.memdi.table.layered.ReplicaStores;
 import java.io.IOException;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,6 +42,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class NodeEngines implements KeyspaceEngines {
   private static final Logger LOG = LoggerFactory.getLogger(NodeEngines.class);
+  private static final Duration CLOSES_WITHIN = Duration.ofSeconds(8);
 
   /**
    * @param id see {@link EngineNotes}
@@ -77,7 +81,7 @@ public final class NodeEngines implements KeyspaceEngines {
   public static NodeEngines start(
       ActorSystem<?> system, Settings settings, StoredKeyspaces stored) {
     NodeEngines engines = new NodeEngines(system, settings, stored);
-    Adapter.toClassic(system).registerOnTermination(engines::close);
+    Adapter.toClassic(system).registerOnTermination(engines::closeInTime);
     loadNeeded(settings, engines::engine);
     return engines;
   }
@@ -195,6 +199,10 @@ public final class NodeEngines implements KeyspaceEngines {
     return open.values().stream().mapToLong(Engine::memoryBytes).sum();
   }
 
+  List<EngineStatistics> statistics() {
+    return open.values().stream().map(Engine::statistics).toList();
+  }
+
   private synchronized Engine engine(String name) {
     if (closed) {
       throw EngineException.failure("the node has stopped", null);
@@ -209,8 +217,22 @@ public final class NodeEngines implements KeyspaceEngines {
         throw EngineLoader.unusable(name, String.valueOf(e.getMessage()), e);
       }
       open.put(name, engine);
+      ProcessMemory.here()
+          .warningFor(open.size() * settings.engines().memoryBytes())
+          .ifPresent(LOG::warn);
     }
     return engine;
+  }
+
+  /** An engine closes after its running calls, and a broken disk may hold them for ever. */
+  private void closeInTime() {
+    try {
+      if (!Thread.ofPlatform().daemon().start(this::close).join(CLOSES_WITHIN)) {
+        LOG.warn("the storage engines have not closed within {} s", CLOSES_WITHIN.toSeconds());
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
   }
 
   private synchronized void close() {

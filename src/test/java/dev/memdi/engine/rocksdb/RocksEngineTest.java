@@ -9,6 +9,7 @@ import dev.memdi.engine.EngineOptions;
 import dev.memdi.engine.EngineStore;
 import dev.memdi.engine.EngineStore.Change;
 import dev.memdi.testing.Await;
+import dev.memdi.testing.LogLines;
 import dev.memdi.testkit.EngineContract;
 import java.io.IOException;
 import java.net.URL;
@@ -160,6 +161,57 @@ class RocksEngineTest {
     Files.delete(directory.resolve("a/CURRENT"));
 
     assertThat(count(engine.open("a"))).isZero();
+  }
+
+  @Test
+  void failedCompactionIsLoggedAndCounted() throws IOException {
+    save(rows(0, 300, 300));
+    Path file = files("a", ".sst").getFirst();
+    byte[] bytes = Files.readAllBytes(file);
+    bytes[100] ^= 1;
+    Files.write(file, bytes);
+    try (LogLines log = new LogLines(RocksEngine.class.getName())) {
+      EngineStore store = engine.open("a");
+      for (int i = 0; i < 3; i++) {
+        store.write(rows(0, 300, 10));
+        rightOrDamage("sync", new ArrayList<>(), store::sync); // the last one starts the compaction
+      }
+      Await.that("an error is counted", () -> engine.statistics().errors() > 0);
+      assertThat(log.lines()).anyMatch(line -> line.contains("checksum mismatch"));
+      assertThat(engine.statistics().pendingCompactionBytes()).isPositive();
+    }
+  }
+
+  @Test
+  void healthyStoreCountsCacheHitsAndNoErrors() {
+    try (LogLines log = new LogLines(RocksEngine.class.getName())) {
+      save(rows(0, 300, 300));
+      try (EngineStore store = engine.open("a")) {
+        assertThat(count(store) + count(store)).isEqualTo(600);
+      }
+      assertThat(log.lines()).allMatch(line -> line.contains("writes stall"));
+    }
+    assertThat(engine.statistics().cacheHits()).isPositive();
+    assertThat(engine.statistics().cacheMisses()).isPositive();
+    assertThat(engine.statistics().errors()).isZero();
+  }
+
+  @Test
+  void stallIsCountedAndLoggedWhileTheFlushStillWaits() {
+    long[] seconds = {0};
+    RocksTroubles troubles = new RocksTroubles(() -> seconds[0] * 1_000_000_000);
+    try (LogLines log = new LogLines(RocksEngine.class.getName())) {
+      troubles.flushBegins(directory);
+      seconds[0] = 1;
+      assertThat(troubles.stallMicros()).isZero();
+      seconds[0] = 5;
+      assertThat(troubles.stallMicros()).isEqualTo(3_000_000);
+      seconds[0] = 6;
+      troubles.flushEnded(directory);
+      seconds[0] = 60;
+      assertThat(troubles.stallMicros()).isEqualTo(4_000_000);
+      assertThat(log.lines()).singleElement().asString().contains("writes stall");
+    }
   }
 
   @Test

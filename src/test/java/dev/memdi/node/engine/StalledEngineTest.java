@@ -129,4 +129,41 @@ class StalledEngineTest {
     }
     assertThat(ENGINES).as("the engine closes with its node").hasValue(0);
   }
+
+  public static final class NeverClosing implements Engine {
+    static final CompletableFuture<Void> RELEASED = new CompletableFuture<>();
+
+    public NeverClosing(EngineOptions options) {}
+
+    @Override
+    public EngineStore open(String name) {
+      return new EmptyStore();
+    }
+
+    @Override
+    public List<String> names() {
+      return List.of();
+    }
+
+    @Override
+    public void delete(String name) {}
+
+    @Override
+    public void close() {
+      RELEASED.join();
+    }
+  }
+
+  @Test
+  void nodeStopsAlthoughItsEngineNeverCloses(@TempDir Path data) {
+    String config =
+        "memdi { node.data = \"%s\", cluster { durability = async, engine = \"%s\" } }"
+            .formatted(data, NeverClosing.class.getName());
+    MemdiTestKit node = MemdiTestKit.start(1, ConfigFactory.parseString(config));
+    try {
+      assertThat(CompletableFuture.runAsync(node::close)).succeedsWithin(60, SECONDS);
+    } finally {
+      NeverClosing.RELEASED.complete(null);
+    }
+  }
 }

@@ -1,0 +1,42 @@
+package dev.memdi.node.engine;
+
+import dev.memdi.engine.EngineStatistics;
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.io.File;
+import java.util.List;
+import java.util.function.ToDoubleFunction;
+
+/** The metrics of the data directory's disk, and of the work of the engines. */
+final class StorageMeters {
+  private volatile List<EngineStatistics> engines = List.of();
+
+  StorageMeters(MeterRegistry meters) {
+    count("memdi.engine.cache.hits", EngineStatistics::cacheHits, meters);
+    count("memdi.engine.cache.misses", EngineStatistics::cacheMisses, meters);
+    count("memdi.engine.stall.seconds", engine -> engine.stallMicros() / 1e6, meters);
+    count("memdi.engine.errors", EngineStatistics::errors, meters);
+    Gauge.builder(
+            "memdi.engine.pending.compaction.bytes",
+            () -> sum(EngineStatistics::pendingCompactionBytes))
+        .register(meters);
+  }
+
+  static void registerDisk(File data, MeterRegistry meters) {
+    Gauge.builder("memdi.disk.free.bytes", data::getUsableSpace).register(meters);
+    Gauge.builder("memdi.disk.size.bytes", data::getTotalSpace).register(meters);
+  }
+
+  void show(List<EngineStatistics> now) {
+    engines = now;
+  }
+
+  private void count(String name, ToDoubleFunction<EngineStatistics> figure, MeterRegistry meters) {
+    FunctionCounter.builder(name, this, all -> all.sum(figure)).register(meters);
+  }
+
+  private double sum(ToDoubleFunction<EngineStatistics> figure) {
+    return engines.stream().mapToDouble(figure).sum();
+  }
+}
