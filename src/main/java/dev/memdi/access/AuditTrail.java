@@ -131,6 +131,9 @@ final class AuditTrail implements AuditLog {
       line.add("action", entry.action());
       line.add("target", entry.target());
       line.add("outcome", entry.outcome().name().toLowerCase(Locale.ROOT));
+      if (entry.origin().isScript()) {
+        line.add("context", "lua");
+      }
       return line.json + (count > 1 ? ",\"count\":" + count : "") + "}";
     }
 

@@ -13,13 +13,17 @@ public record Prefixes(List<Bytes> inOrder) {
   public static final Prefixes ALL = new Prefixes(List.of(Bytes.EMPTY));
 
   public Prefixes {
+    inOrder = List.copyOf(inOrder.size() < 2 ? inOrder : needed(inOrder)); // each script makes some
+  }
+
+  private static List<Bytes> needed(List<Bytes> prefixes) {
     List<Bytes> needed = new ArrayList<>();
-    for (Bytes prefix : inOrder.stream().sorted().toList()) {
+    for (Bytes prefix : prefixes.stream().sorted().toList()) {
       if (needed.isEmpty() || !prefix.startsWith(needed.getLast())) {
         needed.add(prefix);
       }
     }
-    inOrder = List.copyOf(needed);
+    return needed;
   }
 
   public boolean isAll() {

@@ -19,6 +19,7 @@ public record Settings(
     StoreSettings store,
     EngineSettings engines,
     Limits limits,
+    ScriptSettings scripts,
     RequestDefaults requests,
     AccessSettings access,
     TlsSettings tls,
@@ -94,6 +95,7 @@ public record Settings(
     StoreSettings store = StoreSettings.read(reader, keyspaces);
     EngineSettings engines = EngineSettings.read(reader, keyspaces);
     Limits limits = Limits.read(reader);
+    ScriptSettings scripts = ScriptSettings.read(reader);
     AccessSettings access = AccessSettings.read(reader);
     TlsSettings tls = TlsSettings.read(reader);
     PlacementConfig placement = PlacementConfig.read(reader);
@@ -104,6 +106,7 @@ public record Settings(
     store.check(problems);
     engines.check(problems, node);
     limits.check(problems);
+    scripts.check(problems);
     requests.check(problems);
     access.check(problems);
     tls.check(problems);
@@ -113,6 +116,6 @@ public record Settings(
     new UnknownKeys(reader.known(), problems).report(whole);
     problems.throwIfAny();
     return new Settings(
-        node, cluster, raft, store, engines, limits, requests, access, tls, placement);
+        node, cluster, raft, store, engines, limits, scripts, requests, access, tls, placement);
   }
 }

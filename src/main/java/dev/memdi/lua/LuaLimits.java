@@ -23,8 +23,12 @@ public record LuaLimits(long steps, long bytes, int stackBytes) {
     }
   }
 
+  public LuaLimits withSteps(long most) {
+    return new LuaLimits(most, bytes, stackBytes);
+  }
+
   public LuaLimits withAtMostSteps(long most) {
-    return new LuaLimits(Math.min(steps, most), bytes, stackBytes);
+    return withSteps(Math.min(steps, most));
   }
 
   public LuaLimits withStackBytes(int size) {

@@ -89,6 +89,14 @@ public final class Broadcaster extends AbstractBehavior<Broadcaster.Command> {
       }
 
       @Override
+      public Subscribers subscribers() {
+        return listeners.stream()
+            .flatMap(one -> one.subscribers().stream())
+            .findFirst()
+            .orElse(Subscribers.NONE);
+      }
+
+      @Override
       public void listen(Listener listener) {
         listeners.add(listener);
         broadcaster.tell(new Listen(listener));

@@ -1,6 +1,9 @@
 package dev.memdi.pubsub;
 
 import dev.memdi.api.Bytes;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 
 /**
  * Publishes messages to all current listeners of all nodes. Messages are neither stored nor
@@ -22,10 +25,27 @@ public interface Channels {
   /** Asks {@code listener} for the audience of every later message. */
   void listen(Listener listener);
 
+  /** The subscribers at this node. Only its Redis edge has any. */
+  default Subscribers subscribers() {
+    return Subscribers.NONE;
+  }
+
+  /** Live views of the subscribers of each name, which must not be changed. */
+  record Subscribers(
+      Map<Bytes, ? extends Set<?>> ofChannels,
+      Map<Bytes, ? extends Set<?>> ofShardChannels,
+      Map<Bytes, ? extends Set<?>> ofPatterns) {
+    static final Subscribers NONE = new Subscribers(Map.of(), Map.of(), Map.of());
+  }
+
   /** Knows the subscribers of each channel. Thread-safe. */
   interface Listener {
     /** The current listeners of that channel. */
     Audience audience(boolean sharded, Bytes channel);
+
+    default Optional<Subscribers> subscribers() {
+      return Optional.empty();
+    }
   }
 
   /** The receivers of one message. */

@@ -157,14 +157,17 @@ public final class LuaScripts {
       ScriptTally tally = run.tally; // the batch must not keep the whole run
       tally.replied(reply);
       keys.countAfterCommit(() -> tally.report(host));
-      return new Outcome.Done(new Result.Replied(reply), new Assurance.Linearizable());
+      return new Outcome.Done(
+          run.audit.attachTo(new Result.Replied(reply)), new Assurance.Linearizable());
     } catch (CommandException e) {
       return new Outcome.Refused(e.refusal());
     } catch (ScriptAbort e) {
       return new Outcome.Refused(e.refusal);
     } catch (LuaLimitException e) {
+      String advice =
+          e.kind() == LuaLimitException.Kind.STEPS ? ", or raise memdi.scripts.max-steps" : "";
       return new Outcome.Refused(
-          Refusal.Invalid.ofCommand("ERR " + e.getMessage() + OwnRefusals.SCRIPT_LIMIT));
+          Refusal.Invalid.ofCommand("ERR " + e.getMessage() + advice + OwnRefusals.SCRIPT_LIMIT));
     } finally {
       keys.countSteps(lua.stepsUsed());
     }

@@ -1,5 +1,6 @@
 package dev.memdi.script;
 
+import dev.memdi.access.Verb;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.CollectionType;
 import dev.memdi.api.CommandCall;
@@ -8,12 +9,15 @@ import dev.memdi.api.Step;
 import dev.memdi.command.CommandContext;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
+import dev.memdi.command.KeySpec;
 import dev.memdi.command.Words;
 import dev.memdi.command.registry.DataCommands;
+import dev.memdi.script.ScriptRights.Denial;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /** Finds, checks and runs the commands of a script. */
@@ -23,7 +27,9 @@ final class ScriptCommands {
     LISTING,
     KEY,
     FLUSHING,
-    CHANNEL
+    CHANNEL,
+    SOME_SUBSCRIPTION,
+    SUBSCRIPTIONS
   }
 
   private interface Action {
@@ -41,7 +47,7 @@ final class ScriptCommands {
       Set.of(
           ("acl asking auth bgrewriteaof bgsave client cluster command config debug discard eval"
                   + " eval_ro evalsha evalsha_ro exec failover fcall fcall_ro function hello lastsave"
-                  + " latency module monitor multi psubscribe psync pubsub punsubscribe quit readonly"
+                  + " latency module monitor multi psubscribe psync punsubscribe quit readonly"
                   + " readwrite replconf replicaof reset role save script shutdown slaveof slowlog"
                   + " ssubscribe subscribe sunsubscribe swapdb sync unsubscribe unwatch waitaof watch")
               .split(" "));
@@ -55,6 +61,11 @@ final class ScriptCommands {
     ROWS.put("wait", new Row(3, Need.NOTHING, (_, in) -> waitForReplicas(in)));
     ROWS.put("publish", new Row(3, Need.CHANNEL, (run, in) -> publish(run, in, false)));
     ROWS.put("spublish", new Row(3, Need.CHANNEL, (run, in) -> publish(run, in, true)));
+    ROWS.put("pubsub|channels", channelQuery(ScriptHost.Subscribed.CHANNELS));
+    ROWS.put("pubsub|shardchannels", channelQuery(ScriptHost.Subscribed.SHARD_CHANNELS));
+    ROWS.put("pubsub|numsub", subscriberQuery(ScriptHost.Subscribed.CHANNELS));
+    ROWS.put("pubsub|shardnumsub", subscriberQuery(ScriptHost.Subscribed.SHARD_CHANNELS));
+    ROWS.put("pubsub|numpat", new Row(2, Need.NOTHING, (run, _) -> ScriptChannels.patterns(run)));
     ROWS.put("keys", new Row(2, Need.LISTING, (run, in) -> new ScriptScans(run).keys(in)));
     ROWS.put("scan", new Row(-2, Need.LISTING, (run, in) -> new ScriptScans(run).scan(in)));
     ROWS.put("dbsize", new Row(1, Need.LISTING, (run, _) -> new ScriptScans(run).size()));
@@ -67,6 +78,14 @@ final class ScriptCommands {
   }
 
   private ScriptCommands() {}
+
+  private static Row channelQuery(ScriptHost.Subscribed kind) {
+    return new Row(-2, Need.SOME_SUBSCRIPTION, (run, in) -> ScriptChannels.names(run, in, kind));
+  }
+
+  private static Row subscriberQuery(ScriptHost.Subscribed kind) {
+    return new Row(-2, Need.SUBSCRIPTIONS, (run, in) -> ScriptChannels.subscribers(run, in, kind));
+  }
 
   private static Row elementScan(CollectionType type) {
     return new Row(-3, Need.KEY, (run, in) -> new ScriptScans(run).elements(in, type));
@@ -83,9 +102,7 @@ final class ScriptCommands {
     ScriptTally.Calls calls = run.tally.tried(name);
     checkArity(row.arity(), words);
     checkCommand(run, name);
-    checkRights(
-        allows(run.request.rights(), row.need(), words),
-        row.need() == Need.CHANNEL ? "channel" : "key");
+    checkRights(run, refuse(run.request.rights(), row.need(), words));
     checkWrite(run, row.need() == Need.CHANNEL || row.need() == Need.FLUSHING, words);
     if (row.need() == Need.FLUSHING) {
       run.requireReplicas();
@@ -105,7 +122,7 @@ final class ScriptCommands {
     if (row != null || FORBIDDEN.contains(name)) {
       return row != null
           && run.request.rights().commands().allow(name)
-          && allows(run.request.rights(), row.need(), words);
+          && refuse(run.request.rights(), row.need(), words).isEmpty();
     }
     DataCommand command = find(words, "ERR Invalid command passed to redis.acl_check_cmd()");
     if (!run.request.rights().commands().allow(command.name())) {
@@ -114,7 +131,10 @@ final class ScriptCommands {
     List<Integer> positions =
         command.keys().find(words).stream().map(use -> use.position()).toList();
     return positions.isEmpty()
-        || run.request.rights().allow(new CommandCall(words, positions, run.database, 0, 0, 0));
+        || run.request
+            .rights()
+            .refuse(new CommandCall(words, positions, run.database, 0, 0, 0))
+            .isEmpty();
   }
 
   private static ReplyValue onKeys(ScriptRun run, String name, List<Bytes> words) {
@@ -127,7 +147,7 @@ final class ScriptCommands {
     checkCommand(run, command.name());
     Step.Call step =
         command.step(words, run.database, run.request.epochMillis(), run.random.nextLong());
-    checkRights(run.request.rights().allow(step.call()), "key");
+    checkRights(run, run.request.rights().refuse(step.call()));
     checkWrite(run, step.writes(), words);
     if (step.writes()) {
       run.requireReplicas();
@@ -140,14 +160,23 @@ final class ScriptCommands {
       checkNoBlock(words);
     }
     ReplyValue reply = run.step(step).replied(0);
+    if (step.writes() && run.audit.includesWrites()) {
+      DataCommands.uses(step.call()).stream()
+          .filter(use -> use.access() != KeySpec.Access.READ)
+          .forEach(use -> run.audit.wrote(words.get(use.position())));
+    }
     calls.done++;
     return reply;
   }
 
   private static String name(List<Bytes> words) {
-    return words.getFirst().length() > LONGEST_NAME
-        ? ""
-        : Words.latin1(words.getFirst()).toLowerCase(Locale.ROOT);
+    String name =
+        words.getFirst().length() > LONGEST_NAME
+            ? ""
+            : Words.latin1(words.getFirst()).toLowerCase(Locale.ROOT);
+    return name.equals("pubsub") && words.size() > 1
+        ? name + "|" + name(words.subList(1, 2))
+        : name.replace('|', ' ');
   }
 
   private static DataCommand find(List<Bytes> words, String unknown) {
@@ -158,14 +187,25 @@ final class ScriptCommands {
     }
   }
 
-  private static boolean allows(ScriptRights rights, Need need, List<Bytes> words) {
+  private static Optional<Denial> refuse(ScriptRights rights, Need need, List<Bytes> words) {
     return switch (need) {
-      case NOTHING -> true;
-      case LISTING -> !rights.read().isEmpty();
-      case FLUSHING -> !rights.changeable().isEmpty();
-      case KEY -> words.size() < 2 || rights.read().contains(words.get(1));
-      case CHANNEL -> words.size() < 2 || rights.publish().contains(words.get(1));
+      case NOTHING -> Optional.empty();
+      case LISTING -> needsAny(Verb.READ, rights.read().inOrder());
+      case FLUSHING -> needsAny(Verb.WRITE, rights.changeable());
+      case KEY -> words.size() < 2 ? Optional.empty() : rights.refuse(Verb.READ, words.get(1));
+      case CHANNEL ->
+          words.size() < 2 ? Optional.empty() : rights.refuse(Verb.PUBLISH, words.get(1));
+      case SOME_SUBSCRIPTION -> needsAny(Verb.SUBSCRIBE, rights.terms().subscribe().inOrder());
+      case SUBSCRIPTIONS ->
+          words.stream()
+              .skip(2)
+              .flatMap(name -> rights.refuse(Verb.SUBSCRIBE, name).stream())
+              .findFirst();
     };
+  }
+
+  private static Optional<Denial> needsAny(Verb verb, List<Bytes> prefixes) {
+    return prefixes.isEmpty() ? Optional.of(new Denial(verb, Bytes.utf8("*"))) : Optional.empty();
   }
 
   private static void checkArity(int arity, List<Bytes> words) {
@@ -176,6 +216,7 @@ final class ScriptCommands {
 
   private static void checkCommand(ScriptRun run, String name) {
     if (!run.request.rights().commands().allow(name)) {
+      run.audit.denied(name, Bytes.EMPTY);
       throw new CommandException(
           "ERR ACL failure in script: this user has no permissions to run the '"
               + name
@@ -183,8 +224,10 @@ final class ScriptCommands {
     }
   }
 
-  private static void checkRights(boolean allowed, String target) {
-    if (!allowed) {
+  private static void checkRights(ScriptRun run, Optional<Denial> denial) {
+    if (denial.orElse(null) instanceof Denial(Verb verb, Bytes name)) {
+      run.audit.denied(verb.word(), name);
+      String target = verb == Verb.READ || verb == Verb.WRITE ? "key" : "channel";
       throw new CommandException("ERR ACL failure in script: No permissions to access a " + target);
     }
   }

@@ -3,15 +3,29 @@ package dev.memdi.script;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Step;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** The services of a node that scripts need besides keys. Several threads call it. */
 public interface ScriptHost {
+  /** The kinds of names that clients subscribe to. */
+  enum Subscribed {
+    CHANNELS,
+    SHARD_CHANNELS,
+    PATTERNS
+  }
+
   /** The refusal of a step that is over a limit of the node, such as the length of keys. */
   Optional<Refusal> refuse(Step step);
 
   /** The reply to {@code PUBLISH}. */
   long subscribers(boolean sharded, Bytes channel);
+
+  /** The subscribers of each name at this node. */
+  default Map<Bytes, ? extends Set<?>> subscriptions(Subscribed kind) {
+    return Map.of();
+  }
 
   /** Sends a message, after the script's writes are committed. */
   void publish(boolean sharded, Bytes channel, Bytes message);

@@ -2,10 +2,11 @@ package dev.memdi.script;
 
 import dev.memdi.access.CommandRights;
 import dev.memdi.access.Prefixes;
+import dev.memdi.access.ScriptTerms;
+import dev.memdi.access.Verb;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.CommandCall;
 import dev.memdi.api.Database;
-import dev.memdi.api.Key;
 import dev.memdi.api.Step;
 import dev.memdi.command.registry.DataCommands;
 import java.util.List;
@@ -17,15 +18,11 @@ import java.util.Optional;
  * @param lacksReplicas whether {@code min-replicas-to-write} forbids all writes
  */
 public record ScriptRights(
-    Prefixes read,
-    Prefixes write,
-    Prefixes publish,
-    CommandRights commands,
-    boolean lacksReplicas) {
+    Prefixes read, Prefixes write, Prefixes publish, ScriptTerms terms, boolean lacksReplicas) {
   public static final ScriptRights ALL = new ScriptRights(Prefixes.ALL, Prefixes.ALL, Prefixes.ALL);
 
   public ScriptRights(Prefixes read, Prefixes write, Prefixes publish) {
-    this(read, write, publish, CommandRights.UNSTATED, false);
+    this(read, write, publish, ScriptTerms.of(Step.Script.Allowed.ALL), false);
   }
 
   static ScriptRights of(Step.Script script) {
@@ -36,22 +33,40 @@ public record ScriptRights(
             new Prefixes(allowed.read()),
             new Prefixes(allowed.write()),
             new Prefixes(allowed.publish()),
-            new CommandRights(allowed.commands()),
+            ScriptTerms.of(allowed),
             script.lacksReplicas());
   }
 
-  boolean allow(CommandCall call) {
-    return (read.isAll() && write.isAll())
-        || DataCommands.firstDenial(call, key -> outside(read, key), key -> outside(write, key))
-            .isEmpty();
+  /** A key or a channel that the script may not use in this way. */
+  record Denial(Verb verb, Bytes name) {}
+
+  CommandRights commands() {
+    return terms.commands();
+  }
+
+  Optional<Denial> refuse(CommandCall call) {
+    return read.isAll() && write.isAll()
+        ? Optional.empty()
+        : DataCommands.firstDenial(
+            call,
+            key -> refuse(Verb.READ, Database.name(key)),
+            key -> refuse(Verb.WRITE, Database.name(key)));
+  }
+
+  Optional<Denial> refuse(Verb verb, Bytes name) {
+    Prefixes allowed =
+        switch (verb) {
+          case READ -> read;
+          case WRITE -> write;
+          case PUBLISH -> publish;
+          case SUBSCRIBE -> terms.subscribe();
+          default -> Prefixes.NONE;
+        };
+    return allowed.contains(name) ? Optional.empty() : Optional.of(new Denial(verb, name));
   }
 
   /** The keys that {@code FLUSHDB} deletes. */
   List<Bytes> changeable() {
     return read.inOrder().stream().flatMap(name -> write.within(name).inOrder().stream()).toList();
-  }
-
-  private static Optional<Key> outside(Prefixes allowed, Key key) {
-    return allowed.contains(Database.name(key)) ? Optional.empty() : Optional.of(key);
   }
 }

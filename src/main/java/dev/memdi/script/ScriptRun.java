@@ -1,5 +1,6 @@
 package dev.memdi.script;
 
+import dev.memdi.access.ScriptAudit;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
@@ -37,11 +38,13 @@ final class ScriptRun {
   final LuaScripts scripts;
   final SplittableRandom random;
   final ScriptTally tally = new ScriptTally();
+  final ScriptAudit audit;
   int database;
   boolean isResp3;
   boolean isReadOnly;
 
   private boolean allowsOom;
+  private boolean hasFlushed;
   private int lines;
 
   ScriptRun(LuaState lua, ScriptRequest request, ScriptKeys keys, LuaScripts scripts) {
@@ -50,6 +53,7 @@ final class ScriptRun {
     this.keys = keys;
     this.scripts = scripts;
     this.random = new SplittableRandom(request.seed());
+    this.audit = new ScriptAudit(request.rights().terms().audit());
     this.database = request.database();
   }
 
@@ -132,6 +136,15 @@ final class ScriptRun {
       bytes += 32L + word.length();
     }
     lua.retain(bytes);
+  }
+
+  /** This node logs a flush too: the report is lost if the asked node gets no answer in time. */
+  void flushed(String command) {
+    audit.flushed(command, database);
+    if (!hasFlushed) {
+      hasFlushed = true;
+      keys.afterCommit(() -> LOG.info("a script has run {}", command));
+    }
   }
 
   /** A script may run several times, so only the run that commits logs. */

@@ -97,9 +97,11 @@ record ScriptScans(ScriptRun run) {
             key -> {
               run.retain(List.of(key.bytes()));
               run.step(new Step.Make(Operation.Delete.of(key))).checkAllDone();
+              run.audit.wrote(Database.name(key));
             });
       }
     }
+    run.flushed(in.command());
     return ReplyValue.OK;
   }
 

@@ -184,7 +184,7 @@ public final class RespEdge {
         .description("Requests of clients of the Redis protocol, and of Java clients")
         .register(meters);
     backend.statistics().node().countScriptsIn(backend.statistics());
-    channels.listen(backend.subscriptions()::audience);
+    channels.listen(backend.subscriptions());
     EventClasses.parse(backend.settings().node().resp().notifyKeyspaceEvents())
         .ifPresent(classes -> backend.events().configure(classes, () -> {}));
     Duration second = Duration.ofSeconds(1);

@@ -8,7 +8,9 @@ import dev.memdi.pubsub.Channels;
 import dev.memdi.routing.guard.SizeCheck;
 import dev.memdi.script.ScriptHost;
 import dev.memdi.statistics.NodeStatistics;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** Gives scripts the limits, the channels and the statistics of this node. */
 record NodeScriptHost(LiveSettings live, Channels channels, NodeStatistics statistics)
@@ -21,6 +23,15 @@ record NodeScriptHost(LiveSettings live, Channels channels, NodeStatistics stati
   @Override
   public long subscribers(boolean sharded, Bytes channel) {
     return channels.receivers(sharded, channel);
+  }
+
+  @Override
+  public Map<Bytes, ? extends Set<?>> subscriptions(Subscribed kind) {
+    return switch (kind) {
+      case CHANNELS -> channels.subscribers().ofChannels();
+      case SHARD_CHANNELS -> channels.subscribers().ofShardChannels();
+      case PATTERNS -> channels.subscribers().ofPatterns();
+    };
   }
 
   @Override

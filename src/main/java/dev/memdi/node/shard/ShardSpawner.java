@@ -78,7 +78,8 @@ public final class ShardSpawner {
             parts.settings().store().historyBytes());
     this.lua =
         new LuaScripts(
-            CoordinatorThreads.limits(context.getSystem().settings().config()),
+            CoordinatorThreads.limits(context.getSystem().settings().config())
+                .withSteps(parts.settings().scripts().maxSteps()),
             parts.settings().limits().sessionPendingBytes(),
             new NodeScriptHost(parts.live(), channels, NodeStatistics.of(context.getSystem())));
     this.revisions = new RevisionClock(parts.clock());

@@ -2,6 +2,7 @@ package dev.memdi.routing.guard;
 
 import dev.memdi.access.AuditLog;
 import dev.memdi.access.Caller;
+import dev.memdi.access.ScriptAudit;
 import dev.memdi.access.Verb;
 import dev.memdi.api.CommandCall;
 import dev.memdi.api.Database;
@@ -14,12 +15,15 @@ import dev.memdi.api.Step;
 import dev.memdi.command.KeySpec;
 import dev.memdi.command.registry.DataCommands;
 import dev.memdi.command.registry.ScriptCommand;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
  * Writes the keys and the outcome of a write to the audit log, before the client gets its answer. A
- * change of scripts or functions is written even if the log includes no writes.
+ * change of scripts or functions, and a script's denials and flushes, are written even if the log
+ * includes no writes.
  */
 record AuditedWrite(
     Operation.Write write,
@@ -31,21 +35,35 @@ record AuditedWrite(
 
   @Override
   public void accept(Outcome outcome) {
+    Outcome answer = outcome;
     switch (write) {
       case Operation.Change change -> record(List.of(change.key()), ending(outcome));
       case Operation.SetMany many -> record(many.keys(), ending(outcome));
       case Operation.Batch batch -> record(keys(batch), ending(outcome));
-      case Operation.Steps steps -> record(steps, outcome);
-      case Operation.Exec exec -> record(exec.steps(), outcome);
+      case Operation.Steps steps -> answer = record(steps, outcome);
+      case Operation.Exec exec -> answer = record(exec.steps(), outcome);
       case Operation.Coordination _, SetRun _ -> {}
     }
-    whenDone.accept(outcome);
+    whenDone.accept(answer);
   }
 
-  private void record(Operation.Steps steps, Outcome outcome) {
+  /** Returns the outcome without the reports of its scripts. */
+  private Outcome record(Operation.Steps steps, Outcome outcome) {
+    List<Result> results =
+        outcome instanceof Outcome.Done(Result.Many(List<Result> all), _)
+            ? new ArrayList<>(all)
+            : new ArrayList<>();
+    boolean hadReport = false;
     for (int i = 0; i < steps.steps().size(); i++) {
       Step step = steps.steps().get(i);
-      if (step instanceof Step.Script script
+      Optional<Result> bare =
+          step instanceof Step.Script script && i < results.size()
+              ? recordReport(script, results.get(i))
+              : Optional.empty();
+      if (bare.isPresent()) {
+        results.set(i, bare.get());
+        hadReport = true;
+      } else if (step instanceof Step.Script script
           && ScriptCommand.kindOf(script) == ScriptCommand.Kind.MANAGES) {
         String command = ScriptCommand.of(script.words()).map(ScriptCommand::word).orElse("script");
         audit.record(caller, command, keyspace, ending(outcome, i));
@@ -53,6 +71,16 @@ record AuditedWrite(
         record(keys(step), ending(outcome, i));
       }
     }
+    return hadReport && outcome instanceof Outcome.Done done
+        ? new Outcome.Done(new Result.Many(results), done.assurance())
+        : outcome;
+  }
+
+  private Optional<Result> recordReport(Step.Script script, Result result) {
+    return script.reportsReads() && result instanceof Result.Many(List<Result> replyAndReads)
+        ? ScriptAudit.record(replyAndReads.getFirst(), keyspace, caller, audit)
+            .map(reply -> new Result.Many(List.of(reply, replyAndReads.getLast())))
+        : ScriptAudit.record(result, keyspace, caller, audit);
   }
 
   private void record(List<Key> keys, AuditLog.Outcome ending) {

@@ -4,6 +4,7 @@ import dev.memdi.access.AuditLog;
 import dev.memdi.access.Caller;
 import dev.memdi.access.PrefixMatcher;
 import dev.memdi.access.Prefixes;
+import dev.memdi.access.ScriptAudit;
 import dev.memdi.access.User;
 import dev.memdi.access.Verb;
 import dev.memdi.api.Bytes;
@@ -64,7 +65,7 @@ public final class GuardedRouter implements Router {
     this.caller = caller;
     this.audit = audit;
     this.limits = limits;
-    this.last = KeyRights.of(caller.user(), router.keyspace().name());
+    this.last = KeyRights.of(caller.user(), router.keyspace().name(), audit.includesWrites());
   }
 
   /** Returns a guard of the same keyspace for another caller. */
@@ -91,7 +92,7 @@ public final class GuardedRouter implements Router {
     KeyRights known = last;
     User user = caller.user();
     if (known.user() != user) {
-      known = KeyRights.of(user, keyspace().name());
+      known = KeyRights.of(user, keyspace().name(), audit.includesWrites());
       last = known;
     }
     return known;
@@ -159,6 +160,14 @@ public final class GuardedRouter implements Router {
         rights.write().inOrder().stream()
             .flatMap(prefix -> rights.read().within(prefix).inOrder().stream())
             .toList());
+  }
+
+  /** Takes the outcome of a flush that begins now, for the audit log. */
+  public Consumer<AuditLog.Outcome> auditOfFlush(String command, int database) {
+    Caller now = caller.asOfNow();
+    String target =
+        ScriptAudit.targetOfFlush(command, keyspace().name(), Integer.toString(database));
+    return outcome -> audit.record(now, command, target, outcome);
   }
 
   private Optional<Refusal> refusal(KeyRights rights, Optional<Denial> denial) {

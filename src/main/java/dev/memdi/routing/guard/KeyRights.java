@@ -3,6 +3,7 @@ package dev.memdi.routing.guard;
 import dev.memdi.access.Grants;
 import dev.memdi.access.PrefixMatcher;
 import dev.memdi.access.Prefixes;
+import dev.memdi.access.ScriptTerms;
 import dev.memdi.access.User;
 import dev.memdi.access.Verb;
 import dev.memdi.api.Bytes;
@@ -29,7 +30,7 @@ record KeyRights(
     PrefixMatcher readable,
     PrefixMatcher writable,
     Step.Script.Allowed allowed) {
-  static KeyRights of(User user, String keyspace) {
+  static KeyRights of(User user, String keyspace, boolean auditsWrites) {
     Grants grants = user.grants();
     Prefixes read = grants.keys(Verb.READ, keyspace);
     Prefixes write = grants.keys(Verb.WRITE, keyspace);
@@ -38,15 +39,9 @@ record KeyRights(
             read.inOrder(),
             write.inOrder(),
             grants.channels(Verb.PUBLISH).inOrder(),
-            grants.commands().text());
+            ScriptTerms.text(grants, auditsWrites));
     return new KeyRights(
-        user,
-        keyspace,
-        read,
-        write,
-        new PrefixMatcher(read),
-        new PrefixMatcher(write),
-        allowed.isAll() ? Step.Script.Allowed.ALL : allowed);
+        user, keyspace, read, write, new PrefixMatcher(read), new PrefixMatcher(write), allowed);
   }
 
   /** An action that the user may not do. The key may also be a prefix. */

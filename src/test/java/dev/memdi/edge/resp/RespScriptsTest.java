@@ -8,6 +8,7 @@ import dev.memdi.access.AuditLog;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.command.registry.ScriptCommand;
 import dev.memdi.testing.Await;
+import dev.memdi.testing.LogLines;
 import dev.memdi.testing.SharesClusters;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -173,6 +174,53 @@ class RespScriptsTest {
           .filteredOn(entry -> entry.outcome() == AuditLog.Outcome.DONE)
           .anyMatch(
               entry -> entry.user().equals("writer") && entry.action().equals("function|load"));
+    }
+  }
+
+  @Test
+  void pubsubShowsAScriptTheChannelsOfItsUser() {
+    try (RespNode node = RespNode.start(1);
+        RawRespClient listener = node.raw(0);
+        RawRespClient shop = node.raw(0)) {
+      for (String command :
+          List.of("SUBSCRIBE news", "SUBSCRIBE secret", "PSUBSCRIBE n*", "SSUBSCRIBE news2")) {
+        listener.call(command.split(" "));
+      }
+      shop.call("ACL SETUSER shop on >word allkeys &news* &other* +@all".split(" "));
+      assertThat(shop.call("AUTH", "shop", "word")).isEqualTo("+OK");
+      assertThat(shop.call("EVAL", ANY, "0", "PUBSUB", "NUMSUB", "news", "other"))
+          .isEqualTo("[news, :1, other, :0]");
+      assertThat(shop.call("EVAL", ANY, "0", "PUBSUB", "NUMSUB", "secret")).contains("ACL failure");
+      assertThat(shop.call("EVAL", ANY, "0", "PUBSUB", "CHANNELS")).isEqualTo("[news]");
+      assertThat(shop.call("EVAL", ANY, "0", "PUBSUB", "CHANNELS", "x*")).isEqualTo("[]");
+      assertThat(shop.call("EVAL", ANY, "0", "PUBSUB", "SHARDCHANNELS")).isEqualTo("[news2]");
+      assertThat(shop.call("EVAL", ANY, "0", "PUBSUB", "SHARDNUMSUB", "news2"))
+          .isEqualTo("[news2, :1]");
+      assertThat(shop.call("EVAL", ANY, "0", "PUBSUB", "NUMPAT")).isEqualTo(":1");
+    }
+  }
+
+  @Test
+  void limitOfStepsIsASettingThatItsErrorNames() {
+    try (RespNode node = RespNode.start(1, "memdi.scripts.max-steps = 150000000");
+        RawRespClient own = node.raw(0)) {
+      assertThat(own.call("EVAL", "while true do end", "0"))
+          .contains("150000000 steps", "raise memdi.scripts.max-steps");
+    }
+  }
+
+  @Test
+  void askedNodeAuditsAScriptWhereverItRuns() {
+    for (int node = 0; node < 3; node++) {
+      try (RawRespClient asking = nodes.raw(node);
+          LogLines audit = new LogLines("memdi.audit")) {
+        assertThat(asking.call("EVAL", ANY, "1", "a", "FLUSHDB")).isEqualTo("+OK");
+        assertThat(audit.lines())
+            .filteredOn(line -> line.contains("flushdb"))
+            .singleElement()
+            .asString()
+            .contains("node-" + node);
+      }
     }
   }
 

@@ -7,6 +7,7 @@ import dev.memdi.edge.resp.client.Client;
 import dev.memdi.pubsub.Channels;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
@@ -14,7 +15,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Predicate;
 
 /** The channels that this node's clients are subscribed to. Thread-safe. */
-public final class Subscriptions {
+public final class Subscriptions implements Channels.Listener {
   private static final Bytes MESSAGE = ChannelKind.CHANNEL.message();
   private static final Bytes PMESSAGE = ChannelKind.PATTERN.message();
   private static final Bytes SMESSAGE = ChannelKind.SHARD.message();
@@ -70,6 +71,7 @@ public final class Subscriptions {
    * The current subscribers of a channel. A client is listed once for each matching subscription,
    * as long as its user may receive the channel's messages.
    */
+  @Override
   public Channels.Audience audience(boolean sharded, Bytes channel) {
     return audience(sharded, channel, _ -> true);
   }
@@ -141,6 +143,11 @@ public final class Subscriptions {
   /** The number of this node's clients that are subscribed to exactly this name. */
   public long subscribers(ChannelKind kind, Bytes name) {
     return of(kind).getOrDefault(name, Set.of()).size();
+  }
+
+  @Override
+  public Optional<Channels.Subscribers> subscribers() {
+    return Optional.of(new Channels.Subscribers(channels, shardChannels, patterns));
   }
 
   /** All names that this node's clients are subscribed to. */

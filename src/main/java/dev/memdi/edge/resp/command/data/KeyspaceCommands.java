@@ -3,6 +3,7 @@ package dev.memdi.edge.resp.command.data;
 import static dev.memdi.edge.resp.command.CommandRow.read;
 import static dev.memdi.edge.resp.command.CommandRow.write;
 
+import dev.memdi.access.AuditLog;
 import dev.memdi.access.Verb;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Consistency;
@@ -237,7 +238,9 @@ public final class KeyspaceCommands {
       throw CommandException.syntax();
     }
     List<Bytes> names = call.client().router().changeable().inOrder();
+    var audit = call.client().router().auditOfFlush(call.command().name(), call.database());
     if (names.isEmpty()) {
+      audit.accept(AuditLog.Outcome.DENIED);
       throw Errors.of(call.client().node().user().denied(Verb.READ, ""));
     }
     boolean all =
@@ -248,7 +251,16 @@ public final class KeyspaceCommands {
             .mapToObj(Database::prefix)
             .flatMap(database -> names.stream().map(database::concat))
             .toList();
-    return new Plan.Later(whenDone -> flush(call, prefixes, Optional.empty(), whenDone));
+    return new Plan.Later(whenDone ->
+        flush(
+            call,
+            prefixes,
+            Optional.empty(),
+            reply -> {
+              audit.accept(
+                  reply.equals(Reply.OK) ? AuditLog.Outcome.DONE : AuditLog.Outcome.UNKNOWN);
+              whenDone.accept(reply);
+            }));
   }
 
   /** Deletes page by page. Keys that are added before the current position in the meantime stay. */

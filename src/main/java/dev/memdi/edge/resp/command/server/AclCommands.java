@@ -245,7 +245,7 @@ public final class AclCommands {
     Map<String, Reply> about = new LinkedHashMap<>();
     about.put("count", Reply.integer(1));
     about.put("reason", Reply.bulk(reason(entry)));
-    about.put("context", Reply.bulk("toplevel"));
+    about.put("context", Reply.bulk(entry.origin().isScript() ? "lua" : "toplevel"));
     about.put("object", Reply.bulk(entry.target().isEmpty() ? entry.action() : entry.target()));
     about.put("username", Reply.bulk(user));
     about.put(

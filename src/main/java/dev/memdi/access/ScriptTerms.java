@@ -1,0 +1,51 @@
+package dev.memdi.access;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Step;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+
+/**
+ * The terms of a script besides its keys, as the text {@link Step.Script.Allowed#commands}. The
+ * others follow the commands, as in {@code "- keys @events 6e657773: "}. Release 0.2.0 takes these
+ * words for names of commands and ignores them, so they need no feature level.
+ */
+public record ScriptTerms(CommandRights commands, Prefixes subscribe, ScriptAudit.Scope audit) {
+  private static final String EVENTS = "@events ";
+  private static final String WRITES = "@writes ";
+  private static final String END_OF_PREFIX = ": ";
+
+  public static ScriptTerms of(Step.Script.Allowed allowed) {
+    String text = allowed.commands();
+    int mark = text.indexOf('@');
+    if (mark < 0) { // from an embedding application, or from release 0.2.0
+      return new ScriptTerms(
+          new CommandRights(text),
+          allowed.isAll() ? Prefixes.ALL : Prefixes.NONE,
+          ScriptAudit.Scope.NOTHING);
+    }
+    List<Bytes> subscribe = new ArrayList<>();
+    for (int at = text.indexOf(' ', mark) + 1, end;
+        (end = text.indexOf(END_OF_PREFIX, at)) >= 0;
+        at = end + END_OF_PREFIX.length()) {
+      subscribe.add(Bytes.wrap(HexFormat.of().parseHex(text, at, end)));
+    }
+    CommandRights commands = new CommandRights(text.substring(0, mark));
+    return new ScriptTerms(
+        commands.allowAll() ? CommandRights.UNSTATED : commands,
+        new Prefixes(subscribe),
+        text.startsWith(WRITES, mark) ? ScriptAudit.Scope.WRITES : ScriptAudit.Scope.EVENTS);
+  }
+
+  /** The terms of a user's script. */
+  public static String text(Grants grants, boolean auditsWrites) {
+    StringBuilder text =
+        new StringBuilder(grants.commands().areStated() ? grants.commands().text() : "- ");
+    text.append(auditsWrites ? WRITES : EVENTS);
+    for (Bytes prefix : grants.channels(Verb.SUBSCRIBE).inOrder()) {
+      text.append(HexFormat.of().formatHex(prefix.array())).append(END_OF_PREFIX);
+    }
+    return text.toString();
+  }
+}

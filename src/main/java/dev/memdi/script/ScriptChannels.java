@@ -1,0 +1,47 @@
+package dev.memdi.script;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.ReplyValue;
+import dev.memdi.command.CommandException;
+import dev.memdi.command.Words;
+import dev.memdi.command.scan.Glob;
+import dev.memdi.script.ScriptHost.Subscribed;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The subcommands of {@code PUBSUB} in a script. */
+final class ScriptChannels {
+  private static final int STEPS_PER_NAME = 32;
+
+  private ScriptChannels() {}
+
+  static ReplyValue names(ScriptRun run, Words in, Subscribed kind) {
+    if (in.size() > 3) {
+      throw CommandException.arity(in.command());
+    }
+    Glob glob = Glob.of(in.size() == 3 ? in.word(2) : Bytes.utf8("*"));
+    List<Bytes> found = new ArrayList<>();
+    for (Bytes name : run.scripts.host.subscriptions(kind).keySet()) {
+      run.lua.step(STEPS_PER_NAME + glob.work(name));
+      if (glob.matches(name) && run.request.rights().terms().subscribe().contains(name)) {
+        found.add(name);
+      }
+    }
+    return ReplyValue.array(found.stream().sorted().map(ReplyValue::bulk).toList());
+  }
+
+  static ReplyValue subscribers(ScriptRun run, Words in, Subscribed kind) {
+    List<ReplyValue> counts = new ArrayList<>();
+    for (int at = 2; at < in.size(); at++) {
+      run.lua.step(STEPS_PER_NAME);
+      var clients = run.scripts.host.subscriptions(kind).get(in.word(at));
+      counts.add(ReplyValue.bulk(in.word(at)));
+      counts.add(ReplyValue.integer(clients == null ? 0 : clients.size()));
+    }
+    return ReplyValue.array(counts);
+  }
+
+  static ReplyValue patterns(ScriptRun run) {
+    return ReplyValue.integer(run.scripts.host.subscriptions(Subscribed.PATTERNS).size());
+  }
+}
