@@ -59,6 +59,11 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The data on {{ $labels.instance }} take {{ $value | humanizePercentage }} of their limit, and nothing is evicted"
+      - alert: MemdiSlowClientsDisconnected
+        expr: increase(memdi_client_memory_disconnects_total[10m]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "The memory for clients on {{ $labels.instance }} was full: its log names the clients that it disconnected"
       - alert: MemdiDiskNearlyFull
         # Less than twice the engine's reserve is free, or without an engine less than a fifth of the disk.
         expr: (memdi_engine_disk_free_bytes / memdi_engine_disk_reserve_bytes or 10 * memdi_disk_free_bytes / memdi_disk_size_bytes) < 2

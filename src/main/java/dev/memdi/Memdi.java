@@ -37,6 +37,7 @@ import dev.memdi.pubsub.Channels;
 import dev.memdi.raft.core.SafetyRules;
 import dev.memdi.raft.core.log.Peer;
 import dev.memdi.routing.Administration;
+import dev.memdi.routing.ClientMemory;
 import dev.memdi.routing.LeaderDirectory;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.Routers;
@@ -107,6 +108,7 @@ public final class Memdi implements Extension {
         new StatusBoard(id, version(), settings.cluster(), memory, new SystemClock(), meters);
     NodeStatistics.of(system).countKeysBy(board);
     NodeMeters.register(NodeStatistics.of(system), meters);
+    NodeMeters.register(ClientMemory.of(system, settings), meters);
     StoredKeyspaces stored = DataClaim.make(system, settings);
     NodeEngines engines = NodeEngines.start(system, settings, stored);
     DiskGuard.start(system, live, board, engines, meters);

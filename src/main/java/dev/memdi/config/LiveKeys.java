@@ -34,6 +34,8 @@ final class LiveKeys {
           "memdi.requests.read",
           "memdi.limits.value",
           "memdi.limits.scan",
+          NodeSettings.Resp.IDLE_TIMEOUT,
+          NodeSettings.Resp.TCP_KEEPALIVE,
           "memdi.engine.disk-reserve",
           "memdi.cluster.rebalance-after",
           KeyspaceEntries.EVICTION,

@@ -11,6 +11,7 @@ import java.util.regex.Pattern;
  * @param name unique in the cluster, and the same when the node restarts
  * @param zone the node's failure domain, such as a rack; empty if that is not known
  * @param holdsData false if the node serves requests, but never has a replica
+ * @param clientMemory the bytes for the replies, messages and open transactions of all clients
  * @param warmUp the length of the training run before a server starts
  */
 public record NodeSettings(
@@ -21,6 +22,7 @@ public record NodeSettings(
     Http http,
     Resp resp,
     Grpc grpc,
+    long clientMemory,
     Duration warmUp) {
   private static final Duration LONGEST_WARM_UP = Duration.ofMinutes(1);
   private static final Duration LONGEST_SLOW_READER = Duration.ofDays(1);
@@ -108,7 +110,20 @@ public record NodeSettings(
       int maxClients,
       long inFlightBytes,
       Duration slowReader,
+      Duration idleTimeout,
+      Duration tcpKeepalive,
       String notifyKeyspaceEvents) {
+    public static final String IDLE_TIMEOUT = "memdi.node.resp.idle-timeout";
+    public static final String TCP_KEEPALIVE = "memdi.node.resp.tcp-keepalive";
+
+    private static void expectSeconds(Problems problems, String key, Duration value) {
+      problems.expect(
+          !value.isNegative() && value.toNanosPart() == 0,
+          key,
+          value,
+          "must be whole seconds, such as 300s, or 0 for none");
+    }
+
     void check(Problems problems, Limits limits, ClusterSettings cluster) {
       problems.expect(
           !linger.isNegative() && linger.compareTo(LONGEST_LINGER) <= 0,
@@ -129,6 +144,8 @@ public record NodeSettings(
           advertised.orElse(""),
           "must be host:port or empty");
       problems.expectCount("memdi.node.resp.max-clients", maxClients);
+      expectSeconds(problems, IDLE_TIMEOUT, idleTimeout);
+      expectSeconds(problems, TCP_KEEPALIVE, tcpKeepalive);
       problems.expect(
           !enabled || (inFlightBytes >= 1 && inFlightBytes <= limits.sessionPendingBytes() / 2),
           "memdi.node.resp.in-flight-bytes",
@@ -191,6 +208,8 @@ public record NodeSettings(
             reader.integer("memdi.node.resp.max-clients"),
             reader.bytes("memdi.node.resp.in-flight-bytes"),
             reader.duration("memdi.node.resp.slow-reader"),
+            reader.duration(Resp.IDLE_TIMEOUT),
+            reader.duration(Resp.TCP_KEEPALIVE),
             reader.text("memdi.node.resp.notify-keyspace-events")),
         new Grpc(
             reader.flag("memdi.node.grpc.enabled"),
@@ -198,6 +217,9 @@ public record NodeSettings(
             reader.integer("memdi.node.grpc.port"),
             reader.integer("memdi.node.grpc.max-clients"),
             reader.integer("memdi.node.grpc.max-calls")),
+        reader
+            .bytesOrShare("memdi.node.client-memory", "the heap")
+            .of(Runtime.getRuntime().maxMemory()),
         reader.duration("memdi.node.warm-up"));
   }
 
@@ -210,6 +232,8 @@ public record NodeSettings(
   }
 
   void check(Problems problems, ClusterSettings cluster, Limits limits) {
+    problems.expect(
+        clientMemory >= 1 << 20, "memdi.node.client-memory", clientMemory, "must be at least 1MiB");
     String derived = new Address(cluster.host(), 0).toString();
     problems.expect(
         !name.equals(derived),

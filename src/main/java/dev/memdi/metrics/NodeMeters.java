@@ -1,6 +1,9 @@
 package dev.memdi.metrics;
 
+import dev.memdi.routing.ClientMemory;
 import dev.memdi.statistics.NodeStatistics;
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.Gauge;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.snapshots.ClassicHistogramBuckets;
@@ -31,6 +34,21 @@ public final class NodeMeters {
               counter("memdi_evicted_keys", "Keys that were removed to make room", now.evicted()));
         };
     meters.getPrometheusRegistry().register(collector);
+  }
+
+  public static void register(ClientMemory memory, PrometheusMeterRegistry meters) {
+    Gauge.builder("memdi.client.memory.used.bytes", memory, ClientMemory::used)
+        .description("Unsent replies and messages, and open transactions, of all clients")
+        .register(meters);
+    Gauge.builder("memdi.client.memory.limit.bytes", memory, ClientMemory::limit)
+        .description("The setting memdi.node.client-memory")
+        .register(meters);
+    Gauge.builder("memdi.client.memory.waiting.reads", memory, ClientMemory::waitingReads)
+        .description("Reads that wait for memory for their answers")
+        .register(meters);
+    FunctionCounter.builder("memdi.client.memory.disconnects", memory, ClientMemory::closedClients)
+        .description("Slow clients that were disconnected to free memory")
+        .register(meters);
   }
 
   private static CounterSnapshot counter(String name, String help, long value) {

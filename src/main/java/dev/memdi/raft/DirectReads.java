@@ -5,6 +5,8 @@ import dev.memdi.api.Clock;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
+import dev.memdi.api.Result;
+import dev.memdi.api.SizeEstimate;
 import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.environment.RequestCounter;
 import dev.memdi.raft.request.OfferedEntries;
@@ -172,10 +174,15 @@ public final class DirectReads {
     return served.sum();
   }
 
-  /** The answer, or null if the read must go to the actors. Thread-safe. */
+  /** The answer, or null if the read must go to the actors, as a large one does. Thread-safe. */
   public @Nullable Outcome read(Operation.Read read, Consistency consistency) {
     Glance glance = glance(consistency);
-    return glance == null ? null : glance.read(read);
+    Outcome outcome = glance == null ? null : glance.read(read);
+    boolean large =
+        outcome instanceof Outcome.Done(Result result, _)
+            && !(result instanceof Result.Many) // the table has checked it
+            && SizeEstimate.of(result) > PublishedTable.LARGE_ANSWER;
+    return large ? null : outcome;
   }
 
   /**

@@ -141,19 +141,21 @@ final class DoubleRead {
     unanswered.set(asked.size() + 1);
     for (ShardPart part : asked) {
       Request read = request.of(isFirst ? part.firstRead() : part.secondRead());
+      Consumer<Outcome> answered =
+          outcome -> {
+            if (isFirst) {
+              part.first = outcome;
+            } else {
+              part.second = outcome;
+            }
+            countDown(then);
+          };
       routing
           .sender()
           .send(
               part.shard,
               read,
-              outcome -> {
-                if (isFirst) {
-                  part.first = outcome;
-                } else {
-                  part.second = outcome;
-                }
-                countDown(then);
-              });
+              DivisibleRead.is(whenDone) ? (DivisibleRead) answered::accept : answered);
     }
     countDown(then);
   }

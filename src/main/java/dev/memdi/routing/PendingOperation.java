@@ -5,6 +5,7 @@ import dev.memdi.api.Request;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** An unanswered operation, and the state of its retries. */
 final class PendingOperation {
@@ -12,7 +13,7 @@ final class PendingOperation {
   static final long OWN = 0;
 
   Request request;
-  final long deadline;
+  long deadline;
   private final long session;
   private final Consumer<Outcome> whenDone;
   private List<Consumer<Outcome>> others = List.of();
@@ -24,6 +25,8 @@ final class PendingOperation {
   int unresolved; // attempts that a leader may have accepted
   long burst;
   long sentAt;
+  ClientMemory.@Nullable Reservation room; // for the answer, if that has proved large
+  boolean needsRoom; // the reservation is not granted yet
 
   PendingOperation(Request request, Consumer<Outcome> whenDone, long deadline, int bytes) {
     this.request = request;
@@ -42,7 +45,7 @@ final class PendingOperation {
   }
 
   boolean isDue() {
-    return waiting && !needsView;
+    return waiting && !needsView && !needsRoom;
   }
 
   /** The session of the client that numbered it, or {@link #OWN}. */
@@ -59,8 +62,19 @@ final class PendingOperation {
     bytes += again.bytes;
   }
 
+  boolean isDivisible() {
+    return DivisibleRead.is(whenDone);
+  }
+
+  void releaseRoom() {
+    if (room != null) {
+      room.release();
+    }
+  }
+
   void end(Outcome outcome) {
     whenDone.accept(outcome);
     others.forEach(other -> other.accept(outcome));
+    releaseRoom();
   }
 }

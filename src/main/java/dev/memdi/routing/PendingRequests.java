@@ -12,6 +12,7 @@ import dev.memdi.api.Request;
 import dev.memdi.api.WriteBounds;
 import dev.memdi.api.WriteNumber;
 import dev.memdi.api.codec.BurstEncoder;
+import dev.memdi.api.codec.ReadAllowance;
 import dev.memdi.config.Limits;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -20,7 +21,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The unanswered operations of a {@link ShardSession}. It numbers them, unless a client has, and
@@ -45,6 +48,8 @@ final class PendingRequests {
   record ReadBurst(long number, List<NumberedRead> reads) {}
 
   private final Latencies latencies;
+  private final ClientMemory memory;
+  private final LongConsumer whenGranted;
   private final int shard;
   private final long limit;
   private final WriteBursts bursts;
@@ -58,7 +63,17 @@ final class PendingRequests {
   private long answeredBurst; // of the write that was answered last
   private long answeredAt;
 
-  PendingRequests(int shard, long incarnation, Limits limits, int burstBytes, Latencies latencies) {
+  /** {@code whenGranted} runs on any thread, and must lead to a call of {@link #granted}. */
+  PendingRequests(
+      int shard,
+      long incarnation,
+      Limits limits,
+      int burstBytes,
+      Latencies latencies,
+      ClientMemory memory,
+      LongConsumer whenGranted) {
+    this.memory = memory;
+    this.whenGranted = whenGranted;
     this.latencies = latencies;
     this.shard = shard;
     this.limit = limits.sessionPendingBytes();
@@ -197,18 +212,58 @@ final class PendingRequests {
         if (taken.isEmpty()) {
           lastBurst++;
         }
-        taken.add(new NumberedRead(entry.getKey(), (Operation.Read) pending.request.operation()));
+        taken.add(
+            new NumberedRead(
+                withAllowance(entry.getKey(), pending),
+                (Operation.Read) pending.request.operation()));
         pending.sent(lastBurst, now);
       }
     }
     return taken;
   }
 
+  private long withAllowance(long sequence, PendingOperation read) {
+    long allowed = read.room == null ? memory.allowance(reads.size()) : 2 * read.room.bytes();
+    return isOfCoordinator(read.request) ? sequence : ReadAllowance.with(sequence, allowed);
+  }
+
+  /** Removes the read that an answer ends. A read with a large answer waits for room instead. */
+  private @Nullable PendingOperation removeRead(Answers.Answer answer) {
+    long sequence = ReadAllowance.without(answer.sequence());
+    Refusal.TooLarge excess = ReadAllowance.excess(answer.outcome());
+    PendingOperation read = excess == null ? null : reads.get(sequence);
+    if (excess == null || read == null || read.isDivisible()) {
+      return reads.remove(sequence);
+    }
+    // otherwise it answers an earlier attempt
+    if (read.room == null || (!read.needsRoom && excess.limit() > read.room.bytes())) {
+      read.releaseRoom();
+      read.waiting = true;
+      read.needsRoom = true;
+      read.room = memory.reserve(excess.size(), _ -> whenGranted.accept(sequence));
+    }
+    return null;
+  }
+
+  /** A read has got room for its answer. Its timeout starts again. */
+  void granted(long sequence, long now) {
+    PendingOperation read = reads.get(sequence);
+    if (read != null) {
+      read.needsRoom = false;
+      read.deadline = now + read.request.timeout().toNanos();
+    }
+  }
+
+  /** The session has stopped. */
+  void releaseRoom() {
+    reads.values().forEach(PendingOperation::releaseRoom);
+  }
+
   void answered(Answers answers, long now) {
     for (Answers.Answer answer : answers.answers()) {
       PendingOperation pending = writes.remove(answer.sequence());
       if (pending == null) {
-        pending = reads.remove(answer.sequence());
+        pending = removeRead(answer);
       } else {
         answeredBurst = pending.burst;
         answeredAt = now;
@@ -255,8 +310,9 @@ final class PendingRequests {
     boolean any = false;
     boolean queueMoves = bytes > MANY_BYTES && answeredBurst > 0 && now - answeredAt < RETRY_NANOS;
     for (PendingOperation pending : all()) {
-      long retryAfter =
-          RETRY_NANOS << Math.min(MOST_DOUBLINGS, Math.max(0, pending.unresolved - 1));
+      // each repetition of a large read would bring another copy of its answer
+      int doublings = pending.room == null ? pending.unresolved - 1 : MOST_DOUBLINGS;
+      long retryAfter = RETRY_NANOS << Math.clamp(doublings, 0, MOST_DOUBLINGS);
       boolean queued = queueMoves && pending.burst > answeredBurst; // and so not lost
       if (!pending.waiting && !queued && now - pending.sentAt > retryAfter) {
         pending.waiting = true;
@@ -279,9 +335,16 @@ final class PendingRequests {
     return !oldest.waiting && oldest.sentAt - time <= 0;
   }
 
-  /** Answers the operations whose timeout has passed. */
+  /**
+   * Answers the operations whose timeout has passed. Reads wait on for room, unless the shard has
+   * failed a read that had it.
+   */
   void expire(long now) {
-    for (PendingOperation pending : remove(each -> now - each.deadline >= 0)) {
+    List<PendingOperation> expired = remove(each -> now - each.deadline >= 0 && !each.needsRoom);
+    if (expired.stream().anyMatch(each -> each.room != null)) {
+      expired.addAll(remove(each -> now - each.deadline >= 0));
+    }
+    for (PendingOperation pending : expired) {
       String why =
           "shard %d did not answer within %d ms"
               .formatted(shard, pending.request.timeout().toMillis());

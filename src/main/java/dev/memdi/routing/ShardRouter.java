@@ -185,7 +185,9 @@ public final class ShardRouter implements Router {
   }
 
   private static Consumer<Outcome> answer(Request request, Consumer<Outcome> whenDone) {
-    return request.ack() == Ack.DISK ? outcome -> whenDone.accept(onDisk(outcome)) : whenDone;
+    return request.ack() == Ack.DISK && !DivisibleRead.is(whenDone)
+        ? outcome -> whenDone.accept(onDisk(outcome))
+        : whenDone;
   }
 
   /** Reports {@code ack=disk}, which only keyspaces accept whose commits wait for an fsync. */

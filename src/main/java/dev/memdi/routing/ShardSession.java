@@ -33,6 +33,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -108,6 +109,8 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
 
   private record Due(Runnable task) implements Command {}
 
+  private record Granted(long sequence) implements Command {}
+
   private record Flush() implements Command {}
 
   private record Tick() implements Command {}
@@ -159,13 +162,16 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
     this.refs = new ReplicaRefs(context.getSystem(), shard);
     this.sender = sender;
     this.search = new LeaderSearch(self);
+    ActorRef<Command> session = context.getSelf();
     this.pending =
         new PendingRequests(
             shard,
             self.id().incarnation(),
             settings.limits(),
             settings.raft().batchBytes(),
-            latencies);
+            latencies,
+            ClientMemory.of(context.getSystem(), settings),
+            sequence -> session.tell(new Granted(sequence)));
     this.answersTo = context.messageAdapter(Answers.class, Answered::new);
     this.rejectionsTo = context.messageAdapter(RejectedBurst.class, Rejected::new);
     this.changesTo = context.messageAdapter(Changes.class, KeysChanged::new);
@@ -193,7 +199,15 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
 
   @Override
   public Receive<Command> createReceive() {
-    return newReceiveBuilder().onAnyMessage(this::on).build();
+    return newReceiveBuilder()
+        .onAnyMessage(this::on)
+        .onSignal(
+            PostStop.class,
+            _ -> {
+              pending.releaseRoom();
+              return this;
+            })
+        .build();
   }
 
   private Behavior<Command> on(Command command) {
@@ -215,6 +229,10 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
         sendWaiting();
       }
       case Answered answered -> pending.answered(answered.answers(), clock.nanos());
+      case Granted(long sequence) -> {
+        pending.granted(sequence, clock.nanos());
+        flushSoon();
+      }
       case Rejected rejected -> rejected(rejected.rejected());
       case LeaderChanged changed -> leaderChanged(changed.change());
       case ViewChanged changed -> viewChanged(changed.view());

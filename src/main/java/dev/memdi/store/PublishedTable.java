@@ -6,6 +6,7 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Result;
+import dev.memdi.api.codec.ReadAllowance;
 import dev.memdi.store.eviction.Evictor;
 import dev.memdi.store.eviction.KeyAccesses;
 import dev.memdi.store.transaction.BatchId;
@@ -14,7 +15,6 @@ import dev.memdi.table.MemoryTable;
 import dev.memdi.table.OrderedCells;
 import dev.memdi.table.StoredValue;
 import dev.memdi.table.Table;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  * outdated asks the store itself, and that makes the store publish a new one.
  */
 public final class PublishedTable {
+  /** A larger answer comes from the store, since its reader may have to wait for memory. */
+  public static final int LARGE_ANSWER = 64 << 10;
+
   static final long NO_REPLAY = Long.MAX_VALUE;
 
   /** For how many changes the view stays published after a coordinator has looked. */
@@ -93,7 +96,7 @@ public final class PublishedTable {
       if (result != null && accesses.isOn()) {
         accesses.read(read, result, table.keys(), shardTime);
       }
-      return result == null ? null : bounds.bound(new Outcome.Done(result, assurance));
+      return result == null ? null : TableReader.outcome(result, assurance);
     }
 
     private @Nullable Result read(Operation.Read read, long shardTime, boolean hidesDue) {
@@ -129,16 +132,9 @@ public final class PublishedTable {
       return new Result.Counted(appliedIndex);
     }
 
-    private static <T> @Nullable Result many(List<T> parts, Function<T, @Nullable Result> reader) {
-      List<Result> results = new ArrayList<>(parts.size());
-      for (T part : parts) {
-        Result result = reader.apply(part);
-        if (result == null) {
-          return null;
-        }
-        results.add(result);
-      }
-      return new Result.Many(results);
+    private <T> @Nullable Result many(List<T> parts, Function<T, @Nullable Result> reader) {
+      Result all = ReadAllowance.many(parts, reader, LARGE_ANSWER, bounds.answerBytes());
+      return all instanceof Result.Many ? all : null;
     }
 
     private @Nullable Result look(Key key, boolean withValue, long shardTime, boolean hidesDue) {

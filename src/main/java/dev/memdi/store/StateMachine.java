@@ -265,7 +265,7 @@ public final class StateMachine implements WaitedKeys.Source {
 
   /** The result of a read at a shard time: keys whose deadline has passed are hidden. */
   public Result read(Operation.Read read, long shardTime) {
-    return reader.read(read, shardTime, Long.MAX_VALUE, Long.MAX_VALUE);
+    return reader.read(read, shardTime, Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE);
   }
 
   /**
@@ -273,7 +273,11 @@ public final class StateMachine implements WaitedKeys.Source {
    * at least one entry, and a collection of more than {@code answerBytes} is not read as a whole.
    */
   public Result read(Operation.Read read, long shardTime, long pageBytes, long answerBytes) {
-    Result result = reader.read(read, shardTime, pageBytes, answerBytes);
+    return read(read, shardTime, pageBytes, answerBytes, Long.MAX_VALUE);
+  }
+
+  Result read(Operation.Read read, long shardTime, long pageBytes, long answerBytes, long allowed) {
+    Result result = reader.read(read, shardTime, pageBytes, answerBytes, allowed);
     if (accesses().isOn()) {
       accesses().read(read, result, table.keys(), shardTime);
     }

@@ -1,9 +1,5 @@
 package dev.memdi.store;
 
-import dev.memdi.api.Outcome;
-import dev.memdi.api.Refusal;
-import dev.memdi.api.Result;
-import dev.memdi.api.SizeEstimate;
 import java.time.Duration;
 
 /**
@@ -59,17 +55,6 @@ public record StoreBounds(
   /** Also limits pages, since a page is an answer. */
   public StoreBounds withAnswerBytes(long bytes) {
     return with(historyBytes, chunkBytes, Math.min(DEFAULT.pageBytes, bytes), bytes);
-  }
-
-  /** Refuses a read that has failed, or whose values together exceed the largest answer. */
-  Outcome bound(Outcome.Done done) {
-    if (done.result() instanceof Result.Failed(Refusal refusal)) {
-      return new Outcome.Refused(refusal);
-    }
-    long size = done.result() instanceof Result.Many ? SizeEstimate.of(done.result()) : 0;
-    return size <= answerBytes
-        ? done
-        : new Outcome.Refused(new Refusal.TooLarge("the answer", size, answerBytes));
   }
 
   private StoreBounds with(long history, int chunk, long page, long answer) {

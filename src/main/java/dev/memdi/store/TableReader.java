@@ -1,5 +1,6 @@
 package dev.memdi.store;
 
+import dev.memdi.api.Assurance;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.CommandCall;
 import dev.memdi.api.Context;
@@ -14,6 +15,7 @@ import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
 import dev.memdi.api.SizeEstimate;
 import dev.memdi.api.Step;
+import dev.memdi.api.codec.ReadAllowance;
 import dev.memdi.command.registry.DataCommands;
 import dev.memdi.store.eviction.KeyAccesses;
 import dev.memdi.table.ElementReader;
@@ -26,6 +28,7 @@ import dev.memdi.table.layered.RowPages;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -62,54 +65,53 @@ final class TableReader {
 
   /**
    * A page has at most {@code pageBytes} bytes, or a single larger entry. A collection that is read
-   * as a whole may have {@code answerBytes}.
+   * as a whole may have {@code answerBytes}. The result is a refusal if it has more than {@code
+   * allowed} bytes.
    */
-  Result read(Operation.Read read, long shardTime, long pageBytes, long answerBytes) {
-    return switch (read) {
-      case Operation.Get(Key key) -> get(key, shardTime);
-      case Operation.Contains(Key key) -> look(key, visible(key, shardTime), false, shardTime);
-      case Operation.GetVersions(Key key) ->
-          new Result.Versions(
-              get(key, shardTime) instanceof Result.Found found ? List.of(found) : List.of(),
-              new Context(Bytes.EMPTY));
-      case Operation.GetMany(List<Key> keys) -> {
-        List<Result> results = new ArrayList<>(keys.size());
-        for (Key key : keys) {
-          results.add(get(key, shardTime));
-        }
-        yield new Result.Many(results);
-      }
-      case Operation.ReadEach(List<Operation.Read> reads) -> {
-        List<Result> results = new ArrayList<>(reads.size());
-        for (Operation.Read each : reads) {
-          results.add(read(each, shardTime, pageBytes, answerBytes));
-        }
-        yield new Result.Many(results);
-      }
-      case Operation.Scan scan -> scan(scan, true, shardTime, pageBytes);
-      case Operation.Names(Bytes prefix, Optional<Key> after, int limit) ->
-          scan(new Operation.Scan(prefix, after, limit), false, shardTime, pageBytes);
-      case Operation.Elements elements ->
-          elements(
-              elements,
-              visible(elements.key(), shardTime),
-              table.elements().cells(),
-              fieldTime(shardTime),
-              pageBytes,
-              answerBytes);
-      case Operation.Call(CommandCall call) ->
-          new CommandKeys(
-                  key -> visible(key, shardTime),
+  Result read(Operation.Read read, long shardTime, long pageBytes, long answerBytes, long allowed) {
+    Result result =
+        switch (read) {
+          case Operation.Get(Key key) -> get(key, shardTime);
+          case Operation.Contains(Key key) -> look(key, visible(key, shardTime), false, shardTime);
+          case Operation.GetVersions(Key key) ->
+              new Result.Versions(
+                  get(key, shardTime) instanceof Result.Found found ? List.of(found) : List.of(),
+                  new Context(Bytes.EMPTY));
+          case Operation.GetMany(List<Key> keys) ->
+              Objects.requireNonNull(
+                  ReadAllowance.many(keys, key -> get(key, shardTime), allowed, answerBytes));
+          case Operation.ReadEach(List<Operation.Read> reads) ->
+              Objects.requireNonNull(
+                  ReadAllowance.many(
+                      reads,
+                      each -> read(each, shardTime, pageBytes, answerBytes, Long.MAX_VALUE),
+                      allowed,
+                      answerBytes));
+          case Operation.Scan scan -> scan(scan, true, shardTime, pageBytes);
+          case Operation.Names(Bytes prefix, Optional<Key> after, int limit) ->
+              scan(new Operation.Scan(prefix, after, limit), false, shardTime, pageBytes);
+          case Operation.Elements elements ->
+              elements(
+                  elements,
+                  visible(elements.key(), shardTime),
                   table.elements().cells(),
-                  revision.getAsLong(),
-                  shardTime,
-                  fieldTime(shardTime))
-              .read(call, answerBytes, accesses.get());
-      case Operation.Fetch(Bytes query) ->
-          new Result.Replied(ReplyValue.bulk(RowPages.answer(table, query, pageBytes / 4 + 1)));
-      case Operation.UnchangedSince unchanged -> history.apply(unchanged, shardTime);
-      case Operation.Count(Bytes prefix) -> new Result.Counted(count(prefix, shardTime));
-    };
+                  fieldTime(shardTime),
+                  pageBytes,
+                  answerBytes);
+          case Operation.Call(CommandCall call) ->
+              new CommandKeys(
+                      key -> visible(key, shardTime),
+                      table.elements().cells(),
+                      revision.getAsLong(),
+                      shardTime,
+                      fieldTime(shardTime))
+                  .read(call, answerBytes, accesses.get());
+          case Operation.Fetch(Bytes query) ->
+              new Result.Replied(ReplyValue.bulk(RowPages.answer(table, query, pageBytes / 4 + 1)));
+          case Operation.UnchangedSince unchanged -> history.apply(unchanged, shardTime);
+          case Operation.Count(Bytes prefix) -> new Result.Counted(count(prefix, shardTime));
+        };
+    return result instanceof Result.Many ? result : ReadAllowance.bound(result, allowed);
   }
 
   /** Counts within the database of the prefix. */
@@ -248,6 +250,12 @@ final class TableReader {
               CommandKeys.MOST_BYTES);
       default -> throw new IllegalStateException("a command that only reads has tried to write");
     };
+  }
+
+  static Outcome outcome(Result result, Assurance assurance) {
+    return result instanceof Result.Failed(Refusal refusal)
+        ? new Outcome.Refused(refusal)
+        : new Outcome.Done(result, assurance);
   }
 
   /** The outcome of a step or a read that may have failed. */

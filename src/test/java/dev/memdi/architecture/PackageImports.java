@@ -33,6 +33,7 @@ record PackageImports(String name, List<String> mayImport) {
           row("link", "api", "config", "cluster", "tls"),
           row(
               "edge.http",
+              "edge.output",
               "api",
               "statistics",
               "json",
@@ -45,6 +46,7 @@ record PackageImports(String name, List<String> mayImport) {
               "tls"),
           row(
               "edge.resp",
+              "edge.output",
               "api",
               "statistics",
               "access",
@@ -56,8 +58,18 @@ record PackageImports(String name, List<String> mayImport) {
               "cluster",
               "routing",
               "tls"),
+          row("edge.output", "routing"),
           row("grpc.v1"), // generated from src/main/proto
-          row("edge.grpc", "api", "access", "admin", "config", "grpc.v1", "routing", "tls"),
+          row(
+              "edge.grpc",
+              "edge.output",
+              "api",
+              "access",
+              "admin",
+              "config",
+              "grpc.v1",
+              "routing",
+              "tls"),
           row(
               "routing",
               "api",

@@ -71,8 +71,11 @@ class SettingsTest {
                         10_000,
                         1 << 20,
                         Duration.ofMinutes(1),
+                        Duration.ZERO,
+                        Duration.ofSeconds(300),
                         ""),
                     new NodeSettings.Grpc(false, "127.0.0.1", 50051, 10_000, 1024),
+                    (long) (Runtime.getRuntime().maxMemory() * 0.1),
                     Duration.ZERO),
                 settings.node()),
         () ->

@@ -19,6 +19,7 @@ import dev.memdi.api.Step;
 import dev.memdi.api.WriteNumber;
 import dev.memdi.api.codec.BurstDecoder;
 import dev.memdi.api.codec.LoggedCommand;
+import dev.memdi.api.codec.ReadAllowance;
 import dev.memdi.command.RandomCalls;
 import dev.memdi.config.Settings;
 import java.time.Duration;
@@ -36,9 +37,51 @@ import org.junit.jupiter.params.provider.CsvSource;
 class PendingRequestsTest {
   private static final long MILLI = 1_000_000;
 
+  private final ClientMemory memory = new ClientMemory(1 << 20);
+  private final List<Long> granted = new ArrayList<>();
   private final PendingRequests pending =
       new PendingRequests(
-          0, 1, Settings.from(ConfigFactory.empty()).limits(), 1 << 20, new Latencies());
+          0,
+          1,
+          Settings.from(ConfigFactory.empty()).limits(),
+          1 << 20,
+          new Latencies(),
+          memory,
+          granted::add);
+
+  @Test
+  void largeReadWaitsForRoomBeyondItsTimeoutAndIsNotRepeatedEarly() {
+    ClientMemory.Account other = memory.open(_ -> {});
+    other.hold(memory.limit());
+    List<Outcome> outcomes = new ArrayList<>();
+    Request get =
+        new Request(
+            new Operation.Get(Key.utf8("k")),
+            Ack.QUORUM,
+            Consistency.LINEARIZABLE,
+            Duration.ofSeconds(5));
+    assertThat(pending.add(get, 0, outcomes::add)).isEmpty();
+    long first = pending.reads(0).orElseThrow().reads().getFirst().sequence();
+    Outcome large = new Outcome.Refused(ReadAllowance.refusal(3_000_000, ReadAllowance.of(first)));
+    Answers refusal = new Answers(0, List.of(new Answers.Answer(first, large)));
+    pending.answered(refusal, 0);
+    pending.expire(9000 * MILLI);
+    assertThat(pending.reads(9000 * MILLI)).isEmpty();
+
+    other.close();
+    pending.granted(granted.getFirst(), 9000 * MILLI);
+    long second = pending.reads(9000 * MILLI).orElseThrow().reads().getFirst().sequence();
+    assertThat(ReadAllowance.of(second)).isEqualTo(4 << 20);
+    pending.answered(refusal, 9000 * MILLI); // of a repetition
+    assertThat(granted).hasSize(1);
+    assertThat(pending.sendOverdueAgain(11_000 * MILLI)).isFalse();
+    assertThat(memory.used()).isEqualTo(3_000_000);
+    assertThat(outcomes).isEmpty();
+
+    pending.expire(14_000 * MILLI);
+    assertThat(outcomes).hasSize(1);
+    assertThat(memory.used()).isZero();
+  }
 
   private void write() {
     Request request =

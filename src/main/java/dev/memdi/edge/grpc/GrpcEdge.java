@@ -11,6 +11,7 @@ import dev.memdi.edge.grpc.data.StorageService;
 import dev.memdi.edge.grpc.server.GrpcBackend;
 import dev.memdi.edge.grpc.server.GrpcServer;
 import dev.memdi.routing.Administration;
+import dev.memdi.routing.ClientMemory;
 import dev.memdi.routing.Routers;
 import dev.memdi.tls.Tls;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -62,7 +63,13 @@ public final class GrpcEdge {
       MeterRegistry meters) {
     GrpcBackend backend =
         new GrpcBackend(
-            settings, routers, administration, access, meters, system.executionContext());
+            settings,
+            routers,
+            administration,
+            access,
+            meters,
+            ClientMemory.of(system, settings.get()),
+            system.executionContext());
     GrpcServer server = GrpcServer.start(backend, calls(), threads, Tls.of(system).clients());
     EdgeFindings.of(system)
         .watchClients(

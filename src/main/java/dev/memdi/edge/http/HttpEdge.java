@@ -46,6 +46,7 @@ import dev.memdi.edge.http.server.Sockets;
 import dev.memdi.edge.http.server.UnguardedServices;
 import dev.memdi.edge.http.watch.WatchRoute;
 import dev.memdi.routing.Administration;
+import dev.memdi.routing.ClientMemory;
 import dev.memdi.routing.Routers;
 import dev.memdi.routing.watch.WatchPositions;
 import dev.memdi.tls.ClientTls;
@@ -193,7 +194,8 @@ public final class HttpEdge {
                           node, originOf(channel), ClientTls.userOf(channel), backend.executor());
                   return drain.around(request -> dispatch.answer(request, callers));
                 },
-                drain::isAnnounced)
+                drain::isAnnounced,
+                ClientMemory.of(system, settings))
             ::serve,
         ending);
   }

@@ -1,8 +1,8 @@
 package dev.memdi.edge.resp;
 
 /**
- * Adapts the number of commands in a batch to the size of their replies. The replies of a batch are
- * all in memory at the same time, and their size is not known in advance.
+ * Adapts the number of commands in a batch to the size of their replies. A batch with large replies
+ * needs several rounds, and their size is not known in advance.
  */
 final class BatchSize {
   private static final int MIN = 16;
@@ -17,7 +17,7 @@ final class BatchSize {
   }
 
   /** Adjusts the limit after a batch whose replies took {@code bytes}. */
-  void adapt(int bytes) {
+  void adapt(long bytes) {
     if (bytes > LARGE) {
       limit = Math.max(MIN, limit / 2);
     } else if (bytes < SMALL) {

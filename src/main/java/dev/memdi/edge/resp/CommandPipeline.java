@@ -50,7 +50,7 @@ final class CommandPipeline {
   private static final Logger LOG = LoggerFactory.getLogger(CommandPipeline.class);
 
   /** A batch takes no more requests when its immediate replies have this many bytes. */
-  private static final int LARGE = 1 << 20;
+  private static final int LARGE = 256 << 10;
 
   private final RespBackend backend;
   private final Client client;
@@ -68,6 +68,8 @@ final class CommandPipeline {
   private int usualBytes; // size of the last replies
   private int usualCommands; // in the last batch
   private BatchRecord record; // of the latest batch
+  private @Nullable Runnable paused; // continues the batch when the client has read its replies
+  private long earlyBytes; // of the replies that the batch has sent at its pauses
 
   /** {@code whenDone} runs after each batch, unless the connection has closed. */
   CommandPipeline(
@@ -104,7 +106,7 @@ final class CommandPipeline {
     for (int i = 0; i < unanswered; i++) {
       writeReply(CommandPipeline::unknown, out);
     }
-    var _ = context.write(out.toBuffer(context.alloc()), context.voidPromise());
+    out.moveTo(context);
   }
 
   private static Reply unknown() {
@@ -213,12 +215,50 @@ final class CommandPipeline {
       return;
     }
     if (out.length() > 0) { // before any message that is pushed to the client in the meantime
-      var _ = context.write(out.toBuffer(context.alloc()), context.voidPromise());
-      out.clear();
+      out.moveTo(context);
       flushSoon();
     }
     unanswered = waiting.size();
-    batch.submit(() -> onThread(context, () -> finishBatch(out, waiting, count)));
+    batch.submitInParts(() -> onThread(context, () -> answer(batch, out, waiting, count)));
+  }
+
+  /** The reply to the command with that number in a batch. */
+  private record BatchReply(BatchRecord record, Plan.Keyed keyed, CommandBatch batch, int number)
+      implements Supplier<Reply> {
+    @Override
+    public Reply get() {
+      return record.replyTo(keyed, batch.answers(number));
+    }
+  }
+
+  /** Ends a batch, or sends the replies that it has at a pause. */
+  private void answer(
+      CommandBatch batch, ReplyWriter out, List<Supplier<Reply>> waiting, int count) {
+    if (!batch.isPaused() || !busy || !context.channel().isActive()) {
+      finishBatch(out, waiting, count);
+      return;
+    }
+    int sent = 0;
+    while (!(waiting.get(sent) instanceof BatchReply next) || batch.isAnswered(next.number)) {
+      writeReply(waiting.get(sent++), out);
+    }
+    waiting.subList(0, sent).clear();
+    unanswered = waiting.size();
+    batch.forgetAnswered();
+    earlyBytes += out.length();
+    out.moveTo(context);
+    context.flush();
+    paused = batch::resume;
+    resumeBatch();
+  }
+
+  /** Continues a paused batch, unless the client has yet to read earlier replies. */
+  void resumeBatch() {
+    Runnable rest = paused;
+    if (rest != null && (context.channel().isWritable() || !context.channel().isActive())) {
+      paused = null;
+      rest.run();
+    }
   }
 
   private static boolean mayBlock(Command command, WireRequest request) {
@@ -283,7 +323,7 @@ final class CommandPipeline {
       waiting.add(() -> Reply.error(CommandException.line(refusal.get())));
     } else {
       int number = coordinated ? batch.addForCoordinator(keyed.steps()) : batch.add(keyed.steps());
-      waiting.add(() -> record.replyTo(keyed, batch.answers(number)));
+      waiting.add(new BatchReply(record, keyed, batch, number));
     }
   }
 
@@ -336,7 +376,7 @@ final class CommandPipeline {
     }
     int shard = client.router().shardOf(CommandBatch.firstKey(steps.getFirst()));
     Router.Glance glance = glances[shard];
-    if (glance == null) {
+    if (glance == null && !backend.memory().isTight()) {
       glance = client.router().glance(shard, options.consistencyOf(shard));
       glances[shard] = glance;
     }
@@ -373,9 +413,10 @@ final class CommandPipeline {
     if (!open) {
       return;
     }
-    batchSize.adapt(out.length());
+    batchSize.adapt(earlyBytes + out.length());
+    earlyBytes = 0;
     usualBytes = Math.min(out.length(), LARGE);
-    var _ = context.write(out.toBuffer(context.alloc()), context.voidPromise());
+    out.moveTo(context);
     flushSoon();
     whenDone.run();
   }

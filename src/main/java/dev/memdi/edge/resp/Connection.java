@@ -4,11 +4,13 @@ import static dev.memdi.edge.resp.CommandPipeline.onThread;
 
 import dev.memdi.access.Need;
 import dev.memdi.access.Origin;
+import dev.memdi.edge.output.PacedOutput;
 import dev.memdi.edge.resp.client.Client;
 import dev.memdi.edge.resp.client.ClientStats;
 import dev.memdi.edge.resp.client.GuardedNode;
 import dev.memdi.edge.resp.client.PushedAnswers;
 import dev.memdi.edge.resp.client.Tracker;
+import dev.memdi.edge.resp.client.Transaction;
 import dev.memdi.edge.resp.client.UnguardedNode;
 import dev.memdi.edge.resp.dispatch.RespBackend;
 import dev.memdi.edge.resp.protocol.ConnectionActivity;
@@ -48,7 +50,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
   private final Function<Channel, GuardedNode> node;
   private final String keyspace;
   private final RequestQueue inbox;
-  private long stalls; // how often the output buffer was full
+  private @Nullable Future<?> stall; // ends the connection while its output stays full
+  private long idleSeconds;
   private @Nullable Client client;
   private @Nullable CommandPipeline pipeline;
   private @Nullable GracefulClose gracefulClose;
@@ -77,6 +80,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
   @Override
   public void channelActive(ChannelHandlerContext context) {
     GuardedNode access = node.apply(context.channel());
+    PacedOutput output = PacedOutput.of(context.channel(), "Redis", backend.memory());
+    context.pipeline().addBefore(context.name(), null, output);
     Client opened =
         new Client(
             backend.clients().nextId(),
@@ -85,7 +90,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
                 : access.caller().origin().address() + ":0", // of an HTTP request
             text(context.channel().localAddress()),
             new ClientStats(
-                new ConnectionActivity(context.channel(), inbox), backend.clock().epochMillis()),
+                new ConnectionActivity(context.channel(), inbox, output),
+                backend.clock().epochMillis()),
             access,
             keyspace,
             backend.live(),
@@ -111,6 +117,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
       return;
     }
     client().cancelBlocking();
+    endStall();
+    pipeline().resumeBatch();
     client().channels().close();
     backend.subscriptions().unsubscribeAll(client());
     backend.tracking().close(client());
@@ -180,6 +188,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
   @Override
   public void channelRead(ChannelHandlerContext context, Object message) {
+    idleSeconds = 0;
     ByteBuf more = (ByteBuf) message;
     try {
       inbox.append(more);
@@ -228,19 +237,53 @@ final class Connection extends ChannelInboundHandlerAdapter {
     boolean writable = context.channel().isWritable();
     context.channel().config().setAutoRead(inbox.isClosed() || shouldRead(context));
     if (writable) {
-      pushAnswers(context);
-      advance(context);
-    } else {
-      long stall = ++stalls;
-      var _ =
+      endStall();
+      // in a task, since this event may come between two pieces of a reply
+      onThread(
+          context,
+          () -> {
+            pipeline().resumeBatch();
+            pushAnswers(context);
+            advance(context);
+          });
+    } else if (stall == null) {
+      stall =
           context
               .executor()
               .schedule(
-                  () -> disconnectIfStalled(context, stall),
-                  slowReaderMillis(),
-                  TimeUnit.MILLISECONDS);
+                  () -> disconnectIfStalled(context), slowReaderMillis(), TimeUnit.MILLISECONDS);
     }
     super.channelWritabilityChanged(context);
+  }
+
+  private void endStall() {
+    if (stall != null) {
+      stall.cancel(false);
+      stall = null;
+    }
+  }
+
+  /** Closes a client that has been idle for too long. Called each second while there is a limit. */
+  void checkIdle(long limitSeconds) {
+    boolean waits =
+        pipeline().isBusy()
+            || client().isSubscribed()
+            || client().stats().is(ClientStats.ClientFlag.MONITOR)
+            || client().answers().areOwed()
+            || output().unsent() > 0;
+    idleSeconds = waits ? 0 : idleSeconds + 1;
+    if (idleSeconds > limitSeconds) {
+      gracefulClose().closeOutput();
+    }
+  }
+
+  private PacedOutput output() {
+    return client().stats().connection().output();
+  }
+
+  private void countMemory() {
+    Transaction open = client().transaction().orElse(null);
+    output().holdElsewhere(client().answers().unsent() + (open == null ? 0 : open.weight()));
   }
 
   private long slowReaderMillis() {
@@ -258,8 +301,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
     var _ = context.close();
   }
 
-  private void disconnectIfStalled(ChannelHandlerContext context, long stall) {
-    if (stall == stalls && context.channel().isActive() && !context.channel().isWritable()) {
+  private void disconnectIfStalled(ChannelHandlerContext context) {
+    if (context.channel().isActive() && !context.channel().isWritable()) {
       disconnect(
           context,
           "has not read its replies for %d ms, and %d bytes of its requests are waiting"
@@ -307,11 +350,12 @@ final class Connection extends ChannelInboundHandlerAdapter {
           line);
     }
     write(context, Reply.error(line));
-    end(context);
+    gracefulClose().closeOutput();
   }
 
   /** Called after each batch. */
   private void afterBatch(ChannelHandlerContext context) {
+    countMemory();
     Tracker tracker = client().tracker();
     Reply invalidations = tracker == null ? null : tracker.afterBatch();
     if (invalidations != null) {
@@ -349,7 +393,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
       return;
     }
     long limit = backend.settings().limits().sessionPendingBytes();
-    if (context.channel().bytesBeforeWritable() > limit) {
+    if (output().unsent() > limit) {
       disconnect(context, "reads messages too slowly: more than " + limit + " bytes are waiting");
       return;
     }
@@ -366,6 +410,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
       }
       write(context, answers);
     }
+    countMemory();
     if (context.channel().isActive()) {
       client().answers().requests().resume();
       gracefulClose().closeIfDone();
@@ -373,8 +418,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   }
 
   private void write(ChannelHandlerContext context, Reply reply) {
-    var _ =
-        context.writeAndFlush(
-            ReplyWriter.buffer(reply, client().version(), context.alloc()), context.voidPromise());
+    ReplyWriter.write(reply, client().version(), context);
+    context.flush();
   }
 }

@@ -123,7 +123,7 @@ final class GracefulClose {
     channel.config().setAutoRead(true);
     Reply finalPush = answers.finalPush();
     if (finalPush != null) {
-      var _ = context.write(ReplyWriter.buffer(finalPush, 3, context.alloc()));
+      ReplyWriter.write(finalPush, 3, context);
     }
     var _ =
         context

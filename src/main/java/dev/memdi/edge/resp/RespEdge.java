@@ -25,21 +25,25 @@ import dev.memdi.edge.resp.dispatch.Monitors;
 import dev.memdi.edge.resp.dispatch.RespBackend;
 import dev.memdi.edge.resp.dispatch.SlowCommands;
 import dev.memdi.edge.resp.dispatch.TuningParameters;
+import dev.memdi.edge.resp.protocol.InputBudget;
 import dev.memdi.edge.resp.protocol.ReplyWriter;
 import dev.memdi.edge.resp.pubsub.EventClasses;
 import dev.memdi.edge.resp.pubsub.KeyspaceEvents;
 import dev.memdi.edge.resp.pubsub.Subscriptions;
 import dev.memdi.pubsub.Channels;
 import dev.memdi.routing.Administration;
+import dev.memdi.routing.ClientMemory;
 import dev.memdi.routing.LeaderDirectory;
 import dev.memdi.routing.Routers;
 import dev.memdi.statistics.NodeStatistics;
 import dev.memdi.tls.ClientTls;
 import dev.memdi.tls.Tls;
 import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelConfig;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
@@ -47,8 +51,10 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollServerSocketChannel;
+import io.netty.channel.epoll.EpollSocketChannelConfig;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
+import io.netty.channel.socket.nio.NioChannelOption;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import java.net.InetSocketAddress;
@@ -59,6 +65,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import jdk.net.ExtendedSocketOptions;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -89,7 +96,12 @@ public final class RespEdge {
 
   /** Limits for unsent replies, in bytes. Above the high mark, a connection starts no commands. */
   private static final WriteBufferWaterMark UNSENT =
-      new WriteBufferWaterMark(256 * 1024, 1024 * 1024);
+      new WriteBufferWaterMark(64 * 1024, 128 * 1024);
+
+  /** The most seconds that Linux accepts before the first keepalive probe. */
+  private static final int LONGEST_KEEPALIVE = 32_767;
+
+  private static final int KEEPALIVE_PROBES = 3;
 
   private final RespBackend backend;
   private final UnguardedNode node;
@@ -147,6 +159,7 @@ public final class RespEdge {
             clock,
             StandardCommands.table(),
             clients,
+            ClientMemory.of(system, settings),
             new CommandStatistics(NodeStatistics.of(system), clients.errors()),
             new SlowCommands(),
             new Monitors(),
@@ -157,11 +170,11 @@ public final class RespEdge {
             new Cursors(CURSOR_BYTES, self.incarnation()),
             new SessionNumbers(new SecureRandom(), clock.nanos()),
             new ConcurrentHashMap<>());
-    connect(backend, system, channels, meters);
     UnguardedNode node =
         new UnguardedNode(
             routers, administration, channels, access, () -> backend.settings().limits());
     RespEdge edge = new RespEdge(backend, node, threads, Tls.of(system).clients());
+    edge.connect(system, channels, meters);
     EdgeFindings.of(system)
         .watchClients(
             () -> edge.rejecting && edge.isFull(),
@@ -178,10 +191,15 @@ public final class RespEdge {
         });
   }
 
-  private static void connect(
-      RespBackend backend, ActorSystem<?> system, Channels channels, MeterRegistry meters) {
+  private void connect(ActorSystem<?> system, Channels channels, MeterRegistry meters) {
     FunctionCounter.builder("memdi.resp.requests", backend.clients(), Clients::requests)
         .description("Requests of clients of the Redis protocol, and of Java clients")
+        .register(meters);
+    Gauge.builder("memdi.resp.connections", connections, ChannelGroup::size)
+        .description("Open connections of Redis and Java clients")
+        .register(meters);
+    Gauge.builder("memdi.resp.input.bytes", backend.clients().input(), InputBudget::held)
+        .description("Memory of the queued requests of Redis and Java clients")
         .register(meters);
     backend.statistics().node().countScriptsIn(backend.statistics());
     channels.listen(backend.subscriptions());
@@ -191,8 +209,30 @@ public final class RespEdge {
     var _ =
         system
             .scheduler()
-            .scheduleWithFixedDelay(
-                second, second, backend.minReplicas()::refresh, system.executionContext());
+            .scheduleWithFixedDelay(second, second, this::eachSecond, system.executionContext());
+  }
+
+  private void eachSecond() {
+    var _ = backend.minReplicas().refresh();
+    long limit = backend.settings().node().resp().idleTimeout().toSeconds();
+    if (limit > 0) {
+      connections.forEach(channel -> onHandler(channel, connection -> connection.checkIdle(limit)));
+    }
+  }
+
+  /** As in Redis, the probes together take as long as the silence before them. */
+  private void keepAlive(ChannelConfig socket) {
+    long seconds = backend.settings().node().resp().tcpKeepalive().toSeconds();
+    int idle = Math.clamp(seconds, 1, LONGEST_KEEPALIVE);
+    int interval = Math.max(1, idle / KEEPALIVE_PROBES);
+    if (socket instanceof EpollSocketChannelConfig epoll) {
+      epoll.setTcpKeepIdle(idle).setTcpKeepIntvl(interval).setTcpKeepCnt(KEEPALIVE_PROBES);
+    } else if (ModuleLayer.boot().findModule("jdk.net").isPresent()) {
+      socket.setOption(NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPIDLE), idle);
+      socket.setOption(NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPINTERVAL), interval);
+      socket.setOption(NioChannelOption.of(ExtendedSocketOptions.TCP_KEEPCOUNT), KEEPALIVE_PROBES);
+    }
+    socket.setOption(ChannelOption.SO_KEEPALIVE, seconds > 0);
   }
 
   private CompletionStage<Channel> bind() {
@@ -205,13 +245,13 @@ public final class RespEdge {
             .option(ChannelOption.SO_BACKLOG, 1024)
             .option(ChannelOption.SO_REUSEADDR, true)
             .childOption(ChannelOption.TCP_NODELAY, true)
-            .childOption(ChannelOption.SO_KEEPALIVE, true)
             .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
             .childOption(ChannelOption.WRITE_BUFFER_WATER_MARK, UNSENT)
             .childHandler(
                 new ChannelInitializer<Channel>() {
                   @Override
                   protected void initChannel(Channel channel) {
+                    keepAlive(channel.config());
                     tls.begin(channel, NEEDS_TLS, RespEdge.this::accept);
                   }
                 });
@@ -311,16 +351,20 @@ public final class RespEdge {
     return closed.completeOnTimeout(Done.getInstance(), within.toMillis(), TimeUnit.MILLISECONDS);
   }
 
+  private static void onConnection(Channel channel, Consumer<GracefulClose> what) {
+    onHandler(channel, connection -> what.accept(connection.gracefulClose()));
+  }
+
   /**
    * Runs on the channel's event loop, since the handler is ready only when the channel is active.
    */
-  private static void onConnection(Channel channel, Consumer<GracefulClose> what) {
+  private static void onHandler(Channel channel, Consumer<Connection> what) {
     channel
         .eventLoop()
         .execute(() -> {
           Connection connection = channel.pipeline().get(Connection.class);
           if (connection != null) {
-            what.accept(connection.gracefulClose());
+            what.accept(connection);
           }
         });
   }

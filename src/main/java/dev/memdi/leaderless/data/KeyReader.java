@@ -11,6 +11,7 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
 import dev.memdi.api.SizeEstimate;
+import dev.memdi.api.codec.ReadAllowance;
 import dev.memdi.leaderless.core.version.KeyTable;
 import dev.memdi.leaderless.core.version.TableKeys;
 import dev.memdi.leaderless.core.version.Version;
@@ -20,8 +21,10 @@ import dev.memdi.table.ElementReader;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads one replica. Of concurrent versions, it returns the one with the greatest stamp, or all if
@@ -68,8 +71,7 @@ public final class KeyReader {
                   version -> new Result.Found(type(version), revision(key, version), ttl(version)))
               .orElseGet(Result.Missing::new);
       case Operation.GetMany many -> getMany(many.keys());
-      case Operation.ReadEach(List<Operation.Read> reads) ->
-          new Result.Many(reads.stream().map(this::read).toList());
+      case Operation.ReadEach(List<Operation.Read> reads) -> many(reads, this::read);
       case Operation.Scan scan -> scan(scan, true);
       case Operation.Names(Bytes prefix, Optional<Key> after, int limit) ->
           scan(new Operation.Scan(prefix, after, limit), false);
@@ -136,11 +138,16 @@ public final class KeyReader {
 
   /** A key with siblings fails the read of all keys; one that holds a collection does not. */
   private Result getMany(List<Key> keys) {
-    List<Result> found = keys.stream().map(this::get).toList();
+    Result all = many(keys, this::get);
+    List<Result> found = all instanceof Result.Many(var parts) ? parts : List.of();
     return found.stream()
         .filter(each -> each instanceof Result.Failed(Refusal.Invalid why) && why.isAboutSiblings())
         .findFirst()
-        .orElseGet(() -> new Result.Many(found));
+        .orElse(all);
+  }
+
+  private <T> Result many(List<T> parts, Function<T, @Nullable Result> reader) {
+    return Objects.requireNonNull(ReadAllowance.many(parts, reader, Long.MAX_VALUE, answerBytes));
   }
 
   /** The versions that a read returns, the latest first. */

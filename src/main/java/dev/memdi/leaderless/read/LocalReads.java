@@ -9,6 +9,7 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
+import dev.memdi.api.SizeEstimate;
 import dev.memdi.leaderless.core.StateHash;
 import dev.memdi.leaderless.core.replication.ReadQuorum;
 import dev.memdi.leaderless.core.version.KeyTable;
@@ -28,6 +29,9 @@ import org.jspecify.annotations.Nullable;
  * @param showsSiblings whether reads return all concurrent values
  */
 public record LocalReads(PublishedKeys keys, Clock clock, boolean showsSiblings) {
+  /** The partition reads more than this, and stops at the limit for answers. */
+  private static final int LARGEST_DRAFT = 4 << 20;
+
   /**
    * The result of a quorum read, if enough other replicas have the same digest.
    *
@@ -98,12 +102,14 @@ public record LocalReads(PublishedKeys keys, Clock clock, boolean showsSiblings)
       Function<List<Result>, Result> join) {
     List<Result> results = new ArrayList<>(of.size());
     long digest = 0;
+    long bytes = 0;
     for (Key key : of) {
       List<Version> versions = versions(replica.table(), key);
       Result result = read(replica.table(), key, versions, withValues);
-      if (result == null) {
+      if (result == null || bytes > LARGEST_DRAFT) {
         return null;
       }
+      bytes += SizeEstimate.of(result);
       results.add(result);
       digest = StateHash.join(digest, StateHash.of(key, versions));
     }

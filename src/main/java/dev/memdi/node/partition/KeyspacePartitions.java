@@ -36,15 +36,18 @@ import dev.memdi.leaderless.read.DigestReads;
 import dev.memdi.leaderless.read.LocalReads;
 import dev.memdi.node.parts.NodeParts;
 import dev.memdi.raft.DirectReads;
+import dev.memdi.routing.ClientMemory;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.ShardRouter;
 import dev.memdi.routing.ShardSession;
 import dev.memdi.routing.partition.LeaderlessRouter;
+import dev.memdi.routing.partition.PacedReads;
 import dev.memdi.routing.partition.PartitionSession;
 import dev.memdi.table.layered.ReplicaStores;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.DispatcherSelector;
@@ -61,6 +64,8 @@ public final class KeyspacePartitions {
   private final PartitionsReport report;
   private volatile Keyspace shown; // it may get another name
   private final NodeParts parts;
+  private final ClientMemory memory;
+  private final Executor dataPath;
   private final PartitionBudget.Share share;
   private final ActorRef<DigestReads.Command> digestReads;
   private volatile Optional<ActorRef<AssignmentAgreement.Command>> agreement = Optional.empty();
@@ -81,6 +86,8 @@ public final class KeyspacePartitions {
     this.share = share;
     ActorLocator locator = new ActorLocator(context.getSystem());
     this.parts = parts;
+    this.memory = ClientMemory.of(context.getSystem(), parts.settings());
+    this.dataPath = context.getExecutionContext();
     this.shown = keyspace.view();
     this.report =
         new PartitionsReport(
@@ -190,8 +197,10 @@ public final class KeyspacePartitions {
    */
   public Router router(LeaderlessKeyspace now) {
     shown = now.view();
-    return new LeaderlessRouter(
-        now, router(now.view(), sessions, parts), report.sizes::sum, reads, digestReads);
+    Router router =
+        new LeaderlessRouter(
+            now, router(now.view(), sessions, parts), report.sizes::sum, reads, digestReads);
+    return new PacedReads(router, memory, dataPath);
   }
 
   private void move(int partition, PartitionAssignment now, PartitionAssignment next) {

@@ -15,6 +15,7 @@ import dev.memdi.edge.http.DataPath;
 import dev.memdi.edge.http.FakeAdministration;
 import dev.memdi.edge.http.InMemoryRouter;
 import dev.memdi.routing.Administration;
+import dev.memdi.routing.ClientMemory;
 import dev.memdi.routing.Routers;
 import dev.memdi.tls.Tls;
 import io.grpc.Channel;
@@ -88,7 +89,13 @@ public abstract class GrpcEdgeFixture {
 
   GrpcBackend backend(LiveSettings settings) {
     return new GrpcBackend(
-        settings, routers(), administration(), access(), meters, system.executionContext());
+        settings,
+        routers(),
+        administration(),
+        access(),
+        meters,
+        ClientMemory.of(system, settings.get()),
+        system.executionContext());
   }
 
   /** Starts a further server, which the caller ends. */

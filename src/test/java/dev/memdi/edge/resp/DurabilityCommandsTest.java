@@ -29,6 +29,17 @@ class DurabilityCommandsTest {
     }
   }
 
+  @Test
+  void appendfsyncShowsThatWritesDoNotWaitForTheDisk(@TempDir Path data) {
+    String settings = "memdi.node.data = \"%s\", memdi.cluster.durability = async".formatted(data);
+    try (RespNode node = RespNode.start(1, settings);
+        RawRespClient client = node.raw(0)) {
+      assertThat(client.call("CONFIG", "GET", "appendfsync")).isEqualTo("[appendfsync, everysec]");
+      assertThat(client.call("CONFIG", "SET", "appendfsync", "always")).startsWith("-ERR");
+      assertThat(client.call("CONFIG", "SET", "appendfsync", "everysec")).isEqualTo("+OK");
+    }
+  }
+
   private static List<Status.Replica> replicas(RespNode node) {
     return node.cluster().node(0).administration().node().toCompletableFuture().join().replicas();
   }

@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
+import dev.memdi.command.WireReply;
 import dev.memdi.testing.SharesClusters;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.api.StatefulRedisConnection;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
@@ -222,9 +224,49 @@ class RespEdgeTest {
       assertThat(client.call("SETRANGE", "k", "1048576", "x"))
           .startsWith("-ERR string exceeds maximum allowed size")
           .endsWith("1048577 bytes are over the limit of 1048576");
-      client.write("*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$1048577\r\n");
-      assertThat(client.read()).isEqualTo("-ERR Protocol error: invalid bulk length");
-      assertThat(client.read()).isEqualTo("closed");
+      assertThat(client.call("MULTI")).isEqualTo("+OK");
+      assertThat(client.call("SET", "half", "v")).isEqualTo("+QUEUED");
+      assertThat(client.call("SET", "k", "v".repeat(1048577)))
+          .isEqualTo(
+              "-ERR the argument of 1048577 bytes is over the limit of 1048576 (memdi.limits.value)");
+      assertThat(client.call("EXEC")).startsWith("-EXECABORT");
+      assertThat(client.call("EXISTS", "half")).isEqualTo(":0");
+    }
+  }
+
+  @Test
+  void pipelineWithLargeRepliesKeepsItsOrder() {
+    Random random = new Random(1);
+    String[] values = new String[12];
+    List<List<String>> commands = new ArrayList<>();
+    List<List<String>> expected = new ArrayList<>();
+    for (int i = 0; i < 300; i++) {
+      int a = i < values.length ? i : random.nextInt(values.length);
+      int b = random.nextInt(values.length);
+      int kind = i < values.length ? 0 : random.nextInt(12);
+      if (kind == 0) {
+        values[a] = i + "v".repeat(a % 3 * 20_000);
+      }
+      commands.add(
+          switch (kind) {
+            case 0 -> List.of("SET", "large" + a, values[a]);
+            case 1 -> List.of("MGET", "large" + a, "large" + b);
+            case 2 -> List.of("ECHO", "OK");
+            default -> List.of("GET", "large" + a);
+          });
+      expected.add(
+          kind == 1 ? List.of(values[a], values[b]) : List.of(kind > 2 ? values[a] : "OK"));
+    }
+    try (RespNode tight = RespNode.start(1, "memdi.node.client-memory = 1MiB");
+        RawRespClient client = tight.raw(0)) {
+      List<WireReply> replies = client.pipeline(commands);
+      for (int i = 0; i < replies.size(); i++) {
+        WireReply reply = replies.get(i);
+        List<WireReply> items = reply.items().isEmpty() ? List.of(reply) : reply.items();
+        assertThat(items.stream().map(WireReply::text).toList())
+            .as("reply %d", i)
+            .isEqualTo(expected.get(i));
+      }
     }
   }
 

@@ -5,6 +5,7 @@ import dev.memdi.access.Caller;
 import dev.memdi.admin.GuardedAdministration;
 import dev.memdi.config.LiveSettings;
 import dev.memdi.routing.Administration;
+import dev.memdi.routing.ClientMemory;
 import dev.memdi.routing.Routers;
 import dev.memdi.routing.guard.GuardedRouter;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -17,6 +18,7 @@ public record GrpcBackend(
     Administration administration,
     Access access,
     MeterRegistry meters,
+    ClientMemory memory,
     Executor executor) {
   /** Room in a message for the longest key and for small fields. */
   private static final int BESIDE_VALUES = 128 * 1024;

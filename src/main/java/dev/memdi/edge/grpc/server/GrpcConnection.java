@@ -3,6 +3,7 @@ package dev.memdi.edge.grpc.server;
 import dev.memdi.access.HeaderSignIn;
 import dev.memdi.access.Origin;
 import dev.memdi.edge.grpc.call.CallFailure;
+import dev.memdi.edge.output.PacedOutput;
 import dev.memdi.tls.ClientTls;
 import io.grpc.Attributes;
 import io.grpc.Status;
@@ -20,6 +21,7 @@ final class GrpcConnection {
   static final Attributes.Key<GrpcConnection> KEY = Attributes.Key.create("memdi-connection");
 
   private final EventLoop loop;
+  private final PacedOutput output;
   private final HeaderSignIn<GrpcBackend.Guarded> callers;
   private final BooleanSupplier draining;
   private final Set<ServedCall<?, ?>> calls = new HashSet<>();
@@ -30,6 +32,8 @@ final class GrpcConnection {
   GrpcConnection(Channel channel, GrpcBackend backend, BooleanSupplier draining) {
     this.loop = channel.eventLoop();
     this.draining = draining;
+    this.output = PacedOutput.of(channel, "gRPC", backend.memory());
+    channel.pipeline().addLast(output);
     String address =
         channel.remoteAddress() instanceof InetSocketAddress client && !client.isUnresolved()
             ? client.getAddress().getHostAddress()
@@ -77,6 +81,7 @@ final class GrpcConnection {
 
   void addUnsent(long bytes) {
     unsent += bytes;
+    output.holdElsewhere(unsent);
   }
 
   /** The number of calls, with cancelled ones whose handlers still run. */

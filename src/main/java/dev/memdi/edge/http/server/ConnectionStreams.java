@@ -1,6 +1,8 @@
 package dev.memdi.edge.http.server;
 
 import dev.memdi.config.Settings;
+import dev.memdi.edge.output.PacedOutput;
+import dev.memdi.routing.ClientMemory;
 import io.netty.channel.Channel;
 import java.time.Duration;
 import java.util.Optional;
@@ -39,6 +41,7 @@ public final class ConnectionStreams {
   private final BidiFlow<HttpResponse, ByteString, ByteString, HttpRequest, NotUsed> http;
   private final Function<Channel, Function<HttpRequest, CompletionStage<HttpResponse>>> answers;
   private final BooleanSupplier closing;
+  private final ClientMemory memory;
   private final int pipelining;
   private final int longestTarget;
   private final ChannelFlow.Times times;
@@ -48,7 +51,9 @@ public final class ConnectionStreams {
       ActorSystem<?> system,
       ServerSettings server,
       Function<Channel, Function<HttpRequest, CompletionStage<HttpResponse>>> answers,
-      BooleanSupplier closing) {
+      BooleanSupplier closing,
+      ClientMemory memory) {
+    this.memory = memory;
     this.materializer = SystemMaterializer.get(system).materializer();
     this.http = Http.get(system).serverLayer(server).atop(plain());
     this.answers = answers;
@@ -76,6 +81,7 @@ public final class ConnectionStreams {
   }
 
   public RequestPipeline serve(Channel channel) {
+    channel.pipeline().addLast(PacedOutput.of(channel, "HTTP", memory));
     RequestPipeline pipeline = new RequestPipeline(answers.apply(channel), closing, pipelining);
     Flow.fromGraph(new ChannelFlow(channel, times, pipeline::finalBytes))
         .statefulMap(

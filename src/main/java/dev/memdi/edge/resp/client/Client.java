@@ -244,7 +244,7 @@ public final class Client {
   }
 
   public void beginTransaction() {
-    transaction = Optional.of(new Transaction());
+    transaction = Optional.of(new Transaction(stats.connection().output()));
   }
 
   public void endTransaction() {

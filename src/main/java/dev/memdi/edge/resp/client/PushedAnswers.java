@@ -3,6 +3,7 @@ package dev.memdi.edge.resp.client;
 import dev.memdi.api.Bytes;
 import dev.memdi.client.protocol.NodeAnswer;
 import dev.memdi.edge.resp.protocol.Reply;
+import dev.memdi.routing.ClientMemory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe, but only the channel's thread takes messages.
  */
 public final class PushedAnswers {
+  private static final int SMALL = 1024;
   private static final int LARGE = 256 * 1024;
 
   /** The estimated size of the answer to a read, until the first one is known. */
@@ -31,6 +33,7 @@ public final class PushedAnswers {
   private final Queue<Bytes> ready = new ConcurrentLinkedQueue<>();
   private final AtomicInteger owed = new AtomicInteger();
   private final AtomicLong held = new AtomicLong();
+  private final AtomicLong unsent = new AtomicLong();
   private final AtomicBoolean announced = new AtomicBoolean();
   private volatile long expected = FIRST_GUESS;
   private volatile boolean used;
@@ -53,6 +56,17 @@ public final class PushedAnswers {
   /** The bytes of started requests, of their estimated answers, and of unsent answers. */
   public long held() {
     return held.get();
+  }
+
+  /** The bytes of the answers that are ready, without small ones. */
+  public long unsent() {
+    return unsent.get();
+  }
+
+  private void countUnsent(Bytes answer, long sign) {
+    if (answer.length() > SMALL) {
+      unsent.addAndGet(sign * answer.length());
+    }
   }
 
   /** Whether the client waits for an answer. */
@@ -98,8 +112,9 @@ public final class PushedAnswers {
       updateEstimate(encoded.length());
     }
     held.addAndGet(encoded.length() - reserved);
+    countUnsent(encoded, 1);
     ready.add(encoded);
-    if (announced.compareAndSet(false, true)) {
+    if (announced.compareAndSet(false, true) || encoded.length() > ClientMemory.SMALL) {
       whenReady.run();
     }
   }
@@ -120,6 +135,7 @@ public final class PushedAnswers {
       if (answer == null) {
         break;
       }
+      countUnsent(answer, -1);
       answers.add(answer);
       size += answer.length();
     }

@@ -3,8 +3,10 @@ package dev.memdi.edge.resp.client;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Refusal;
 import dev.memdi.command.CommandException;
+import dev.memdi.edge.output.PacedOutput;
 import dev.memdi.edge.resp.plan.Errors;
 import dev.memdi.edge.resp.protocol.WireRequest;
+import dev.memdi.routing.ClientMemory;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -19,22 +21,48 @@ public final class Transaction {
   public record Queued(String name, List<Bytes> words, boolean writes, boolean readsAllKeys) {}
 
   private final List<Queued> commands = new ArrayList<>();
+  private final PacedOutput output;
   private boolean aborted;
+  private boolean dropped;
   private boolean writes;
   private @Nullable Queued readAfterWrites; // of all keys
   private volatile int size;
   private volatile long weight;
 
-  /** Adds a command; throws {@link CommandException} if all would exceed {@code limit} bytes. */
+  Transaction(PacedOutput output) {
+    this.output = output;
+  }
+
+  /**
+   * Adds a command. Throws {@link CommandException} if all would exceed {@code limit} bytes, or if
+   * the node has no memory for them.
+   */
   public void queue(Queued command, long limit) {
-    long heavier = weight + new WireRequest(command.words()).weight();
-    weight = heavier;
-    if (heavier > limit) {
-      throw Errors.of(new Refusal.TooLarge("the transaction", heavier, limit));
+    if (dropped) {
+      return;
     }
+    long more = new WireRequest(command.words()).weight();
+    long heavier = weight + more;
+    if (heavier > limit) {
+      throw drop(new Refusal.TooLarge("the transaction", heavier, limit));
+    }
+    if (heavier > ClientMemory.SMALL && !output.mayGrow(more)) {
+      throw drop(new Refusal.Busy("the memory for all clients (memdi.node.client-memory)"));
+    }
+    weight = heavier;
     keepWritesTogether(command);
     commands.add(command);
     size = commands.size();
+  }
+
+  /** Aborts the transaction, and frees its memory at once. */
+  private CommandException drop(Refusal why) {
+    aborted = true;
+    dropped = true;
+    commands.clear();
+    size = 0;
+    weight = 0;
+    return Errors.of(why);
   }
 
   public List<Queued> commands() {

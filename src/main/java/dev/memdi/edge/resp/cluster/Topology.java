@@ -32,6 +32,11 @@ public final class Topology {
     this.leaders = leaders;
   }
 
+  /** Whether all known nodes have at least this feature level. */
+  public boolean allHave(int level) {
+    return leaders.view().nodes().stream().allMatch(node -> node.level() >= level);
+  }
+
   /** The slots of a keyspace, for a client that has connected to this node at {@code local}. */
   public CompletionStage<SlotMap> slotMap(Keyspace keyspace, String local) {
     return shards(keyspace)

@@ -69,6 +69,9 @@ public final class CommandTable {
    * as Redis does, unless one of them may be a secret: clients log such errors.
    */
   CommandException unknown(WireRequest request, boolean maySecretsBeIn) {
+    if (request.error() != null) {
+      return new CommandException(request.error());
+    }
     List<Bytes> words = request.words();
     if (commands.containsKey(request.name())) {
       return new CommandException(

@@ -16,6 +16,7 @@ import dev.memdi.edge.resp.cluster.Redirection;
 import dev.memdi.edge.resp.cluster.Topology;
 import dev.memdi.edge.resp.pubsub.KeyspaceEvents;
 import dev.memdi.edge.resp.pubsub.Subscriptions;
+import dev.memdi.routing.ClientMemory;
 import dev.memdi.routing.guard.SetRuns;
 import java.util.List;
 import java.util.concurrent.ConcurrentMap;
@@ -38,6 +39,7 @@ public record RespBackend(
     Clock clock,
     CommandTable commands,
     Clients clients,
+    ClientMemory memory,
     CommandStatistics statistics,
     SlowCommands slow,
     Monitors monitors,

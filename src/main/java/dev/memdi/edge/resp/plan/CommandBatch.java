@@ -11,9 +11,13 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
+import dev.memdi.api.SizeEstimate;
 import dev.memdi.api.Step;
+import dev.memdi.api.codec.ReadAllowance;
 import dev.memdi.command.StepAnswers;
 import dev.memdi.command.registry.DataCommands;
+import dev.memdi.routing.ClientMemory;
+import dev.memdi.routing.DivisibleRead;
 import dev.memdi.routing.FeatureCheck;
 import dev.memdi.routing.Router;
 import java.time.Duration;
@@ -25,7 +29,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +41,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An operation that is over a limit has no effect. Its two halves are then sent one after the
  * other, so no command fails because of its neighbours.
+ *
+ * <p>A pipeline's reads with large answers are deferred, and then read in their order, a few at a
+ * time. The batch pauses before each further round, so that the client can take its replies.
  */
 public final class CommandBatch {
   /**
@@ -52,7 +58,7 @@ public final class CommandBatch {
   }
 
   /** The steps that go to one shard or to a coordinator as one operation, by their numbers. */
-  private final class ShardSteps implements Consumer<Outcome> {
+  private final class ShardSteps implements DivisibleRead {
     final int shard;
     final boolean reads;
     int[] numbers = new int[USUAL_STEPS];
@@ -88,6 +94,14 @@ public final class CommandBatch {
     }
 
     @Override
+    public boolean isDivisible() {
+      return pauses
+          && (reads
+              ? window > 1
+              : shard == COORDINATOR && middle(this) > 0 && arePlainReads(steps()));
+    }
+
+    @Override
     public void accept(Outcome outcome) {
       onOutcome(this, outcome);
     }
@@ -97,6 +111,7 @@ public final class CommandBatch {
   private static final int USUAL_STEPS = 6;
   private static final int USUAL_COMMANDS = 16;
   private static final Outcome[] NO_OUTCOMES = {};
+  private static final ShardSteps[] NO_GROUPS = {};
 
   private final Router router;
   private final Options options;
@@ -110,6 +125,13 @@ public final class CommandBatch {
   private int submitted; // steps
   private @Nullable List<ShardSteps> parts; // of refused operations, for the next round
   private Runnable whenDone = () -> {};
+  private @Nullable ShardSteps[] round = NO_GROUPS; // the last ones that went to the shards
+  private boolean pauses;
+  private boolean defers; // some submitted reads have no outcome
+  private boolean overflowed; // a read of this round was deferred
+  private int window; // the commands of a round of deferred reads
+  private int answered; // the first step without an outcome, at a pause
+  private int forgotten; // steps
 
   public CommandBatch(Router router, Options options) {
     this.router = router;
@@ -166,8 +188,7 @@ public final class CommandBatch {
 
   /** The outcomes of a command's steps; valid when the batch is done. */
   public StepAnswers answers(int command) {
-    int end = command + 1 < commands ? begins[command + 1] : steps.size();
-    return new StepAnswers(outcomes, begins[command], end);
+    return new StepAnswers(outcomes, begins[command], endOf(command));
   }
 
   /**
@@ -179,15 +200,85 @@ public final class CommandBatch {
     proceed();
   }
 
+  /** Like {@link #submit(Runnable)}, but {@code whenReady} also runs at each pause. */
+  public void submitInParts(Runnable whenReady) {
+    pauses = true;
+    window = commands;
+    submit(whenReady);
+  }
+
+  /** Whether the batch needs a further round, which {@link #resume} starts. */
+  public boolean isPaused() {
+    return parts != null || defers || submitted < steps.size();
+  }
+
+  /** Whether a command and all before it have their outcomes, at a pause. */
+  public boolean isAnswered(int command) {
+    return endOf(command) <= answered;
+  }
+
+  /** Frees the outcomes of the answered commands. */
+  public void forgetAnswered() {
+    int end = begins[commandOf(answered)];
+    Arrays.fill(outcomes, forgotten, end, null);
+    forgotten = end;
+  }
+
+  public void resume() {
+    proceed();
+  }
+
+  private int endOf(int command) {
+    return command + 1 < commands ? begins[command + 1] : steps.size();
+  }
+
+  /** Ends a round. Returns whether the next one starts at once. */
+  private boolean endRound() {
+    if (pauses && (overflowed || isPaused())) {
+      long bytes = 0;
+      while (answered < submitted && outcomes[answered] != null) {
+        bytes += SizeEstimate.of(outcomes[answered++]);
+      }
+      defers = (defers || overflowed) && answered < submitted;
+      if (overflowed) {
+        dropEarlyReads();
+        window = Math.max(1, window / 8);
+      } else if (bytes < ClientMemory.SMALL) {
+        window = Math.min(2 * window, commands);
+      }
+      overflowed = false;
+    }
+    boolean goesOn = !pauses && isPaused();
+    if (!goesOn) {
+      whenDone.run();
+    }
+    return goesOn;
+  }
+
+  /** Answers behind a deferred read are read again, since no budget counts them while they wait. */
+  private void dropEarlyReads() {
+    int from = begins[commandOf(answered)];
+    for (ShardSteps group : round) {
+      for (int i = 0; group != null && group.reads && i < group.size; i++) {
+        if (group.numbers[i] >= from) {
+          outcomes[group.numbers[i]] = null;
+          answered = Math.min(answered, group.numbers[i]);
+        }
+      }
+    }
+  }
+
   /** Submits the remaining steps until some have to be waited for. */
   private void proceed() {
-    while (parts != null || submitted < steps.size()) {
+    do {
       waiting.set(1);
       int from = submitted;
       if (parts != null) {
         List<ShardSteps> due = parts;
         parts = null;
         due.forEach(this::submit);
+      } else if (defers) { // no write of their round has changed their keys
+        submitToShards(answered, Math.min(submitted, endOf(commandOf(answered) + window - 1)));
       } else if (coordinated != null && coordinated.get(from)) {
         submitted = coordinated.nextClearBit(from);
         ShardSteps group = new ShardSteps(COORDINATOR, false);
@@ -200,11 +291,7 @@ public final class CommandBatch {
         submitted = next < 0 ? steps.size() : next;
         submitToShards(from, submitted);
       }
-      if (waiting.decrementAndGet() > 0) {
-        return;
-      }
-    }
-    whenDone.run();
+    } while (waiting.decrementAndGet() == 0 && endRound());
   }
 
   private void submitToShards(int from, int to) {
@@ -212,7 +299,11 @@ public final class CommandBatch {
         readSteps == 0 || readSteps == steps.size() ? Set.of() : changedKeys(from, to);
     int shards = router.shards();
     @Nullable ShardSteps[] groups = new ShardSteps[2 * shards]; // the writes, then the reads
+    round = groups;
     for (int i = from; i < to; i++) {
+      if (outcomes[i] != null) {
+        continue;
+      }
       Step step = steps.get(i);
       Key key = firstKey(step);
       boolean read =
@@ -329,7 +420,10 @@ public final class CommandBatch {
                 || FeatureCheck.isOfLevel(why));
     int middle = splits ? middle(group) : 0;
     ShardSteps next = group.next;
-    if (middle > 0) {
+    if (group.reads && ReadAllowance.excess(outcome) != null) {
+      overflowed = true;
+      next = null;
+    } else if (middle > 0) {
       next = group.part(0, middle, group.part(middle, group.size, next));
     } else if (outcome instanceof Outcome.Done(Result.Many(var results), Assurance assurance)) {
       for (int i = 0; i < results.size(); i++) {
@@ -343,7 +437,7 @@ public final class CommandBatch {
     if (next != null) {
       sendInNextRound(next);
     }
-    if (waiting.decrementAndGet() == 0) {
+    if (waiting.decrementAndGet() == 0 && endRound()) {
       proceed();
     }
   }

@@ -1,7 +1,7 @@
 package dev.memdi.edge.resp.protocol;
 
+import dev.memdi.edge.output.PacedOutput;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.channel.unix.UnixChannel;
 
@@ -10,7 +10,7 @@ import io.netty.channel.unix.UnixChannel;
  *
  * @param inbox the received requests
  */
-public record ConnectionActivity(Channel channel, RequestQueue inbox) {
+public record ConnectionActivity(Channel channel, RequestQueue inbox, PacedOutput output) {
   /** The socket's file descriptor; -1 if Java does not provide it. */
   public int descriptor() {
     return channel instanceof UnixChannel unix ? unix.fd().intValue() : -1;
@@ -18,8 +18,7 @@ public record ConnectionActivity(Channel channel, RequestQueue inbox) {
 
   /** The memory of replies that are not sent yet. */
   public long unsent() {
-    ChannelOutboundBuffer unsent = channel.unsafe().outboundBuffer();
-    return unsent == null ? 0 : unsent.totalPendingWriteBytes(); // null once it is closed
+    return output.unsent();
   }
 
   /** Whether the client has closed its output; it may still read replies. */

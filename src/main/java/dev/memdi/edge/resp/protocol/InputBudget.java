@@ -3,9 +3,9 @@ package dev.memdi.edge.resp.protocol;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Limits the memory for the requests of all connections together, like Redis' {@code
- * maxmemory-clients}. With a limit for each connection alone, many large requests at once could
- * exhaust the heap of every node, and so end a keyspace in memory. Thread-safe.
+ * Limits the memory for the requests of all connections together. With a limit for each connection
+ * alone, many large requests at once could exhaust the heap of every node, and so end a keyspace in
+ * memory. Thread-safe.
  */
 public final class InputBudget {
   /**
@@ -44,6 +44,10 @@ public final class InputBudget {
   /** A quarter of the heap. By default, the data may take half. */
   public static InputBudget ofHeap() {
     return new InputBudget(Runtime.getRuntime().maxMemory() / 4);
+  }
+
+  public long held() {
+    return held.get();
   }
 
   Part part() {

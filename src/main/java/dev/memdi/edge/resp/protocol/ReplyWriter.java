@@ -4,23 +4,36 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.ReplyValue;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.channel.ChannelHandlerContext;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Encodes replies in version 2 or 3 of the protocol. */
+/**
+ * Encodes replies in version 2 or 3 of the protocol. Large replies become a list of pieces, which
+ * refers to large values and does not copy them.
+ */
 public final class ReplyWriter {
   private static final int SMALL = 256;
   private static final int LONGEST_NUMBER = 20;
   private static final byte[] OK = {'+', 'O', 'K', '\r', '\n'};
   private static final byte[] TEXT = {'t', 'x', 't'};
 
-  /** The longest array that every JVM supports. */
-  private static final int LONGEST = Integer.MAX_VALUE - 8;
+  /** The array grows up to this size. Then its content becomes a piece. */
+  private static final int PIECE = 64 << 10;
+
+  private static final int LARGE_VALUE = 16 << 10;
+
+  /** A message that has to wait shares values of this size with the other subscribers. */
+  private static final int SHARED_VALUE = 512;
 
   private byte[] array;
   private int length;
+  private @Nullable List<byte[]> pieces; // they come before the array
+  private long inPieces;
+  private int largeValue = LARGE_VALUE;
   private int version;
   private @Nullable ErrorCounts errors;
 
@@ -31,7 +44,7 @@ public final class ReplyWriter {
   /** Creates a writer with room for {@code bytes}; it grows if necessary. */
   public ReplyWriter(int version, int bytes) {
     this.version = version;
-    this.array = new byte[Math.max(SMALL, bytes)];
+    this.array = new byte[Math.clamp(bytes, SMALL, PIECE)];
   }
 
   /** Counts the errors that are written from now on. */
@@ -42,22 +55,36 @@ public final class ReplyWriter {
 
   /** The number of bytes written. */
   public int length() {
-    return length;
+    return (int) Math.min(inPieces + length, Integer.MAX_VALUE);
   }
 
-  /** The bytes of one reply. */
-  public static ByteBuf buffer(Reply reply, int version, ByteBufAllocator alloc) {
+  /** Writes one reply or message to a connection, without a flush. */
+  public static void write(Reply reply, int version, ChannelHandlerContext context) {
     ReplyWriter out = new ReplyWriter(version);
+    out.largeValue = context.channel().isWritable() ? LARGE_VALUE : SHARED_VALUE;
     reply.write(out);
-    return out.toBuffer(alloc);
+    out.moveTo(context);
   }
 
+  /** A copy of all that was written. */
   public ByteBuf toBuffer(ByteBufAllocator alloc) {
-    return alloc.buffer(length).writeBytes(array, 0, length);
+    ByteBuf all = alloc.buffer(length());
+    if (pieces != null) {
+      pieces.forEach(all::writeBytes);
+    }
+    return all.writeBytes(array, 0, length);
   }
 
-  /** Drops what was written. */
-  public void clear() {
+  /** Empties this writer into a connection that has a {@code PacedOutput}. */
+  public void moveTo(ChannelHandlerContext context) {
+    if (pieces != null) {
+      for (byte[] piece : pieces) {
+        var _ = context.write(piece, context.voidPromise());
+      }
+      pieces = null;
+      inPieces = 0;
+    }
+    var _ = context.write(toBuffer(context.alloc()), context.voidPromise());
     length = 0;
   }
 
@@ -240,6 +267,11 @@ public final class ReplyWriter {
   }
 
   private void put(byte[] bytes) {
+    if (bytes.length >= largeValue) {
+      endPiece();
+      addPiece(bytes);
+      return;
+    }
     makeRoom(bytes.length);
     System.arraycopy(bytes, 0, array, length, bytes.length);
     length += bytes.length;
@@ -253,12 +285,28 @@ public final class ReplyWriter {
 
   private void makeRoom(int more) {
     if (more > array.length - length) {
-      long needed = (long) length + more;
-      if (needed > LONGEST) {
-        throw new IllegalStateException("replies of " + needed + " bytes at once");
-      }
-      array = Arrays.copyOf(array, (int) Math.min(2 * needed, LONGEST));
+      grow(more);
     }
+  }
+
+  private void grow(int more) {
+    if (length + more > PIECE) {
+      endPiece();
+    }
+    if (more > array.length - length) {
+      array = Arrays.copyOf(array, Math.min(2 * (length + more), PIECE));
+    }
+  }
+
+  private void endPiece() {
+    addPiece(Arrays.copyOf(array, length));
+    length = 0;
+  }
+
+  private void addPiece(byte[] piece) {
+    pieces = pieces == null ? new ArrayList<>() : pieces;
+    pieces.add(piece);
+    inPieces += piece.length;
   }
 
   /**

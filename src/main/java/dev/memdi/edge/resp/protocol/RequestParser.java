@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Incremental parser for requests: arrays of bulk strings, or inline requests, as typed in telnet.
- * It allocates memory only for bytes that have arrived, not for announced lengths.
+ * It allocates memory only for bytes that have arrived, not for announced lengths. It skips a
+ * request that is over a limit, so that the client gets an error and can go on.
  *
  * <pre>
  *   *3\r\n $3\r\n SET\r\n $1\r\n k\r\n $1\r\n v\r\n          array of bulk strings
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class RequestParser {
   private static final int LONGEST_LINE = 64 * 1024;
   private static final int MAX_WORDS = 1024 * 1024;
+  private static final int LONGEST_IN_REDIS = 512 << 20;
   private static final int USUAL_WORDS = 8;
   private static final int USUAL_DIGITS = 5;
   private static final int NONE = -1;
@@ -45,6 +47,7 @@ final class RequestParser {
   private int missing; // words that the current array still needs
   private int bulk = NONE; // length of the current word
   private long weight;
+  private @Nullable String error; // why the current request is skipped
   private int searched; // bytes already searched for the end of a line
 
   /**
@@ -144,8 +147,9 @@ final class RequestParser {
       } else if (!word(in)) {
         return null;
       }
-      if (missing == 0 && !words.isEmpty()) {
-        WireRequest request = new WireRequest(words);
+      if (missing == 0 && (error != null || !words.isEmpty())) {
+        WireRequest request = error == null ? new WireRequest(words) : WireRequest.skipped(error);
+        error = null;
         words = List.of();
         weight = 0;
         return request;
@@ -155,7 +159,7 @@ final class RequestParser {
 
   /** The bytes of the words of an incomplete request. */
   long parsed() {
-    return bulk == NONE ? weight : weight - bulk;
+    return error != null ? 0 : bulk == NONE ? weight : weight - bulk;
   }
 
   /** Reads the start of a request; false if it needs more input. */
@@ -184,7 +188,7 @@ final class RequestParser {
     }
     long count = number(in.array, in.from + 1, withoutReturn(in, end));
     in.from = end + 1;
-    if (count > MAX_WORDS || count == Long.MIN_VALUE) {
+    if (count > Integer.MAX_VALUE || count == Long.MIN_VALUE) {
       throw new ProtocolException("invalid multibulk length");
     }
     if (count > UNAUTHENTICATED_WORDS && isUnauthenticated.getAsBoolean()) {
@@ -192,7 +196,29 @@ final class RequestParser {
     }
     missing = (int) Math.max(count, 0);
     words = new ArrayList<>(Math.min(missing, USUAL_WORDS));
+    if (count > MAX_WORDS) {
+      skip("ERR the request of %d arguments is over the limit of %d".formatted(count, MAX_WORDS));
+    }
     return true;
+  }
+
+  /** Drops the current request, and its further bytes as they arrive. */
+  private void skip(String why) {
+    error = why;
+    words = List.of();
+  }
+
+  private void checkLimits(long length) {
+    weight += length;
+    if (length > longestBulk.getAsInt()) {
+      skip(
+          "ERR the argument of %d bytes is over the limit of %d (memdi.limits.value)"
+              .formatted(length, longestBulk.getAsInt()));
+    } else if (weight > longestRequest) {
+      skip(
+          "ERR the request is over the limit of %d bytes (memdi.limits.session-pending-bytes)"
+              .formatted(longestRequest));
+    }
   }
 
   private boolean word(InputBuffer in) throws ProtocolException {
@@ -210,17 +236,21 @@ final class RequestParser {
       }
       long length = number(in.array, in.from + 1, withoutReturn(in, end));
       in.from = end + 1;
-      if (length < 0 || length > longestBulk.getAsInt()) {
+      if (length < 0 || length > LONGEST_IN_REDIS) {
         throw new ProtocolException("invalid bulk length");
       }
       if (length > UNAUTHENTICATED_BULK && isUnauthenticated.getAsBoolean()) {
         throw new ProtocolException("unauthenticated bulk length");
       }
-      weight += length;
-      if (weight > longestRequest) {
-        throw new ProtocolException("the request has more than " + longestRequest + " bytes");
+      if (error == null) {
+        checkLimits(length);
       }
       bulk = (int) length;
+    }
+    if (error != null) {
+      int dropped = Math.min(bulk, in.length());
+      in.from += dropped;
+      bulk -= dropped;
     }
     if (in.length() < bulk + 2L) {
       return false;
@@ -230,7 +260,9 @@ final class RequestParser {
       throw new ProtocolException("a bulk string is longer than announced");
     }
     in.from += 2;
-    words.add(Bytes.wrap(word));
+    if (error == null) {
+      words.add(Bytes.wrap(word));
+    }
     bulk = NONE;
     missing--;
     return true;

@@ -4,26 +4,33 @@ import dev.memdi.api.Bytes;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A parsed request: the name of a command and its arguments.
  *
  * @param words at least one
  * @param weight the approximate bytes of memory that it takes
+ * @param error the reply to a request that was skipped because it is over a limit
  */
-public record WireRequest(List<Bytes> words, long weight) {
+public record WireRequest(List<Bytes> words, long weight, @Nullable String error) {
   /** The most characters of a client's input that an error repeats. */
   public static final int SHOWN = 128;
 
   private static final int OVERHEAD = 64;
 
   public WireRequest(List<Bytes> words) {
-    this(words, weight(words, bytes(words)));
+    this(words, weight(words, bytes(words)), null);
   }
 
   /** Creates a request whose words have {@code bytes} in total. */
   static WireRequest of(List<Bytes> words, long bytes) {
-    return new WireRequest(words, weight(words, bytes));
+    return new WireRequest(words, weight(words, bytes), null);
+  }
+
+  /** Stands for a request that is over a limit. No command has its name. */
+  static WireRequest skipped(String error) {
+    return new WireRequest(List.of(Bytes.EMPTY), OVERHEAD + error.length(), error);
   }
 
   /** The name in lower case. */

@@ -55,12 +55,12 @@ class RequestParserTest {
   @CsvSource({
     "*x, invalid multibulk length",
     "*, invalid multibulk length",
-    "*1048577, invalid multibulk length",
+    "*2147483648, invalid multibulk length",
     "*99999999999999999999, invalid multibulk length",
     "*1~x, 'expected ''$'', got ''x'''",
     "*1~$x, invalid bulk length",
     "*1~$-1, invalid bulk length",
-    "*1~$1001, invalid bulk length",
+    "*1~$536870913, invalid bulk length",
     "*1~$999999999999999999, invalid bulk length",
     "*1~$1~abc, a bulk string is longer than announced"
   })
@@ -94,9 +94,20 @@ class RequestParserTest {
   }
 
   @Test
-  void lengthsAreAddedUp() {
+  void requestOverALimitIsSkippedAndTheNextOneIsParsed() {
     String word = "$1000\r\n" + "x".repeat(1000) + "\r\n";
-    refused("*9\r\n" + word.repeat(6), "the request has more than 5000 bytes");
+    skipped("*4\r\n" + word.repeat(4), "2000 bytes (memdi.limits.session-pending-bytes)");
+    skipped(
+        "*2\r\n$1002\r\n" + "QUIT\r\n".repeat(167) + "\r\n" + word, "1000 (memdi.limits.value)");
+    skipped("*1048577\r\n" + "$0\r\n\r\n".repeat(1048577), "1048576");
+  }
+
+  private static void skipped(String request, String limit) {
+    String text = request + "PING\r\n";
+    List<Object> found = meaning(text, text.length() > 10_000 ? text.length() : 1, false);
+    assertThat(found).hasSize(2);
+    assertThat(((WireRequest) found.getFirst()).error()).endsWith("over the limit of " + limit);
+    assertThat(((WireRequest) found.getLast()).name()).isEqualTo("ping");
   }
 
   @Test

@@ -6,9 +6,12 @@ import static dev.memdi.edge.resp.command.CommandRow.server;
 
 import dev.memdi.access.Need;
 import dev.memdi.api.Bytes;
+import dev.memdi.api.ClusterView;
 import dev.memdi.api.Database;
+import dev.memdi.api.admin.AdminCommand;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.scan.Glob;
+import dev.memdi.config.NodeSettings;
 import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.dispatch.Call;
 import dev.memdi.edge.resp.dispatch.RespBackend;
@@ -23,10 +26,13 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -45,7 +51,15 @@ public final class ConfigCommands {
 
   /** Redis can change these. memdi can't, so it only accepts the value that they have. */
   private static final Set<String> KEPT =
-      Set.of("appendonly", "appendfsync", "proto-max-bulk-len", "save", "timeout");
+      Set.of("appendonly", "appendfsync", "proto-max-bulk-len", "save");
+
+  /** Redis' parameters in seconds that are settings of the cluster. */
+  private static final Map<String, String> TIMES =
+      Map.of(
+          "timeout",
+          NodeSettings.Resp.IDLE_TIMEOUT,
+          "tcp-keepalive",
+          NodeSettings.Resp.TCP_KEEPALIVE);
 
   private ConfigCommands() {}
 
@@ -63,7 +77,13 @@ public final class ConfigCommands {
     boolean onDisk = call.client().router().keyspace().isOnDisk();
     Map<String, String> all = new TreeMap<>();
     all.put("appendonly", onDisk ? "yes" : "no");
-    all.put("appendfsync", onDisk ? "always" : "no");
+    all.put(
+        "appendfsync",
+        switch (call.client().router().keyspace().durability()) {
+          case SYNC -> "always";
+          case ASYNC -> "everysec";
+          case MEMORY -> "no";
+        });
     all.put("cluster-enabled", backend.redirection().isOn() ? "yes" : "no");
     all.put("databases", Integer.toString(Database.COUNT));
     all.put(MAX_CLIENTS, Long.toString(backend.clients().limit()));
@@ -74,7 +94,9 @@ public final class ConfigCommands {
     all.put("port", Integer.toString(backend.settings().node().resp().port()));
     all.put("proto-max-bulk-len", Integer.toString(backend.settings().limits().value()));
     all.put("save", "");
-    all.put("timeout", "0");
+    NodeSettings.Resp resp = backend.settings().node().resp();
+    all.put("tcp-keepalive", Long.toString(resp.tcpKeepalive().toSeconds()));
+    all.put("timeout", Long.toString(resp.idleTimeout().toSeconds()));
     backend.slow().limits().forEach(limit -> all.put(limit.name(), limit.value().toString()));
     all.put(TRACKED_KEYS, Long.toString(backend.tracking().maxKeys()));
     backend.tuning().addTo(all);
@@ -127,6 +149,8 @@ public final class ConfigCommands {
         } catch (IllegalArgumentException e) {
           throw failed(name, String.valueOf(e.getMessage()));
         }
+      } else if (TIMES.containsKey(name)) {
+        changeTime(call, name, text).ifPresent(ofCluster::add);
       } else if (!name.equals(EVENTS)
           && !(KEPT.contains(name) && text.equalsIgnoreCase(known.get(name)))) {
         changes.add(change(call, name, text));
@@ -152,6 +176,26 @@ public final class ConfigCommands {
                   .events()
                   .configure(classes, () -> counted.thenRun(() -> whenDone.accept(Reply.OK)));
             }));
+  }
+
+  /** An unchanged value needs no catalog, so it also works beside nodes of earlier releases. */
+  private static Optional<MemoryParameters.Change> changeTime(Call call, String name, String text) {
+    String seconds;
+    try {
+      seconds = TuningParameters.integer(text, 0, Integer.MAX_VALUE);
+    } catch (IllegalArgumentException e) {
+      throw failed(name, String.valueOf(e.getMessage()));
+    }
+    BooleanSupplier isInForce = () -> seconds.equals(parameters(call).get(name));
+    if (isInForce.getAsBoolean()) {
+      return Optional.empty();
+    }
+    if (!call.backend().topology().allHave(ClusterView.Node.CONNECTION_TIMES)) {
+      throw failed(name, "a node of an earlier version would ignore it: upgrade all nodes first");
+    }
+    String key = Objects.requireNonNull(TIMES.get(name));
+    AdminCommand command = new AdminCommand.ChangeSetting(key, Optional.of(seconds + "s"));
+    return Optional.of(new MemoryParameters.Change(name, 0, command, isInForce));
   }
 
   /** Makes the changes in their order, and then the rest. It stops at the first that fails. */

@@ -1,0 +1,213 @@
+package dev.memdi.multijvm;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.memdi.Ports;
+import dev.memdi.edge.resp.RawRespClient;
+import dev.memdi.testing.Await;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.function.Consumer;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Three nodes with small heaps bear clients that ask for many times their memory. */
+@Tag("long")
+class ClientMemoryIT {
+  private static final String SMALL = "s".repeat(100_000);
+  private static final String MEDIUM = "m".repeat(200_000);
+  private static final String LARGE = "l".repeat(1 << 20);
+  private static final String HUGE = "h".repeat(8 << 20);
+  private static final String ELEMENT = "e".repeat(100);
+
+  private final List<Node> nodes = new ArrayList<>();
+  private final List<Integer> ports = List.of(Ports.free(), Ports.free(), Ports.free());
+  private final Queue<AutoCloseable> connections = new ConcurrentLinkedQueue<>();
+  private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+  private final List<Future<?>> work = new ArrayList<>();
+
+  @AfterEach
+  void stop() throws Exception {
+    Node.killAtOnce(nodes);
+    disconnect();
+    threads.close();
+  }
+
+  private void disconnect() throws Exception {
+    while (!connections.isEmpty()) {
+      connections.remove().close();
+    }
+  }
+
+  @Test
+  void clientsThatReadAreServedWhileSlowOnesAreClosed(
+      @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path logs) throws Exception {
+    start(logs);
+    fill(connect(1));
+    startSlowClients();
+    startReadingClients();
+
+    List<RawRespClient> modest = List.of(connect(0), connect(1), connect(2));
+    Await.that(
+        "the clients to finish",
+        () -> {
+          modest.forEach(ClientMemoryIT::makeSmallRequests);
+          return work.stream().allMatch(Future::isDone);
+        });
+    for (Future<?> each : work) {
+      each.get();
+    }
+
+    Node asked = nodes.getFirst();
+    assertThat(asked.metric("memdi_client_memory_disconnects_total")).isPositive();
+    assertThat(asked.metric("memdi_resp_connections")).isPositive();
+    assertThat(asked.said())
+        .contains("disconnected the slow Redis client", "disconnected the slow HTTP client");
+    disconnect();
+    for (Node node : nodes) {
+      Await.until(
+          node + " to free the memory",
+          () -> Await.unless(node.metric("memdi_client_memory_used_bytes") == 0, "it has not"));
+      assertThat(node.said()).doesNotContain("OutOfMemoryError");
+    }
+  }
+
+  private void start(Path logs) throws IOException {
+    List<String> seeds = ports.stream().map(_ -> "127.0.0.1:" + Ports.free()).toList();
+    for (int i = 0; i < 3; i++) {
+      Map<String, String> settings =
+          Map.of(
+              "memdi.cluster.expect",
+              "3",
+              "memdi.node.resp.enabled",
+              "on",
+              "memdi.node.resp.port",
+              ports.get(i).toString(),
+              "memdi.node.grpc.enabled",
+              "on",
+              "memdi.node.grpc.port",
+              "0");
+      List<String> jvm = List.of("-Xmx256m", "-XX:-UseSerialGC", "-XX:+UseG1GC");
+      nodes.add(new Node("n" + i, seeds.get(i), seeds, settings, "dev.memdi.Main", jvm, logs));
+    }
+    Node.startAtOnce(nodes);
+    for (Node node : nodes) {
+      Await.until(node + " to be ready", () -> Await.unless(node.isReady(), "it is not"));
+    }
+  }
+
+  private static void fill(RawRespClient client) {
+    assertThat(client.call("SET", "huge", HUGE)).isEqualTo("+OK");
+    assertThat(client.call("SET", "large", LARGE)).isEqualTo("+OK");
+    assertThat(client.call("SET", "medium", MEDIUM)).isEqualTo("+OK");
+    for (int i = 1; i <= 100; i++) {
+      client.write("RPUSH list" + (" " + ELEMENT).repeat(500) + "\r\n");
+      assertThat(client.read()).isEqualTo(":" + 500 * i);
+    }
+    for (int i = 0; i < 800; i++) {
+      assertThat(client.call("SET", "small" + i, SMALL)).isEqualTo("+OK");
+    }
+  }
+
+  private void startSlowClients() throws IOException {
+    int port = ports.getFirst();
+    neverRead(20, port, "SUBSCRIBE news\r\n");
+    RawRespClient probe = connect(0);
+    Await.value("subscribers", () -> probe.call("PUBSUB", "NUMSUB", "news"), "[news, :20]"::equals);
+    neverRead(200, port, "GET large\r\n");
+    neverRead(20, port, "GET huge\r\n");
+    neverRead(
+        8, nodes.getFirst().url("/").getPort(), "GET /kv/huge HTTP/1.1\r\nHost: localhost\r\n\r\n");
+    run(
+        57,
+        client -> {
+          try {
+            client.call("MULTI");
+            for (int i = 0; i < 40; i++) {
+              assertThat(client.call("SET", "queued", SMALL))
+                  .matches("\\+QUEUED|closed|-BUSY .*memdi.node.client-memory.*");
+            }
+          } catch (UncheckedIOException closedAsSlow) {
+            client.close();
+          }
+        });
+  }
+
+  private void startReadingClients() {
+    run(1, client -> getAll(client, 800, i -> "small" + i, SMALL));
+    run(1, client -> getAll(client, 1000, _ -> "medium", MEDIUM));
+    run(20, client -> getAll(client, 1, _ -> "huge", HUGE));
+    String list = Collections.nCopies(50_000, ELEMENT).toString();
+    run(50, client -> assertReply(client.call("LRANGE", "list", "0", "-1"), list));
+    run(
+        1,
+        client -> {
+          for (int i = 0; i < 200; i++) {
+            assertThat(client.call("PUBLISH", "news", SMALL)).startsWith(":");
+          }
+        });
+  }
+
+  private static void getAll(
+      RawRespClient client, int count, IntFunction<String> key, String value) {
+    client.write(
+        IntStream.range(0, count)
+            .mapToObj(i -> "GET " + key.apply(i) + "\r\n")
+            .collect(Collectors.joining()));
+    for (int i = 0; i < count; i++) {
+      assertReply(client.read(), value);
+    }
+  }
+
+  private static void assertReply(String reply, String expected) {
+    assertThat(reply.equals(expected)).as("the reply %.200s", reply).isTrue();
+  }
+
+  private static void makeSmallRequests(RawRespClient client) {
+    client.write("MULTI\r\nSET modest v\r\nEXEC\r\nGET modest\r\n");
+    assertThat(List.of(client.read(), client.read(), client.read(), client.read()))
+        .containsExactly("+OK", "+QUEUED", "[+OK]", "v");
+  }
+
+  private RawRespClient connect(int node) {
+    RawRespClient client = new RawRespClient(ports.get(node));
+    connections.add(client);
+    return client;
+  }
+
+  private void run(int clients, Consumer<RawRespClient> each) {
+    for (int i = 0; i < clients; i++) {
+      RawRespClient client = connect(0);
+      work.add(threads.submit(() -> each.accept(client)));
+    }
+  }
+
+  private void neverRead(int clients, int port, String request) throws IOException {
+    for (int i = 0; i < clients; i++) {
+      Socket socket = new Socket();
+      connections.add(socket);
+      socket.setReceiveBufferSize(4096);
+      socket.connect(new InetSocketAddress("127.0.0.1", port));
+      socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
+    }
+  }
+}

@@ -1,0 +1,209 @@
+package dev.memdi.edge.output;
+
+import dev.memdi.routing.ClientMemory;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelDuplexHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundBuffer;
+import io.netty.channel.ChannelPromise;
+import java.nio.channels.ClosedChannelException;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Passes a connection's output to its socket in slices, as the socket takes them, and counts the
+ * rest in {@link ClientMemory}. Netty alone would copy all of it to direct memory at once. The
+ * channel is not writable while output waits here.
+ *
+ * <p>It takes a {@link ByteBuf}, or a {@code byte[]} that other connections may share. Runs on the
+ * channel's thread.
+ */
+public final class PacedOutput extends ChannelDuplexHandler {
+  private static final Logger LOG = LoggerFactory.getLogger(PacedOutput.class);
+
+  private static final int SLICE = 64 << 10;
+  private static final int CHECK_MILLIS = 250;
+
+  /** The memory of a waiting piece beside its bytes. */
+  private static final int OVERHEAD = 128;
+
+  private record Piece(ByteBuf bytes, ChannelPromise promise, boolean shared, long ownBytes) {}
+
+  private final Channel channel;
+  private final String protocol;
+  private final ClientMemory.Account account;
+  private final Queue<Piece> queue = new ArrayDeque<>(0);
+  private volatile long unsent; // of the queue
+  private long ownBytes; // of the queue
+  private long elsewhere;
+  private long counted;
+  private long moved;
+  private boolean sending;
+  private boolean checking;
+
+  private PacedOutput(Channel channel, String protocol, ClientMemory memory) {
+    this.channel = channel;
+    this.protocol = protocol;
+    this.account = memory.open(this::disconnectSoon);
+  }
+
+  /** Creates the handler of a channel. It belongs between TLS and the handlers of the protocol. */
+  public static PacedOutput of(Channel channel, String protocol, ClientMemory memory) {
+    PacedOutput output = new PacedOutput(channel, protocol, memory);
+    channel.closeFuture().addListener(_ -> output.discard());
+    return output;
+  }
+
+  /** The bytes that the socket has not taken yet. Thread-safe. */
+  public long unsent() {
+    return unsent + inChannel();
+  }
+
+  private long inChannel() {
+    ChannelOutboundBuffer buffer = channel.unsafe().outboundBuffer();
+    return buffer == null ? 0 : buffer.totalPendingWriteBytes(); // null once it is closed
+  }
+
+  /** Sets the memory that the connection holds outside of this handler. */
+  public void holdElsewhere(long bytes) {
+    if (bytes != elsewhere) {
+      elsewhere = bytes;
+      count();
+    }
+  }
+
+  /** Whether the connection's transaction may take {@code more} bytes. They count as progress. */
+  public boolean mayGrow(long more) {
+    moved += more;
+    return account.mayGrow();
+  }
+
+  @Override
+  public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
+    ByteBuf bytes =
+        message instanceof byte[] array ? Unpooled.wrappedBuffer(array) : (ByteBuf) message;
+    int size = bytes.readableBytes();
+    if ((queue.isEmpty() && size <= SLICE && channel.isWritable()) || !channel.isOpen()) {
+      moved += size;
+      var _ = context.write(bytes, promise);
+      return;
+    }
+    boolean shared = message instanceof byte[];
+    Piece piece = new Piece(bytes, promise, shared, OVERHEAD + (shared ? 0L : size));
+    queue.add(piece);
+    ownBytes += piece.ownBytes;
+    addUnsent(size);
+    if (shared) {
+      account.retain((byte[]) message);
+    }
+    send(context);
+  }
+
+  @Override
+  public void flush(ChannelHandlerContext context) {
+    context.flush();
+    count();
+  }
+
+  @Override
+  public void channelWritabilityChanged(ChannelHandlerContext context) {
+    if (!queue.isEmpty()) {
+      send(context);
+    }
+    context.fireChannelWritabilityChanged();
+  }
+
+  private void send(ChannelHandlerContext context) {
+    if (sending) {
+      return;
+    }
+    sending = true;
+    try {
+      while (!queue.isEmpty() && channel.isWritable()) {
+        sendSlice(context, queue.element());
+        if (queue.isEmpty() || !channel.isWritable()) {
+          context.flush();
+        }
+      }
+    } finally {
+      sending = false;
+    }
+    count();
+  }
+
+  private void sendSlice(ChannelHandlerContext context, Piece piece) {
+    int size = Math.min(SLICE, piece.bytes.readableBytes());
+    moved += size;
+    addUnsent(-size);
+    if (size < piece.bytes.readableBytes()) {
+      var _ = context.write(piece.bytes.readRetainedSlice(size), context.voidPromise());
+      return;
+    }
+    queue.remove();
+    ownBytes -= piece.ownBytes;
+    if (piece.shared) {
+      account.releaseOldest();
+    }
+    var _ = context.write(piece.bytes, piece.promise);
+  }
+
+  @SuppressWarnings("NonAtomicVolatileUpdate") // one thread writes
+  private void addUnsent(long bytes) {
+    unsent += bytes;
+  }
+
+  /** Counts in steps, so that small replies never touch what all threads share. */
+  private void count() {
+    long held = (ownBytes + elsewhere + inChannel()) / ClientMemory.SMALL * ClientMemory.SMALL;
+    if (held != counted) {
+      counted = held;
+      account.hold(held);
+    }
+    if ((held > 0 || !queue.isEmpty()) && !checking && channel.isOpen()) {
+      checking = true;
+      var _ = channel.eventLoop().schedule(this::check, CHECK_MILLIS, TimeUnit.MILLISECONDS);
+    }
+  }
+
+  private void check() {
+    checking = false;
+    count();
+    account.check(moved);
+  }
+
+  private void disconnectSoon(long held) {
+    try {
+      channel.eventLoop().execute(() -> disconnect(held));
+    } catch (RejectedExecutionException e) {
+      LOG.debug("the server has stopped, and has closed its connections", e);
+    }
+  }
+
+  /** Closes past the handlers of TLS and gRPC, which would wait for the client. */
+  private void disconnect(long held) {
+    LOG.warn(
+        "disconnected the slow {} client at {}: it held {} bytes, and the memory for all clients"
+            + " is full (memdi.node.client-memory)",
+        protocol,
+        channel.remoteAddress(),
+        held);
+    ChannelHandlerContext first = channel.pipeline().firstContext();
+    var _ = first == null ? channel.close() : first.close();
+  }
+
+  private void discard() {
+    account.close();
+    for (Piece piece = queue.poll(); piece != null; piece = queue.poll()) {
+      piece.bytes.release();
+      if (!piece.promise.isVoid()) {
+        piece.promise.tryFailure(new ClosedChannelException());
+      }
+    }
+  }
+}

@@ -1,0 +1,289 @@
+package dev.memdi.routing;
+
+import dev.memdi.config.Settings;
+import java.util.ArrayDeque;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Queue;
+import java.util.SequencedSet;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Extension;
+import org.apache.pekko.actor.typed.ExtensionId;
+
+/**
+ * A node's budget for the replies, messages and open transactions of all its clients, like Redis'
+ * {@code maxmemory-clients}. Above it, large reads wait and the largest slow clients are closed.
+ * Thread-safe. Small requests never take its lock. Callbacks run under the lock, so they may only
+ * schedule their work.
+ */
+public final class ClientMemory implements Extension {
+  /** A client that holds less is not counted, and a smaller answer never waits. */
+  public static final int SMALL = 16 << 10;
+
+  /** A client is slow if it moves less than {@link #PROGRESS} bytes in this many checks. */
+  static final int SLOW_CHECKS = 8;
+
+  static final int PROGRESS = 1 << 20;
+
+  private static final ExtensionId<ClientMemory> ID =
+      new ExtensionId<>() {
+        @Override
+        public ClientMemory createExtension(ActorSystem<?> system) {
+          return new ClientMemory(0);
+        }
+      };
+
+  private final Set<Account> holders = new LinkedHashSet<>();
+  private final SequencedSet<Reservation> waiting = new LinkedHashSet<>();
+
+  @SuppressWarnings("ArrayAsKeyOfSetOrMap") // by identity
+  private final Map<byte[], Integer> references = new HashMap<>();
+
+  private volatile long limit;
+  private volatile boolean tight;
+  private long used;
+  private long reserved;
+  private long closedClients;
+
+  public ClientMemory(long limit) {
+    this.limit = limit;
+  }
+
+  /** The budget of the node that runs in this actor system. */
+  public static ClientMemory of(ActorSystem<?> system, Settings settings) {
+    ClientMemory memory = ID.apply(system);
+    memory.limit = settings.node().clientMemory();
+    return memory;
+  }
+
+  public long limit() {
+    return limit;
+  }
+
+  public synchronized long used() {
+    return used + reserved;
+  }
+
+  public synchronized int waitingReads() {
+    return waiting.size();
+  }
+
+  public synchronized long closedClients() {
+    return closedClients;
+  }
+
+  /** Whether a large read would have to wait. */
+  public boolean isTight() {
+    return tight;
+  }
+
+  /** The largest answer that needs no reservation, while a shard has this many unanswered reads. */
+  public long allowance(int reads) {
+    return Math.max(SMALL, (tight ? 4 * SMALL : limit / 32) / reads);
+  }
+
+  /** Asks for room for an answer. Reservations are granted in their order. */
+  public synchronized Reservation reserve(long bytes, Consumer<Reservation> whenGranted) {
+    Reservation reservation = new Reservation(bytes, whenGranted);
+    waiting.add(reservation);
+    grant();
+    return reservation;
+  }
+
+  /**
+   * Answers on their way get a quarter of the budget, since leaders and the transport hold copies
+   * of them. One answer may exceed what is left, or the largest would wait for ever.
+   */
+  private void grant() {
+    while (!waiting.isEmpty()
+        && used + reserved < limit
+        && (reserved == 0 || reserved + waiting.getFirst().bytes <= limit / 4)) {
+      Reservation next = waiting.removeFirst();
+      reserved += next.bytes;
+      next.granted = true;
+      next.whenGranted.accept(next);
+    }
+    tight = !waiting.isEmpty() || used >= limit;
+  }
+
+  /** Room for one answer, until it has arrived. */
+  public final class Reservation {
+    private final long bytes;
+    private final Consumer<Reservation> whenGranted;
+    private boolean granted;
+
+    private Reservation(long bytes, Consumer<Reservation> whenGranted) {
+      this.bytes = bytes;
+      this.whenGranted = whenGranted;
+    }
+
+    long bytes() {
+      return bytes;
+    }
+
+    /** Returns the room, or stops waiting for it. */
+    public void release() {
+      synchronized (ClientMemory.this) {
+        reserved -= granted ? bytes : 0;
+        granted = false;
+        waiting.remove(this);
+        grant();
+      }
+    }
+  }
+
+  /** Opens the account of a connection. {@code disconnect} gets the bytes that it has held. */
+  public Account open(LongConsumer disconnect) {
+    return new Account(disconnect);
+  }
+
+  private void closeSlowClients() {
+    while (used >= limit) {
+      Account largest =
+          holders.stream()
+              .filter(account -> account.checks >= SLOW_CHECKS)
+              .max(Comparator.comparingLong(Account::size))
+              .orElse(null);
+      if (largest == null) {
+        return;
+      }
+      largest.evict();
+    }
+  }
+
+  /**
+   * Messages and the replies to writes can't wait. If they grow too fast, clients are closed before
+   * they have proved slow. The largest client does not count, so a lone one is always served.
+   */
+  private void enforceHardLimit() {
+    long most = limit + limit / 2;
+    while (used > most && used - holders.stream().mapToLong(Account::size).max().orElse(0) > most) {
+      holders.stream()
+          .max(Comparator.comparingLong(account -> account.size() * (1 + account.checks)))
+          .orElseThrow()
+          .evict();
+    }
+  }
+
+  /** The memory that one connection holds. */
+  public final class Account {
+    private final LongConsumer disconnect;
+    private final Queue<byte[]> arrays = new ArrayDeque<>(0);
+    private long own;
+    private long shared;
+    private long movedBefore;
+    private int checks; // since its last progress
+    private boolean closed;
+
+    private Account(LongConsumer disconnect) {
+      this.disconnect = disconnect;
+    }
+
+    private long size() {
+      return own + shared;
+    }
+
+    /** Sets the bytes that it holds, apart from the retained arrays. */
+    public void hold(long bytes) {
+      synchronized (ClientMemory.this) {
+        if (!closed) {
+          used += bytes - own;
+          own = bytes;
+          changed();
+          enforceHardLimit();
+        }
+      }
+    }
+
+    /** Holds an array, which counts once however many connections hold it. */
+    public void retain(byte[] array) {
+      synchronized (ClientMemory.this) {
+        if (!closed) {
+          arrays.add(array);
+          shared += array.length;
+          used += references.merge(array, 1, Integer::sum) == 1 ? array.length : 0;
+          changed();
+          enforceHardLimit();
+        }
+      }
+    }
+
+    /** Releases the array that was retained first. */
+    public void releaseOldest() {
+      synchronized (ClientMemory.this) {
+        byte[] array = arrays.poll();
+        if (array != null) {
+          shared -= array.length;
+          if (references.computeIfPresent(array, (_, n) -> n == 1 ? null : n - 1) == null) {
+            used -= array.length;
+          }
+          changed();
+        }
+      }
+    }
+
+    private void changed() {
+      if (size() > 0) {
+        holders.add(this);
+      } else {
+        holders.remove(this);
+        checks = 0;
+      }
+      grant();
+    }
+
+    /**
+     * Whether its transaction may grow. Reads fill the budget first, so transactions get a quarter
+     * more.
+     */
+    public boolean mayGrow() {
+      synchronized (ClientMemory.this) {
+        if (used - size() >= limit) {
+          closeSlowClients();
+        }
+        return used - size() < limit + limit / 4;
+      }
+    }
+
+    /**
+     * Judges its speed. The connection calls this at a fixed interval while it holds memory. A
+     * duration would not do: after a pause of the process, every client would look slow.
+     *
+     * @param moved the bytes that the client has read or queued since it connected
+     */
+    public void check(long moved) {
+      synchronized (ClientMemory.this) {
+        if (size() == 0 || moved - movedBefore >= PROGRESS) {
+          movedBefore = moved;
+          checks = 0;
+        } else if (++checks >= SLOW_CHECKS && (holders.size() > 1 || !waiting.isEmpty())) {
+          closeSlowClients();
+        }
+      }
+    }
+
+    private void evict() {
+      closedClients++;
+      disconnect.accept(size());
+      close();
+    }
+
+    /** Releases everything, for good. */
+    public void close() {
+      synchronized (ClientMemory.this) {
+        closed = true;
+        used -= own;
+        own = 0;
+        while (!arrays.isEmpty()) {
+          releaseOldest();
+        }
+        changed();
+      }
+    }
+  }
+}

@@ -1,0 +1,85 @@
+package dev.memdi.routing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class ClientMemoryTest {
+  private final ClientMemory memory = new ClientMemory(1000);
+  private final List<String> events = new ArrayList<>();
+
+  private ClientMemory.Account holding(String name, long bytes) {
+    ClientMemory.Account account = memory.open(_ -> events.add(name));
+    account.hold(bytes);
+    return account;
+  }
+
+  private static void check(ClientMemory.Account account, long bytesPerCheck) {
+    for (int i = 1; i <= ClientMemory.SLOW_CHECKS; i++) {
+      account.check(i * bytesPerCheck);
+    }
+  }
+
+  @Test
+  void onlyTheLargestSlowClientIsClosedAndThenAReadGoesOn() {
+    ClientMemory.Account small = holding("small", 100);
+    check(small, 0);
+    check(holding("large", 400), 0);
+    check(holding("reading", 800), ClientMemory.PROGRESS);
+    memory.reserve(5000, _ -> events.add("read"));
+    assertThat(events).isEmpty();
+
+    small.check(0);
+
+    assertThat(events).containsExactly("large", "read");
+    assertThat(memory.closedClients()).isEqualTo(1);
+  }
+
+  @Test
+  void loneClientMayExceedTheBudgetUntilAnotherNeedsIt() {
+    ClientMemory.Account lone = holding("lone", 9000);
+    assertThat(lone.mayGrow()).isTrue();
+    assertThat(holding("second", 0).mayGrow()).isFalse();
+    check(lone, 0);
+    assertThat(events).isEmpty();
+
+    assertThat(holding("second", 0).mayGrow()).isTrue();
+    assertThat(events).containsExactly("lone");
+  }
+
+  @Test
+  void messageToManySubscribersCountsOnce() {
+    byte[] message = new byte[900];
+    List<ClientMemory.Account> all = List.of(holding("a", 0), holding("b", 0), holding("c", 0));
+    all.forEach(account -> account.retain(message));
+    all.get(0).releaseOldest();
+    all.get(1).close();
+    assertThat(memory.used()).isEqualTo(900);
+    all.get(2).releaseOldest();
+    assertThat(memory.used()).isZero();
+    assertThat(events).isEmpty();
+  }
+
+  @Test
+  void memoryThatCannotWaitIsBoundedBeforeAnyCheck() {
+    for (int i = 0; i < 100; i++) {
+      holding("client", 500);
+    }
+    assertThat(memory.used()).isEqualTo(2000);
+  }
+
+  @Test
+  void reservationsAreGrantedInOrderWithinAQuarter() {
+    ClientMemory.Reservation first = memory.reserve(200, _ -> events.add("first"));
+    memory.reserve(200, _ -> events.add("given up")).release();
+    memory.reserve(200, _ -> events.add("second"));
+    memory.reserve(1, _ -> events.add("third"));
+    assertThat(events).containsExactly("first");
+    assertThat(memory.isTight()).isTrue();
+    first.release();
+    assertThat(events).containsExactly("first", "second", "third");
+    assertThat(memory.isTight()).isFalse();
+  }
+}
