@@ -12,6 +12,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -27,14 +28,17 @@ public final class Watch implements AutoCloseable {
 
   private static final long ASKS_AGAIN_MILLIS = 250;
 
+  /** A restored cluster may have more shards, whose changes would not wake the watch. */
+  private static final long CHECKS_SHARDS_MILLIS = 1000;
+
   private final Backend backend;
-  private final WatchProgress progress; // for the thread of the watch
   private final LongSupplier nanos;
   private final Consumer<Changes.Event> change;
   private final Consumer<Changes.Gap> gap;
   private final BlockingQueue<Runnable> arrived = new LinkedBlockingQueue<>();
   private final CompletableFuture<Watch> begun = new CompletableFuture<>();
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
+  private WatchProgress progress; // for the thread of the watch
   private OptionalLong refusedSince = OptionalLong.empty(); // any shard, without an answer since
   private volatile boolean closed;
 
@@ -73,7 +77,14 @@ public final class Watch implements AutoCloseable {
         askAll();
       }
       while (!closed) {
-        arrived.take().run();
+        Runnable next = arrived.poll(CHECKS_SHARDS_MILLIS, TimeUnit.MILLISECONDS);
+        int shards = backend.shards();
+        if (shards != progress.shards()) {
+          progress = progress.restarted(shards);
+          askAll();
+        } else if (next != null) {
+          next.run();
+        }
       }
       ended.complete(null); // unless it has failed
     } catch (InterruptedException e) {
@@ -97,10 +108,22 @@ public final class Watch implements AutoCloseable {
   }
 
   private void ask(int shard) {
+    Executor inbox = inbox();
     backend.ask(
         progress.question(shard),
-        changes -> arrived.add(() -> report(shard, changes)),
-        refusal -> arrived.add(() -> refused(shard, refusal)));
+        changes -> inbox.execute(() -> report(shard, changes)),
+        refusal -> inbox.execute(() -> refused(shard, refusal)));
+  }
+
+  /** Runs tasks on the thread of the watch, unless the watch has restarted since this call. */
+  private Executor inbox() {
+    WatchProgress asked = progress;
+    return task ->
+        arrived.add(() -> {
+          if (asked.equals(progress)) {
+            task.run();
+          }
+        });
   }
 
   private void awaitPositions(long deadline) throws InterruptedException {
@@ -144,8 +167,8 @@ public final class Watch implements AutoCloseable {
             && begun.isDone()
             && now - since < MAY_BE_UNKNOWN;
     if (mayPass) {
-      CompletableFuture.delayedExecutor(ASKS_AGAIN_MILLIS, TimeUnit.MILLISECONDS)
-          .execute(() -> arrived.add(() -> ask(shard)));
+      CompletableFuture.delayedExecutor(ASKS_AGAIN_MILLIS, TimeUnit.MILLISECONDS, inbox())
+          .execute(() -> ask(shard));
     } else {
       end(new RefusedException(why));
     }

@@ -28,6 +28,8 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A watch of two shards whose answers the test gives. */
 @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -52,6 +54,7 @@ class KeyWatchTest {
 
   private static final class Shards extends NoOtherReads {
     private final BlockingQueue<Asked> asked = new LinkedBlockingQueue<>();
+    private volatile int count = 2;
 
     @Override
     public Request withDefaults(Operation operation) {
@@ -65,7 +68,7 @@ class KeyWatchTest {
 
     @Override
     public int shards() {
-      return 2;
+      return count;
     }
 
     @Override
@@ -230,5 +233,35 @@ class KeyWatchTest {
     Asked last = shards.asked.take();
     last.answer(1);
     last.thread().join();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void watchStartsAgainWithGapsWhenTheNumberOfShardsChanges(int count) throws Exception {
+    BlockingQueue<Changes.Gap> gaps = new LinkedBlockingQueue<>();
+    var begun = new KeyValues(shards).watch(Bytes.EMPTY, this::report, gaps::add);
+    shards.asked.take().answer(1);
+    shards.asked.take().answer(1);
+    try (Watch _ = begun.toCompletableFuture().get()) {
+      Asked first = shards.asked.take();
+      Asked second = shards.asked.take();
+
+      shards.count = count;
+      first.answer(2);
+      second.whenRefused().accept(Refusal.Invalid.otherKeyspace("k", count));
+
+      for (int shard = 0; shard < count; shard++) {
+        Asked present = shards.asked.take();
+        assertThat(present.question()).isEqualTo(new ChangesQuestion(shard, shard, Bytes.EMPTY, 0));
+        assertThat(gaps).as("a reload before the position is known would miss writes").isEmpty();
+        present.answer(50);
+        assertThat(gaps.take()).isEqualTo(new Changes.Gap(shard, 0, 50));
+      }
+      for (int shard = 0; shard < count; shard++) {
+        shards.asked.take().answer(51, "in " + shard);
+        assertThat(reported.take()).isEqualTo("in " + shard);
+      }
+      assertThat(gaps).isEmpty();
+    }
   }
 }

@@ -169,6 +169,7 @@ public final class ClusterClient implements AutoCloseable {
       if (closed) {
         whenRefused.accept(new Refusal.Unavailable(CLOSED));
       } else {
+        maps.confirm(keyspace);
         execute(new PendingChanges(keyspace, question, whenDone, whenRefused, System.nanoTime()));
       }
     }
@@ -237,6 +238,7 @@ public final class ClusterClient implements AutoCloseable {
   }
 
   private void opened(NodeSocket.Opened opened) {
+    maps.doubtAll();
     learn(opened.map());
     NodeConnection connection = NodeConnection.of(opened, new Events());
     if (!connections.add(connection)) {
@@ -261,6 +263,7 @@ public final class ClusterClient implements AutoCloseable {
     @Override
     public void closed(NodeConnection connection) {
       connections.remove(connection);
+      maps.doubtAll(); // the other connections may lead to a new cluster already
     }
   }
 

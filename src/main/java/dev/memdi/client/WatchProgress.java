@@ -12,13 +12,28 @@ import java.util.stream.IntStream;
  */
 public final class WatchProgress {
   private final ChangesQuestion[] next;
+  private final boolean isRestarted;
 
   /** Starts at the present. */
   public WatchProgress(int shards, Bytes prefix) {
-    next =
-        IntStream.range(0, shards)
-            .mapToObj(shard -> new ChangesQuestion(shard, ChangesQuestion.UNKNOWN, prefix, 0))
-            .toArray(ChangesQuestion[]::new);
+    this(shards, prefix, ChangesQuestion.UNKNOWN);
+  }
+
+  private WatchProgress(int shards, Bytes prefix, int first) {
+    isRestarted = first != ChangesQuestion.UNKNOWN;
+    next = new ChangesQuestion[shards];
+    for (int shard = 0; shard < shards; shard++) {
+      next[shard] = new ChangesQuestion(shard, isRestarted ? first + shard : first, prefix, 0);
+    }
+  }
+
+  /**
+   * Starts a watch that has begun at the present of another number of shards. Each reports a gap
+   * once its position is known. The first shard keeps its number in the cluster, so that nodes
+   * still refuse the watch of a dropped keyspace.
+   */
+  public WatchProgress restarted(int shards) {
+    return new WatchProgress(shards, next[0].prefix(), next[0].number());
   }
 
   public int shards() {
@@ -47,6 +62,9 @@ public final class WatchProgress {
     long end = Math.max(gap ? answer.from() : asked.from(), answer.next());
     if (end > 0) {
       next[shard] = new ChangesQuestion(shard, answer.shard(), asked.prefix(), end);
+    }
+    if (isRestarted && asked.from() == 0 && end > 0) {
+      return Optional.of(new Changes.Gap(answer.shard(), 0, end));
     }
     return gap
         ? Optional.of(new Changes.Gap(answer.shard(), asked.from(), answer.from()))

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.memdi.Codec;
 import dev.memdi.KeyValues;
 import dev.memdi.MemdiClient;
+import dev.memdi.NearCache;
 import dev.memdi.RefusedException;
 import dev.memdi.Texts;
 import dev.memdi.UnknownOutcomeException;
@@ -22,11 +24,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Watches of a client whose nodes fail. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -217,5 +223,47 @@ class ClientWatchTest {
           int leader = leader(cluster);
           cluster.kill(leader == 0 ? 1 : leader);
         });
+  }
+
+  private static ClientCluster withOrders(int shards) {
+    return ClientCluster.start(
+        1,
+        "memdi.keyspaces = [{ name = default, shards = 1 }, { name = orders, shards = %d }]"
+            .formatted(shards));
+  }
+
+  /** A new connection brings only the map of the default keyspace, so this watches another. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 4})
+  void watchAndNearCacheFollowAMoveToAnotherNumberOfShards(int shards) {
+    List<String> keys = IntStream.range(0, 20).mapToObj(n -> "n:" + n).toList();
+    Map<String, String> copy = new ConcurrentHashMap<>();
+    try (ClientCluster before = withOrders(2);
+        ClientCluster after = withOrders(shards);
+        MemdiClient reader = before.client();
+        MemdiClient writer = after.client()) {
+      KeyValues orders = reader.keyspace("orders");
+      Texts moved = writer.keyspace("orders").texts();
+      keys.forEach(key -> moved.set(key, "restored"));
+      try (NearCache<String> near = orders.nearCache("", Codec.TEXT, 100);
+          Watch _ =
+              orders
+                  .texts()
+                  .watch(
+                      "n:",
+                      change -> copy.put(change.key(), change.value().orElseThrow()),
+                      _ -> keys.forEach(key -> copy.put(key, moved.get(key).orElseThrow())))) {
+        before.relays().getFirst().switchTo(after.ports().getFirst());
+
+        for (int round = 0; round < 5; round++) {
+          String value = "round " + round;
+          keys.forEach(key -> moved.set(key, value));
+          for (String key : keys) {
+            Await.value("the watched " + key, () -> copy.getOrDefault(key, ""), value::equals);
+            Await.that("the cached " + key, () -> value.equals(near.get(key)));
+          }
+        }
+      }
+    }
   }
 }

@@ -16,7 +16,7 @@ import java.util.concurrent.locks.ReentrantLock;
 /** Stands between clients and a node of the test, and can hold back what either of them says. */
 public final class Relay implements AutoCloseable {
   private final ServerSocket listener;
-  private final int target;
+  private volatile int target;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition resumed = lock.newCondition();
   private final Set<Socket> open = ConcurrentHashMap.newKeySet();
@@ -41,6 +41,16 @@ public final class Relay implements AutoCloseable {
   /** The port of the node itself. */
   public int target() {
     return target;
+  }
+
+  /** Ends all connections, and leads new ones to another port. */
+  void switchTo(int port) {
+    target = port;
+    try {
+      closeAll();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   public void silence(boolean on) {
