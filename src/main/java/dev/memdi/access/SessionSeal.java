@@ -6,7 +6,8 @@ import java.util.List;
 
 /**
  * An HMAC that proves to every node which user a client's session was issued to. Otherwise a user
- * could write in the session of another, whose writes would then count as duplicates.
+ * could write in the session of another, whose writes would then count as duplicates. It also names
+ * the cluster. With an empty cluster ID, it equals the seal of releases up to 0.2.0.
  *
  * <p>The key is the stored hash of the user's secret. All nodes know it, and no other user does.
  * Users with all rights share one key: they need no protection from each other.
@@ -33,18 +34,19 @@ public final class SessionSeal {
   }
 
   /** The seal for a session of a user who can have one. */
-  public long on(long session) {
-    return code(keys.getFirst(), session);
+  public long on(String cluster, long session) {
+    return code(keys.getFirst(), cluster, session);
   }
 
-  /** Whether a node has put this seal on the session, for the same user. */
-  public boolean fits(long session, long seal) {
-    return keys.stream().anyMatch(key -> code(key, session) == seal);
+  /** Whether a node has put this seal on the session, for the same user and cluster. */
+  public boolean fits(String cluster, long session, long seal) {
+    return keys.stream().anyMatch(key -> code(key, cluster, session) == seal);
   }
 
-  private static long code(Bytes key, long session) {
+  private static long code(Bytes key, String cluster, long session) {
     byte[] number = ByteBuffer.allocate(Long.BYTES).putLong(session).array();
-    return ByteBuffer.wrap(Secrets.hmac(key.array(), Bytes.utf8("session").array(), number))
+    return ByteBuffer.wrap(
+            Secrets.hmac(key.array(), Bytes.utf8("session" + cluster).array(), number))
         .getLong();
   }
 

@@ -16,25 +16,32 @@ class SessionSealTest {
 
   @Test
   void sealFitsItsUserAndItsSessionAlone() {
-    long seal = shop.on(-5);
-    assertThat(SessionSeal.of(SOME, List.of(OLD)).fits(-5, seal)).as("at another node").isTrue();
-    assertThat(shop.fits(-4, seal)).isFalse();
-    assertThat(shop.fits(-5, seal + 1)).isFalse();
-    assertThat(ada.fits(-5, seal)).isFalse();
-    assertThat(SessionSeal.COMMON.fits(-5, seal)).isFalse();
+    long seal = shop.on("a", -5);
+    assertThat(SessionSeal.of(SOME, List.of(OLD)).fits("a", -5, seal))
+        .as("at another node")
+        .isTrue();
+    assertThat(shop.fits("a", -4, seal)).isFalse();
+    assertThat(shop.fits("a", -5, seal + 1)).isFalse();
+    assertThat(ada.fits("a", -5, seal)).isFalse();
+    assertThat(SessionSeal.COMMON.fits("a", -5, seal)).isFalse();
   }
 
   @Test
   void sealLastsWhileTheSecretIsReplaced() {
-    long seal = shop.on(-5);
-    assertThat(SessionSeal.of(SOME, List.of(FRESH, OLD)).fits(-5, seal)).isTrue();
-    assertThat(SessionSeal.of(SOME, List.of(FRESH)).fits(-5, seal)).isFalse();
+    long seal = shop.on("a", -5);
+    assertThat(SessionSeal.of(SOME, List.of(FRESH, OLD)).fits("a", -5, seal)).isTrue();
+    assertThat(SessionSeal.of(SOME, List.of(FRESH)).fits("a", -5, seal)).isFalse();
   }
 
   @Test
   void aUserWithLimitedRightsNeedsASecret() {
     assertThat(new User("", List.of(), SOME).seal().isUsable()).isFalse();
-    assertThat(new User("", List.of(), SOME).seal().fits(-5, 0)).isFalse();
+    assertThat(new User("", List.of(), SOME).seal().fits("a", -5, 0)).isFalse();
     assertThat(User.ANYBODY.seal().isUsable()).isTrue();
+  }
+
+  @Test
+  void sealWithoutAClusterIsThatOfEarlierReleases() {
+    assertThat(SessionSeal.COMMON.on("", -5)).isEqualTo(8113455895249375217L);
   }
 }

@@ -122,7 +122,10 @@ public final class AdmissionController extends AbstractBehavior<Object> {
         new HandshakeSender(
             peers,
             admission.own(),
-            (address, text) -> actors.<String>actorAt(address, "/system/" + NAME).tell(text));
+            (address, text) ->
+                actors
+                    .<String>actorAt(address, "/system/" + NAME)
+                    .tell(status.seals().announce(text, clock.epochMillis())));
     this.report = new AdmissionReport(peers, actions.findings(), node.restored());
     this.writer =
         context.spawn(
@@ -170,6 +173,7 @@ public final class AdmissionController extends AbstractBehavior<Object> {
     Handshake.Message.parse(text)
         .ifPresent(message -> {
           peers.hear(message);
+          status.seals().hear(text, clock.epochMillis());
           review();
           if (message.asks()) {
             handshakes.answer(message.handshake().address());
@@ -212,6 +216,7 @@ public final class AdmissionController extends AbstractBehavior<Object> {
     if (decisions.isOpen()) {
       admitted.view(trust, now).filter(view -> !view.equals(passedOn)).ifPresent(this::passOn);
     }
+    status.seals().update(own.identity(), passedOn, clock.epochMillis());
     report.superseded(own).forEach(actions.down());
     report.review(
         own,

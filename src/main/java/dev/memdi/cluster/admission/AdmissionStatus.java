@@ -35,6 +35,7 @@ public final class AdmissionStatus implements Extension {
 
   private final Set<String> missed = ConcurrentHashMap.newKeySet();
   private final List<Runnable> waiting = new ArrayList<>();
+  private final SealScope seals = new SealScope();
   private volatile Decisions decisions =
       new Decisions(true, new HashMap<>(), Trust.TRUSTED, Set.of());
   private volatile Consumer<AdmissionController.Command> controller = _ -> {};
@@ -45,6 +46,10 @@ public final class AdmissionStatus implements Extension {
 
   public static AdmissionStatus of(ActorSystem<?> system) {
     return ID.apply(system);
+  }
+
+  public SealScope seals() {
+    return seals;
   }
 
   /** Whether this node may use its data. */

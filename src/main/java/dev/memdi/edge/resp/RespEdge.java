@@ -5,6 +5,7 @@ import dev.memdi.admin.EdgeFindings;
 import dev.memdi.admin.RedisGateway;
 import dev.memdi.api.Clock;
 import dev.memdi.api.NodeId;
+import dev.memdi.cluster.admission.AdmissionStatus;
 import dev.memdi.config.LiveSettings;
 import dev.memdi.config.NodeSettings;
 import dev.memdi.config.OpenFiles;
@@ -168,7 +169,8 @@ public final class RespEdge {
             new Tracking(routers, threads.next()),
             new TuningParameters(),
             new Cursors(CURSOR_BYTES, self.incarnation()),
-            new SessionNumbers(new SecureRandom(), clock.nanos()),
+            new SessionNumbers(
+                new SecureRandom(), AdmissionStatus.of(system).seals(), clock.nanos()),
             new ConcurrentHashMap<>());
     UnguardedNode node =
         new UnguardedNode(

@@ -2,6 +2,8 @@ package dev.memdi.edge.resp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.typesafe.config.ConfigFactory;
+import dev.memdi.Memdi;
 import dev.memdi.api.Ack;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Changes;
@@ -33,11 +35,17 @@ import dev.memdi.client.protocol.QuorumReadAnswer;
 import dev.memdi.client.protocol.QuorumReadRequest;
 import dev.memdi.client.protocol.SessionTicket;
 import dev.memdi.client.protocol.UnknownSession;
+import dev.memdi.routing.ClusterLimits;
+import dev.memdi.testing.SharedClusters;
 import dev.memdi.testing.SharesClusters;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.cluster.typed.Cluster;
+import org.apache.pekko.cluster.typed.Join;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -156,16 +164,22 @@ class MemdiCommandsTest {
   }
 
   private NodeAnswer increment(RawRespClient by, SessionTicket ticket, long number) {
+    sendIncrement(by, ticket, number, Duration.ofSeconds(30));
+    return answer(by.read());
+  }
+
+  private void sendIncrement(
+      RawRespClient by, SessionTicket ticket, long number, Duration timeout) {
     Request write =
         new Request(
                 new Operation.Increment(Key.utf8("orders:count"), 1),
                 Ack.QUORUM,
                 Consistency.LINEARIZABLE,
-                Duration.ofSeconds(30))
+                timeout)
             .with(new WriteNumber(ticket.session(), number, number));
     ByteWriter out = new ByteWriter();
     new NumberedRequest(new ClientRequest(7, "default", 0, write), ticket).write(out);
-    return answer(by.call("MEMDI", "DO", latin(out.toBytes())));
+    by.send("MEMDI", "DO", latin(out.toBytes()));
   }
 
   private static SessionTicket ticket(RawRespClient of) {
@@ -182,6 +196,41 @@ class MemdiCommandsTest {
       assertThat(increment(again, ticket, 2)).isNotEqualTo(first);
     }
     assertThat(ticket(client)).isNotEqualTo(ticket);
+  }
+
+  @Test
+  void sessionDoesNotFitAnotherClusterWithTheSameUsers() {
+    GuardedRespNode other = new GuardedRespNode(SharedClusters.threeNodes().nodes().node(0));
+    try (RawRespClient moved = other.user("shop", "read,write default/orders:")) {
+      assertThat(moved.call("HELLO", "3")).startsWith("[server");
+      assertThat(increment(moved, ticket(client), 1)).isEqualTo(new UnknownSession(7, false));
+    }
+  }
+
+  @Test
+  void nodeJudgesASessionOnlyWhenItKnowsItsCluster() {
+    String settings =
+        "memdi { node.name = a, cluster { port = 0, expect = 1, shards = 1, join = off } }";
+    ActorSystem<Void> system =
+        ActorSystem.create(
+            Behaviors.empty(),
+            "shop",
+            Memdi.configure(
+                ConfigFactory.parseString(settings).withFallback(ConfigFactory.load())));
+    try (RawRespClient early =
+        new GuardedRespNode(Memdi.get(system)).user("shop", "read,write default/orders:")) {
+      assertThat(early.call("HELLO", "3")).startsWith("[server");
+      sendIncrement(early, ticket(client), 1, Duration.ofMillis(1));
+      assertThat(answer(early.read()))
+          .isEqualTo(new ClientAnswer(7, false, new Outcome.Refused(ClusterLimits.NOT_JOINED)));
+
+      sendIncrement(early, ticket(client), 1, Duration.ofSeconds(30));
+      Cluster.get(system).manager().tell(new Join(Cluster.get(system).selfMember().address()));
+      assertThat(answer(early.read())).isEqualTo(new UnknownSession(7, false));
+    } finally {
+      system.terminate();
+      system.getWhenTerminated().toCompletableFuture().join();
+    }
   }
 
   @Test

@@ -11,6 +11,7 @@ import dev.memdi.access.User;
 import dev.memdi.access.Verb;
 import dev.memdi.admin.GuardedAdministration;
 import dev.memdi.api.Bytes;
+import dev.memdi.api.Clock;
 import dev.memdi.api.CollectionType;
 import dev.memdi.api.Database;
 import dev.memdi.api.ElementQuery;
@@ -140,28 +141,34 @@ public final class GuardedNode {
     return caller.user();
   }
 
-  /** Creates a write session for this client, if its user can have one. */
+  /** Creates a write session for this client, if its user can have one and the cluster is known. */
   public Optional<SessionTicket> offerSession(SessionNumbers numbers) {
     SessionSeal seal = user().seal();
     if (!seal.isUsable()) {
       return Optional.empty();
     }
     long session = numbers.next();
-    return Optional.of(new SessionTicket(session, seal.on(session)));
+    return numbers.seals().forNewSeal().map(id -> new SessionTicket(session, seal.on(id, session)));
   }
 
   /**
-   * Whether the client may write in this session: a node has given it to a client of the same user,
-   * and there are not too many.
+   * Whether the client may write in this session: a node of this cluster has given it to a client
+   * of the same user, and there are not too many.
    */
   @SuppressWarnings("ReferenceEquality") // fast, and a needless check does no harm
-  public boolean acceptsSession(SessionTicket ticket, SessionNumbers numbers, long now) {
+  public boolean acceptsSession(SessionTicket ticket, SessionNumbers numbers, Clock clock) {
     User user = user();
     Known last = known;
     if (last != null && last.user() == user && last.ticket().equals(ticket)) {
       return true;
     }
-    boolean fits = user.seal().fits(ticket.session(), ticket.seal()) && numbers.admit(now);
+    boolean fits =
+        numbers
+                .seals()
+                .accepts(
+                    id -> user.seal().fits(id, ticket.session(), ticket.seal()),
+                    clock.epochMillis())
+            && numbers.admit(clock.nanos());
     if (fits) {
       known = new Known(user, ticket);
     }

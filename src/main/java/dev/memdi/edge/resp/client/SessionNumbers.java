@@ -1,6 +1,7 @@
 package dev.memdi.edge.resp.client;
 
 import dev.memdi.api.ClientSession;
+import dev.memdi.cluster.admission.SealScope;
 import java.time.Duration;
 import java.util.random.RandomGenerator;
 
@@ -15,6 +16,7 @@ public final class SessionNumbers {
   private static final long PERIOD = Duration.ofMinutes(10).toNanos();
 
   private final RandomGenerator random;
+  private final SealScope seals;
   private long last;
   private int count;
   private long since;
@@ -22,10 +24,15 @@ public final class SessionNumbers {
   /**
    * @param random must differ from that of every other node, and of earlier runs of this one
    */
-  public SessionNumbers(RandomGenerator random, long now) {
+  public SessionNumbers(RandomGenerator random, SealScope seals, long now) {
+    this.seals = seals;
     this.random = random;
     this.last = ClientSession.first(random);
     this.since = now;
+  }
+
+  public SealScope seals() {
+    return seals;
   }
 
   synchronized long next() {

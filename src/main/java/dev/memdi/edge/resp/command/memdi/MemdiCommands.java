@@ -11,7 +11,9 @@ import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.MalformedBytesException;
 import dev.memdi.client.protocol.ClientMessage;
 import dev.memdi.client.protocol.ClusterMap;
+import dev.memdi.client.protocol.NumberedRequest;
 import dev.memdi.client.protocol.RequestOptions;
+import dev.memdi.cluster.admission.SealScope;
 import dev.memdi.command.CommandException;
 import dev.memdi.config.Limits;
 import dev.memdi.config.RequestDefaults;
@@ -27,6 +29,7 @@ import dev.memdi.routing.guard.GuardedRouter;
 import dev.memdi.statistics.NodeStatistics.Protocol;
 import dev.memdi.statistics.RequestTally;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /** {@code MEMDI}: the command of memdi's Java client. See {@code dev.memdi.client.protocol}. */
 public final class MemdiCommands {
@@ -104,6 +107,29 @@ public final class MemdiCommands {
       throw new CommandException("ERR malformed request, nothing was done: " + e.getMessage());
     }
     long each = bytes.length() / Math.max(1, requests.size());
+    SealScope seals = call.backend().sessions().seals();
+    long patience = seals.isKnown() ? 0 : shortestSessionTimeout(requests);
+    if (patience > 0) { // a node that has just started must not reject a session of its cluster
+      return new Plan.Awaited(() ->
+          seals
+              .whenKnown()
+              .completeOnTimeout(false, patience, TimeUnit.MILLISECONDS)
+              .thenApply(_ -> () -> start(call, requests, each)));
+    }
+    return start(call, requests, each);
+  }
+
+  /** In milliseconds; 0 if no request has a session. */
+  private static long shortestSessionTimeout(List<ClientMessage> requests) {
+    return requests.stream()
+        .filter(NumberedRequest.class::isInstance)
+        .mapToLong(write -> ((NumberedRequest) write).asked().request().timeout().toMillis())
+        .map(millis -> Math.min(millis, RequestDefaults.LONGEST.toMillis()))
+        .min()
+        .orElse(0);
+  }
+
+  private static Plan start(Call call, List<ClientMessage> requests, long each) {
     PacedRequests paced = call.client().answers().requests();
     Runnable work =
         () -> {

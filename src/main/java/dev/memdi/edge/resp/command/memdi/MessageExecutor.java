@@ -21,6 +21,7 @@ import dev.memdi.command.CommandException;
 import dev.memdi.edge.resp.client.Client;
 import dev.memdi.edge.resp.client.PushedAnswers;
 import dev.memdi.edge.resp.dispatch.RespBackend;
+import dev.memdi.routing.ClusterLimits;
 import dev.memdi.routing.FeatureCheck;
 import dev.memdi.routing.QuorumRead;
 import dev.memdi.routing.guard.GuardedRouter;
@@ -42,6 +43,10 @@ record MessageExecutor(Client client, RespBackend backend, long messageBytes, Re
 
   void execute(ClientMessage message) {
     answers().owe();
+    if (message instanceof NumberedRequest && !backend.sessions().seals().isKnown()) {
+      refuse(message, ClusterLimits.NOT_JOINED);
+      return;
+    }
     if (message instanceof NumberedRequest numbered && !isInSession(numbered)) {
       answerAtOnce(new UnknownSession(message.sequence(), false));
       return;
@@ -60,9 +65,7 @@ record MessageExecutor(Client client, RespBackend backend, long messageBytes, Re
   }
 
   private boolean isInSession(NumberedRequest request) {
-    return client
-        .node()
-        .acceptsSession(request.ticket(), backend.sessions(), backend.clock().nanos());
+    return client.node().acceptsSession(request.ticket(), backend.sessions(), backend.clock());
   }
 
   private void submit(ClientRequest message, GuardedRouter router) {
