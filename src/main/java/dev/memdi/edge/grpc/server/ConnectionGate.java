@@ -37,6 +37,7 @@ import org.slf4j.LoggerFactory;
  */
 final class ConnectionGate implements InternalProtocolNegotiator.ProtocolNegotiator {
   private static final Logger LOG = LoggerFactory.getLogger(ConnectionGate.class);
+  private static final String WRITE_BUFFER = "io.grpc.netty.WriteBufferingAndExceptionHandler";
   private static final String NEEDS_TLS = goAway("this port needs TLS");
   private static final String FULL = goAway("too many clients (memdi.node.grpc.max-clients)");
 
@@ -71,14 +72,32 @@ final class ConnectionGate implements InternalProtocolNegotiator.ProtocolNegotia
     return new ChannelInboundHandlerAdapter() {
       @Override
       public void userEventTriggered(ChannelHandlerContext here, Object event) {
-        if (event instanceof ProtocolNegotiationEvent) {
-          here.pipeline().removeLast(); // gRPC's buffer for early writes, which rejects all input
+        if (event instanceof ProtocolNegotiationEvent && removeWriteBuffer(here.channel())) {
           here.pipeline().remove(this);
           channels.add(here.channel());
           tls.begin(here.channel(), List.of("h2"), NEEDS_TLS, channel -> accept(channel, grpc));
         }
       }
     };
+  }
+
+  /**
+   * Removes gRPC's buffer for early writes, which rejects all input. It is internal to grpc-java,
+   * of which an application may bring another version. Without it, this closes the connection.
+   */
+  static boolean removeWriteBuffer(Channel channel) {
+    ChannelHandler last = channel.pipeline().last();
+    if (last != null && last.getClass().getName().equals(WRITE_BUFFER)) {
+      channel.pipeline().remove(last);
+      return true;
+    }
+    LOG.error(
+        "closing a gRPC connection, since its last handler is {} and not {}:"
+            + " use the version of grpc-netty that memdi's pom.xml names",
+        last,
+        WRITE_BUFFER);
+    var _ = channel.close();
+    return false;
   }
 
   private void accept(Channel channel, GrpcHttp2ConnectionHandler grpc) {
