@@ -7,6 +7,8 @@ COPY pom.xml .
 COPY src/main src/main
 RUN --mount=type=cache,target=/root/.m2 \
     mvn -B -ntp -Dmaven.test.skip=true package
+COPY src/packaging/trim-rocksdb .
+RUN ./trim-rocksdb target/lib/rocksdbjni-*.jar
 
 FROM eclipse-temurin:25-jre
 RUN useradd --system --uid 10001 --no-create-home memdi

@@ -23,8 +23,12 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.util.Environment;
 import org.yaml.snakeyaml.Yaml;
 
 /** What the image and compose.yaml start nodes with. */
@@ -81,6 +85,27 @@ class ContainerTest {
             "ENTRYPOINT [\"/opt/memdi/" + START + "\"]",
             "CMD [\"/opt/memdi/" + HEALTH + "\"]",
             "COPY conf/container.conf " + START + " " + HEALTH);
+  }
+
+  @Test
+  void imageHasRocksDbForItsOwnCpuOnly(@TempDir Path folder) throws Exception {
+    String script = "src/packaging/trim-rocksdb";
+    Path whole =
+        Path.of(Environment.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+    Path jar = Files.copy(whole, folder.resolve("rocksdbjni.jar"));
+    ProcessBuilder trim = new ProcessBuilder(script, jar.toString());
+    trim.environment().put("JAVA_HOME", System.getProperty("java.home"));
+
+    assertThat(trim.start().waitFor()).isZero();
+
+    try (ZipFile trimmed = new ZipFile(jar.toFile())) {
+      assertThat(trimmed.stream().map(ZipEntry::getName))
+          .contains("META-INF/MANIFEST.MF", "org/rocksdb/RocksDB.class")
+          .filteredOn(name -> name.endsWith(".so"))
+          .containsExactly(Environment.getJniLibraryFileName("rocksdb"));
+    }
+    assertThat(Path.of("Dockerfile")).content().contains("COPY " + script, "RUN ./trim-rocksdb");
+    assertThat(Path.of(".dockerignore")).content().contains("!" + script);
   }
 
   private static Settings settings(Map<String, String> environment) {
