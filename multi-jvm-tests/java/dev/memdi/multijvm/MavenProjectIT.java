@@ -2,6 +2,10 @@ package dev.memdi.multijvm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.MemdiClient;
+import dev.memdi.Ports;
+import dev.memdi.api.Key;
+import dev.memdi.testing.Await;
 import dev.memdi.tls.TestCertificates;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,6 +16,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Applications that get memdi from the local repository are built and run as their authors would.
@@ -35,7 +41,7 @@ class MavenProjectIT {
         "-Dmemdi.tls.cert-file=../certs/node.crt -Dmemdi.tls.key-file=../certs/node.key"
             + " -Dmemdi.tls.ca-file=../certs/ca.crt";
     maven(
-        "plain",
+        copyOf("plain"),
         "compile",
         "org.codehaus.mojo:exec-maven-plugin:3.6.4:exec",
         "-Dexec.executable=" + MemdiProcess.JAVA,
@@ -58,7 +64,7 @@ class MavenProjectIT {
 
   @Test
   void runsInSpringBootApplication() throws Exception {
-    Path project = maven("spring-boot", "package");
+    Path project = maven(copyOf("spring-boot"), "package");
 
     assertThat(
             TestCommand.run(
@@ -70,9 +76,68 @@ class MavenProjectIT {
         .contains("type=jcache gives MemdiCachingProvider", "Provider gives MemdiCachingProvider");
   }
 
-  private Path maven(String project, String... goals) throws Exception {
+  @ParameterizedTest
+  @CsvSource({"3.5.16, autoconfigure.cache", "4.2.0, cache.autoconfigure"})
+  void springBootApplicationThatNamesNoProviderKeepsItsCache(String boot, String cachePackage)
+      throws Exception {
+    Path project = copyOf("spring-jcache");
+    Path source = project.resolve("example/Applications.java");
+    Files.writeString(
+        source, Files.readString(source).replace("autoconfigure.cache", cachePackage));
+    int port = Ports.free();
+    Process node = startNode(port);
+    try (MemdiClient client =
+        Await.success("the node", () -> MemdiClient.connect("memdi://127.0.0.1:" + port))) {
+      Await.success("a leader", () -> client.keyValues().texts().get("any"));
+      maven(
+          project,
+          "org.codehaus.mojo:exec-maven-plugin:3.6.4:exec",
+          "-Dboot.version=" + boot,
+          "-Dexec.executable=" + MemdiProcess.JAVA,
+          "-Dexec.args=-XX:TieredStopAtLevel=1 -cp %classpath example/Applications.java"
+              + " memdi://127.0.0.1:%d memdi://127.0.0.1:%d".formatted(port, Ports.free()),
+          "-Dexec.outputFile=" + folder.resolve("said"));
+
+      assertThat(folder.resolve("said"))
+          .content()
+          .containsSubsequence(
+              "[customizer] dev.memdi.",
+              "[customizer and library] dev.memdi.",
+              "[customizer and provider] com.github.benmanes.caffeine.jcache.",
+              "[customizer and type] java.util.",
+              "[own manager] org.springframework.cache.support.NoOpCache",
+              "[names] dev.memdi.",
+              "[list] dev.memdi.",
+              "not in memdi: Spring Boot has found another cache",
+              "[names and library] com.github.benmanes.caffeine.cache.",
+              "[nothing] java.util.",
+              "not in memdi: no node has answered",
+              "[no node] java.util.",
+              "[file] dev.memdi.");
+      var entry = client.keyValues().get(Key.utf8("jcache/prices/customizer"));
+      assertThat(entry.toCompletableFuture().get().orElseThrow().ttl()).isPresent();
+    } finally {
+      node.destroyForcibly().waitFor();
+    }
+  }
+
+  private Process startNode(int respPort) throws IOException {
+    String command =
+        "node --stop-with-parent --http 127.0.0.1:0 --cluster 127.0.0.1:%d --resp 127.0.0.1:%d"
+                .formatted(Ports.free(), respPort)
+            + " --set memdi.cluster.expect=1 --set memdi.cluster.shards=1";
+    return MemdiProcess.of(List.of(), List.of(command.split(" ")))
+        .redirectOutput(folder.resolve("node.log").toFile())
+        .start();
+  }
+
+  private Path copyOf(String project) throws IOException {
     Path copy = folder.resolve(project);
     copy(Path.of("multi-jvm-tests/projects", project), copy);
+    return copy;
+  }
+
+  private Path maven(Path copy, String... goals) throws Exception {
     ProcessBuilder maven = Maven.in(copy, repository(), goals);
     maven.command().add("-Dmemdi.version=" + VERSION);
     TestCommand.run(maven);
