@@ -19,6 +19,7 @@ import dev.memdi.api.LeaderlessKeyspace;
 import dev.memdi.api.OnMajorityLoss;
 import dev.memdi.api.Siblings;
 import dev.memdi.cluster.UnfitConfiguration;
+import dev.memdi.cluster.admission.AdmissionStatus;
 import dev.memdi.config.Settings;
 import dev.memdi.node.storage.DataClaim;
 import dev.memdi.routing.Administration;
@@ -81,6 +82,8 @@ class NodeWithoutDataTest {
   @Test
   void nodeServesEveryKeyspaceAndHoldsNothing() {
     try (MemdiTestKit cluster = MemdiTestKit.start(4, this::settings)) {
+      Await.that(
+          "sessions at the edge", AdmissionStatus.of(cluster.node(EDGE).system()).seals()::isKnown);
       Memdi edge = cluster.node(EDGE);
       Administration admin = edge.administration();
       assertThat(
