@@ -34,6 +34,10 @@ final class CommandReplay implements RdbListener {
   private static final Set<String> WITHOUT_DATABASE =
       Set.of("FLUSHALL", "SWAPDB", "FUNCTION", "SCRIPT");
 
+  /** Redis also replicates these without a writer: for expiry, eviction and its own caches. */
+  private static final Set<String> HOUSEKEEPING =
+      Set.of("DEL", "UNLINK", "HDEL", "PFCOUNT", "SCRIPT");
+
   /** {@code HSET} that keeps the TTLs of its fields. */
   private static final String KEEPING_HSET =
       """
@@ -52,7 +56,7 @@ final class CommandReplay implements RdbListener {
   private boolean hasHeld;
   private long keys;
   private long writes;
-  private long deletions;
+  private long clientWrites;
 
   // the key that is being read
   private RdbKey key = new RdbKey(0, Bytes.EMPTY, "", RdbKey.NEVER);
@@ -77,9 +81,9 @@ final class CommandReplay implements RdbListener {
     return writes;
   }
 
-  /** How many of {@link #writes} Redis may have made by itself, when keys or fields expired. */
-  long deletions() {
-    return deletions;
+  /** How many of {@link #writes} prove that a client writes. */
+  long clientWrites() {
+    return clientWrites;
   }
 
   /** Forgets the commands after a {@code MULTI} without {@code EXEC}; returns if there is one. */
@@ -124,6 +128,9 @@ final class CommandReplay implements RdbListener {
 
   @Override
   public void piece(Piece piece) {
+    if (writes == 0) {
+      target.count(key, piece, isNew);
+    }
     if (piece instanceof Piece.Text(Bytes value, boolean isFirst, boolean isLast)
         && isFirst
         && isLast) {
@@ -191,17 +198,12 @@ final class CommandReplay implements RdbListener {
       return;
     }
     writes++;
-    deletions += name.equals("DEL") || name.equals("UNLINK") || name.equals("HDEL") ? 1 : 0;
+    clientWrites += HOUSEKEEPING.contains(name) ? 0 : 1;
     switch (name) {
       case "FLUSHALL" -> target.clear(scope);
       case "FLUSHDB" -> target.clear(scope.in(selected));
       case "MOVE" -> add(selected, crosses ? words("DEL", in.get(1)) : in);
-      case "FUNCTION" -> // each primary of a cluster loads the same library
-          add(
-              0,
-              upper(in.get(1)).equals("LOAD")
-                  ? words("FUNCTION", "LOAD", "REPLACE", in.getLast())
-                  : in);
+      case "FUNCTION" -> changeFunctions(in);
       case "XGROUP" -> changeGroup(in);
       case "DEL", "UNLINK" -> in.stream().skip(1).forEach(it -> delete(selected, it));
       case "SET" -> set(selected, in.get(1), in.get(2), ttlOption(in.subList(3, in.size())));
@@ -236,6 +238,15 @@ final class CommandReplay implements RdbListener {
   private long destination(String name, List<Bytes> in) {
     int at = name.equals("MOVE") ? 2 : name.equals("COPY") ? indexOf("DB", in, 3) + 1 : in.size();
     return at < in.size() ? number(in.get(at)) : selected;
+  }
+
+  /** Each primary of a cluster gets the same commands, and a second {@code DELETE} would fail. */
+  private void changeFunctions(List<Bytes> in) {
+    if (upper(in.get(1)).equals("LOAD")) {
+      library(in.getLast());
+    } else if (scope.slots().map(it -> it.get(0)).orElse(true)) {
+      add(0, in);
+    }
   }
 
   /** memdi's {@code DELCONSUMER} removes only a part of very many pending entries. */

@@ -244,7 +244,7 @@ public final class ImportCommand implements Callable<Integer> {
               }
             }));
     print(
-        "imported %s into keyspace %s, and compared all keys. Clients can switch to memdi %s"
+        "imported %s into keyspace %s. Clients can switch to memdi %s"
             .formatted(
                 servers.run(target(marker, scope, progress), untilIdle.map(Duration::ofSeconds)),
                 keyspace,
@@ -254,19 +254,29 @@ public final class ImportCommand implements Callable<Integer> {
   /** Asks the cluster for its limits. {@code --check} also works without a cluster. */
   private LimitCheck limits(ProgressPrinter progress) {
     NodesOption.Nodes nodes = at.nodes();
+    List<LimitCheck.Room> rooms = List.of();
     try {
-      return new LimitCheck(nodes.client().get("/import", ImportLimitsJson.class));
+      NodeClient node = nodes.client();
+      try {
+        rooms = RemoteKeyspace.find(node, keyspace).rooms();
+      } catch (ImportException missing) {
+        if (!check) {
+          throw missing;
+        }
+        progress.print("memdi: warning: " + missing.getMessage());
+      }
+      return new LimitCheck(node.get("/import", ImportLimitsJson.class), rooms);
     } catch (IOException e) {
       String why = "%s: %s".formatted(nodes, NodeUrl.reason(e));
-      if (check) {
-        progress.print("memdi: warning: checking against the default limits; " + why);
-        return new LimitCheck(LimitCheck.defaults());
-      } else if (e instanceof NodeClient.RefusedException no && no.is("method-not-allowed")) {
+      if (!check && e instanceof NodeClient.RefusedException no && no.is("method-not-allowed")) {
         progress.print(
             "memdi: warning: sizes are not checked first, since the node has version 0.2");
-        return new LimitCheck(new ImportLimitsJson(Long.MAX_VALUE, Long.MAX_VALUE));
+        return new LimitCheck(new ImportLimitsJson(Long.MAX_VALUE, Long.MAX_VALUE), rooms);
+      } else if (!check) {
+        throw new ImportException(why);
       }
-      throw new ImportException(why);
+      progress.print("memdi: warning: checking against the default limits; " + why);
+      return new LimitCheck(LimitCheck.defaults(), rooms);
     }
   }
 

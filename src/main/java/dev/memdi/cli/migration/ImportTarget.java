@@ -1,6 +1,8 @@
 package dev.memdi.cli.migration;
 
 import dev.memdi.api.Step;
+import dev.memdi.rdb.Piece;
+import dev.memdi.rdb.RdbKey;
 
 /** Receives the steps of an import. The default methods do nothing, as {@code --check} needs it. */
 interface ImportTarget {
@@ -8,6 +10,9 @@ interface ImportTarget {
   default void begin() {}
 
   default void add(Step step) {}
+
+  /** Announces a piece of a snapshot, before its steps. */
+  default void count(RdbKey key, Piece piece, boolean isFirst) {}
 
   /** Returns when all steps are committed. */
   default void flush() {}

@@ -8,21 +8,35 @@ import dev.memdi.api.Database;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Step;
+import dev.memdi.cli.terminal.ProgressPrinter;
 import dev.memdi.json.ImportLimitsJson;
+import dev.memdi.rdb.Piece;
+import dev.memdi.rdb.RdbKey;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** A target that writes nothing, and finds the keys and values that memdi would refuse. */
 final class LimitCheck implements ImportTarget {
   private static final int MOST_TRACKED = 10_000;
 
+  /** An upper bound of what the keyspace can hold, and the setting that causes it. */
+  record Room(String name, long keys, long bytes) {}
+
   private final ImportLimitsJson limits;
+  private final List<Room> rooms;
+  private final long begun = System.currentTimeMillis();
   private final Map<Key, Long> lengths = new HashMap<>(); // at least, of strings that grow
   private final Map<Key, Long> refused = new HashMap<>(); // with their largest values
 
-  LimitCheck(ImportLimitsJson limits) {
+  private long keys;
+  private long bytes; // at least: without any overhead
+
+  LimitCheck(ImportLimitsJson limits, List<Room> rooms) {
+    this.rooms = rooms;
     this.limits = limits;
   }
 
@@ -50,6 +64,33 @@ final class LimitCheck implements ImportTarget {
         refused.merge(key, size, Math::max);
       }
     }
+  }
+
+  @Override
+  public void count(RdbKey key, Piece piece, boolean isFirst) {
+    if (!isLive(key.expiresAt())) {
+      return;
+    }
+    keys += isFirst ? 1 : 0;
+    Stream<Bytes> stored =
+        switch (piece) {
+          case Piece.Text text -> Stream.of(text.bytes());
+          case Piece.Items(var values) -> values.stream();
+          case Piece.Members(var members) -> members.stream();
+          case Piece.Scores(var scores) -> scores.stream().map(Piece.Score::member);
+          case Piece.Fields(var fields) ->
+              fields.stream()
+                  .filter(it -> isLive(it.expiresAt()))
+                  .flatMap(it -> Stream.of(it.name(), it.value()));
+          case Piece.Entry(_, var fields) -> // entries share their names
+              IntStream.range(0, fields.size() / 2).mapToObj(at -> fields.get(2 * at + 1));
+          default -> Stream.of();
+        };
+    bytes += stored.mapToLong(Bytes::length).sum() + (isFirst ? key.name().length() : 0);
+  }
+
+  private boolean isLive(long expiresAt) {
+    return expiresAt == RdbKey.NEVER || expiresAt > begun;
   }
 
   @Override
@@ -91,5 +132,18 @@ final class LimitCheck implements ImportTarget {
     findings.requireNone(
         "the source has keys above memdi's limits",
         "Nothing was changed. Raise the limit, or split or delete these keys");
+    for (Room room : rooms) {
+      if (keys > room.keys || bytes > room.bytes) {
+        throw new ImportException(
+            "the source has %s with at least %s, but %s allows only %s. Nothing was changed. Raise that limit"
+                .formatted(
+                    ProgressPrinter.keys(keys),
+                    ProgressPrinter.bytes(bytes),
+                    room.name,
+                    keys > room.keys
+                        ? ProgressPrinter.keys(room.keys)
+                        : ProgressPrinter.bytes(room.bytes)));
+      }
+    }
   }
 }

@@ -179,7 +179,12 @@ final class RedisConnection implements Closeable {
     // Only Valkey knows a version: without it, it sends no TTLs of fields.
     var _ = callIfAllowed("REPLCONF", "version", "9.0.0");
     try {
-      return call("PSYNC", id, offset).getFirst().utf8().split(" ", -1);
+      String answer = call("PSYNC", id, offset).getFirst().utf8();
+      if (!answer.matches("\\S+ \\S+ \\d{1,18}")
+          && (offset < 0 || !answer.startsWith("CONTINUE"))) {
+        throw new ImportException("Redis answers PSYNC with '%s'".formatted(answer));
+      }
+      return answer.split(" ", -1);
     } catch (RespInput.ErrorReply e) {
       throw String.valueOf(e.getMessage()).startsWith("NOMASTERLINK ")
           ? new IOException(NO_PRIMARY, e)

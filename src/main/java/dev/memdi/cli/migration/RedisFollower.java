@@ -65,6 +65,11 @@ final class RedisFollower implements Closeable {
 
   /** Applies all writes that the server has now. The first call copies its keys. */
   void catchUp(BooleanSupplier mayReconnect) {
+    catchUp(Long.MAX_VALUE, mayReconnect);
+  }
+
+  /** Applies the server's writes up to an offset in its history. */
+  void catchUp(long upTo, BooleanSupplier mayReconnect) {
     for (boolean isBroken = stream == null; ; isBroken = true) {
       try {
         if (isBroken) {
@@ -74,7 +79,7 @@ final class RedisFollower implements Closeable {
           synchronize(link);
           Thread.startVirtualThread(() -> acknowledge(link));
         }
-        round(Objects.requireNonNull(stream).in());
+        round(Objects.requireNonNull(stream).in(), upTo);
         return;
       } catch (IOException e) {
         boolean mayPass = !(e instanceof RdbException) && copies > 0;
@@ -96,10 +101,7 @@ final class RedisFollower implements Closeable {
       progress.print("the link to Redis is back, and no write was missed");
       return;
     }
-    if (answer.length != 3 || !answer[2].matches("\\d{1,18}")) {
-      throw new ImportException(
-          "%s answers PSYNC with '%s'".formatted(server, String.join(" ", answer)));
-    } else if (hasCopy && !answer[1].equals(id)) {
+    if (hasCopy && !answer[1].equals(id)) {
       throw source.restarted();
     } else if (++copies > MOST_COPIES) {
       throw new ImportException(
@@ -157,7 +159,7 @@ final class RedisFollower implements Closeable {
     }
   }
 
-  private void round(RespInput in) throws IOException {
+  private void round(RespInput in, long upTo) throws IOException {
     long begun = System.nanoTime();
     Map<String, String> info = replicationInfo();
     source.observe(info);
@@ -166,7 +168,7 @@ final class RedisFollower implements Closeable {
     } else if ("down".equals(info.get("master_link_status"))) {
       throw new IOException(RedisConnection.NO_PRIMARY);
     }
-    long goal = Long.parseLong(info.getOrDefault("master_repl_offset", ""));
+    long goal = Math.min(upTo, Long.parseLong(info.getOrDefault("master_repl_offset", "")));
     for (int count = 1; offset < goal; count++) {
       long start = in.position();
       List<Bytes> words = in.command();

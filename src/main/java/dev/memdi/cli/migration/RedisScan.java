@@ -6,6 +6,9 @@ import dev.memdi.rdb.RdbListener;
 import dev.memdi.rdb.RdbReader;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -16,26 +19,56 @@ import java.util.stream.Stream;
 record RedisScan(RedisSource source, RedisConnection redis, RdbListener listener) {
   private static final int PAGE = 250;
   private static final long IN_FLIGHT_BYTES = 64 << 10;
+  private static final long LONGEST_READ_MILLIS = 86_400_000;
   private static final int MOST_DATABASES = 1024; // a proxy may accept any SELECT
 
-  /** Returns how many keys fewer the server has than at the start. */
-  long read() throws IOException {
+  private interface PageVisitor {
+    void visit(List<Bytes> keys) throws IOException;
+  }
+
+  /** If it {@code counts}, returns how many keys have vanished meanwhile before their deadlines. */
+  long read(boolean counts) throws IOException {
     var _ = redis.callIfAllowed("CLIENT", "NO-TOUCH", "ON"); // keeps the order of eviction
     long lost = 0;
     for (int database : databases()) {
       if (database != 0 && !select(database)) { // 0 comes first, and a cluster has no SELECT
         break;
       }
-      lost += size();
-      Bytes cursor = Bytes.utf8("0");
-      do {
-        List<Bytes> page = redis.call("SCAN", cursor, "COUNT", PAGE);
-        cursor = page.removeFirst();
-        readPage(database, page);
-      } while (!cursor.utf8().equals("0"));
-      lost -= size();
+      NavigableMap<Long, Long> deadlines = new TreeMap<>(); // the number of keys for each second
+      long before = size();
+      if (counts) {
+        scan(keys -> countDeadlines(keys, deadlines));
+      }
+      scan(keys -> readPage(database, keys));
+      long after = size();
+      long lasting =
+          deadlines.tailMap(System.currentTimeMillis() / 1000 + 1, false).values().stream()
+              .mapToLong(it -> it)
+              .sum();
+      lost += Math.max(0, Math.min(before, lasting) - after); // SCAN may repeat a key
     }
     return lost;
+  }
+
+  private void scan(PageVisitor visitor) throws IOException {
+    Bytes cursor = Bytes.utf8("0");
+    do {
+      List<Bytes> page = redis.call("SCAN", cursor, "COUNT", PAGE);
+      cursor = page.removeFirst();
+      visitor.visit(page);
+    } while (!cursor.utf8().equals("0"));
+  }
+
+  private void countDeadlines(List<Bytes> keys, Map<Long, Long> deadlines) throws IOException {
+    long now = System.currentTimeMillis();
+    redis.send(keys.stream().map(it -> CommandReplay.words("PTTL", it)).toList());
+    for (int left = keys.size(); left > 0; left--) {
+      long ttl = CommandReplay.number(redis.in().reply().getFirst());
+      deadlines.merge(
+          ttl == -1 || ttl > LONGEST_READ_MILLIS ? Long.MAX_VALUE : (now + ttl) / 1000,
+          1L,
+          Long::sum);
+    }
   }
 
   private int[] databases() throws IOException {

@@ -13,11 +13,15 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** One server with keys. Reads it without making it evict, and notices a failover. */
 final class RedisSource {
   /** The memory that the import's connections and their requests take in Redis. */
   private static final long OVERHEAD = 256 << 10;
+
+  /** A cache may give that much to a new replication backlog: the default of Valkey. */
+  private static final long USUAL_BACKLOG = 10 << 20;
 
   private static final Pattern REPLICA =
       Pattern.compile("ip=([^,]+),port=([1-9]\\d*),state=.*,lag=(\\d+).*");
@@ -29,7 +33,10 @@ final class RedisSource {
   private final ProgressPrinter progress;
   private final Map<String, String> atStart;
   private final Map<Server, Boolean> replicas = new HashMap<>(); // whether each is still attached
+  private final @Nullable RedisSource primary; // if this is a replica
+  private long offset; // in the server's history, when it was last observed
   private boolean replicates = true;
+  private boolean hasNamedEviction;
 
   RedisSource(Server server, KeyScope scope, boolean allowsEviction, ProgressPrinter progress) {
     this.server = server;
@@ -37,6 +44,7 @@ final class RedisSource {
     this.allowsEviction = allowsEviction;
     this.progress = progress;
     this.atStart = server.ask(RedisConnection::describe);
+    this.primary = atStart.containsKey("master_host") ? findPrimary() : null;
     observe(atStart);
     if (!hasInfo()) {
       useScan("INFO, so its free memory and its replicas are unknown");
@@ -53,6 +61,32 @@ final class RedisSource {
     }
   }
 
+  /** Only the primary knows the other replicas, and how far this one lags. */
+  private @Nullable RedisSource findPrimary() {
+    Server named =
+        server.at(
+            atStart.getOrDefault("master_host", ""), atStart.getOrDefault("master_port", "0"));
+    try (RedisConnection redis = RedisConnection.open(named)) {
+      Map<String, String> info = redis.describe();
+      // Through a tunnel, that address may lead to any server.
+      if ("master".equals(info.get("role"))
+          && Objects.equals(info.get("master_replid"), atStart.get("master_replid"))) {
+        return new RedisSource(named, KeyScope.ALL, true, progress);
+      }
+    } catch (IOException _) {
+      // the same warning
+    }
+    progress.print(
+        "memdi: warning: cannot ask the primary %s, so a lag or a promotion of its replicas goes unnoticed"
+            .formatted(named));
+    return null;
+  }
+
+  /** Whether the server has evicted before this command, and memdi follows its evictions. */
+  private boolean isFollowedCache() {
+    return replicates && number(atStart, "evicted_keys") > 0;
+  }
+
   private boolean hasInfo() {
     return !atStart.containsKey("proto"); // a field of HELLO
   }
@@ -67,37 +101,42 @@ final class RedisSource {
     return atStart.getOrDefault("redis_version", "").matches("[1-6]\\..*");
   }
 
-  /** Reads all keys and libraries once, from a snapshot if the server allows that. */
-  void read(RdbListener listener, String verb) {
+  /**
+   * Reads all keys and libraries once, from a snapshot if the server allows that. Returns the
+   * snapshot's offset, or else the largest number.
+   */
+  long read(RdbListener listener, String verb) {
     progress.print(verb + " " + server);
-    var _ =
-        server.ask(redis -> {
-          redis.whenReading(() ->
-              progress.update(
-                  "%s %s: %s"
-                      .formatted(verb, server, ProgressPrinter.bytes(redis.in().position()))));
-          if (replicates && startsSnapshot(redis)) {
-            redis.readSnapshot(redis.in().line(), listener);
-          } else {
-            scan(redis, listener);
-          }
-          return true;
-        });
+    return server.ask(redis -> {
+      redis.whenReading(() ->
+          progress.update(
+              "%s %s: %s".formatted(verb, server, ProgressPrinter.bytes(redis.in().position()))));
+      long at = replicates ? startSnapshot(redis) : Long.MAX_VALUE;
+      if (replicates) {
+        redis.readSnapshot(redis.in().line(), listener);
+      } else {
+        scan(redis, listener);
+      }
+      return at;
+    });
   }
 
-  private boolean startsSnapshot(RedisConnection redis) throws IOException {
+  private long startSnapshot(RedisConnection redis) throws IOException {
     Map<String, String> info = redis.describe();
     boolean createsBacklog = "0".equals(info.get("repl_backlog_active"));
-    requireRoom(info, createsBacklog ? number(info, "repl_backlog_size") : 0, "a snapshot");
+    long backlog = createsBacklog ? number(info, "repl_backlog_size") : 0;
+    if (!isFollowedCache() || backlog > USUAL_BACKLOG) {
+      requireRoom(info, backlog, "a snapshot");
+    }
     try {
-      var _ = redis.psync("?", -1);
+      return Long.parseLong(redis.psync("?", -1)[2]);
     } catch (RespInput.ErrorReply e) {
       if (!e.isRefusal()) {
         throw e;
       }
       useScan("PSYNC (%s)".formatted(e.getMessage()));
+      return Long.MAX_VALUE;
     }
-    return replicates;
   }
 
   private void useScan(String refused) {
@@ -108,8 +147,8 @@ final class RedisSource {
   }
 
   private void scan(RedisConnection redis, RdbListener listener) throws IOException {
-    long lost = new RedisScan(this, redis, listener).read();
-    if (lost > 0 && !hasInfo() && !allowsEviction) {
+    long lost = new RedisScan(this, redis, listener).read(!hasInfo() && !allowsEviction);
+    if (lost > 0) {
       throw new ImportException(
           "%s lost %s while it was read, and only INFO shows whether they were evicted. Allow INFO, or add --allow-eviction"
               .formatted(server, ProgressPrinter.keys(lost)));
@@ -150,7 +189,7 @@ final class RedisSource {
    */
   void observe(Map<String, String> info) {
     long evicted = number(info, "evicted_keys") - number(atStart, "evicted_keys");
-    if (evicted > 0 && !allowsEviction) {
+    if (evicted > 0 && !allowsEviction && !isFollowedCache()) {
       throw new ImportException(
           "%s has evicted %s since this command began. Raise its maxmemory, or add --allow-eviction"
               .formatted(server, ProgressPrinter.keys(evicted)));
@@ -159,6 +198,13 @@ final class RedisSource {
     } else if (!role(info).equals(role(atStart))) {
       throw failover("%s was %s, and is now %s".formatted(server, role(atStart), role(info)));
     }
+    if (evicted > 0 && !allowsEviction && !hasNamedEviction) {
+      hasNamedEviction = true;
+      progress.print(
+          "memdi: warning: %s evicts keys, as it did before. memdi deletes them too"
+              .formatted(server));
+    }
+    offset = number(info, "master_repl_offset");
     replicas.replaceAll((_, _) -> false);
     for (String value : info.values()) {
       Matcher it = REPLICA.matcher(value);
@@ -176,6 +222,9 @@ final class RedisSource {
     if ("down".equals(own.get("master_link_status"))) {
       throw new ImportException(server + ": " + RedisConnection.NO_PRIMARY);
     }
+    if (primary != null) {
+      primary.requireUndisturbed();
+    }
     replicas.forEach((replica, isAttached) -> {
       if (isAttached) {
         return;
@@ -190,6 +239,17 @@ final class RedisSource {
                 .formatted(replica, NodeUrl.reason(e)));
       }
     });
+  }
+
+  /** Waits until a replica has all that its primary had at the last {@link #requireUndisturbed}. */
+  void awaitPrimary() throws InterruptedException {
+    for (int tries = 0; primary != null && offset < primary.offset; tries++) {
+      if (tries == 10 * SILENT_SECONDS) {
+        throw failover(server + " lags behind its primary");
+      }
+      Thread.sleep(100);
+      observe(server.ask(RedisConnection::describe));
+    }
   }
 
   /** It may have restarted without its data. */

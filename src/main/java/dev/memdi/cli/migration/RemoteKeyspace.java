@@ -11,10 +11,14 @@ import dev.memdi.cli.client.ClusterCommand;
 import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.client.NodeUrl;
 import dev.memdi.cli.client.Retry;
+import dev.memdi.cli.migration.LimitCheck.Room;
 import dev.memdi.json.KeyspacesJson;
+import dev.memdi.json.PlacementJson;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +45,39 @@ record RemoteKeyspace(NodeClient node, KeyspacesJson.Entry entry) {
 
   String query() {
     return ClusterCommand.query(Map.of("keyspace", entry.keyspace()));
+  }
+
+  /** The quota, and the memory of all nodes for one replica of each shard. */
+  List<Room> rooms() {
+    long any = Long.MAX_VALUE;
+    List<Room> rooms = new ArrayList<>();
+    entry
+        .quota()
+        .ifPresent(it ->
+            rooms.add(
+                new Room("the keyspace's quota", it.keys().orElse(any), it.bytes().orElse(any))));
+    try {
+      PlacementJson placement = node.get(PlacementJson.ROUTE, PlacementJson.class);
+      var memory =
+          placement.nodes().stream()
+              .mapToDouble(it -> it.memory().capacity().orElse(0L))
+              .summaryStatistics();
+      int replicas =
+          placement.shards().stream()
+              .filter(it -> it.keyspace().equals(entry.keyspace()))
+              .mapToInt(it -> it.members().size())
+              .min()
+              .orElse(0);
+      if (entry.engine().isEmpty()
+          && replicas > 0
+          && memory.getCount() > 0
+          && memory.getMin() > 0) {
+        rooms.add(new Room("memdi.limits.memory", any, (long) (memory.getSum() / replicas)));
+      }
+    } catch (IOException _) {
+      // The placement needs the catalog, and an import does not.
+    }
+    return rooms;
   }
 
   /** Repeats an attempt while the cluster may only be changing its leaders. */

@@ -69,7 +69,13 @@ final class ServerImport {
       long writes = clientWrites();
       Thread.sleep(PAUSE); // a client that still writes shows now
       requireQuiet(writes);
-      sources.forEach(it -> it.read(new KeyDigests(scope, ofRedis::add), "comparing: reading"));
+      for (int at = 0; at < sources.size(); at++) {
+        long offset =
+            sources.get(at).read(new KeyDigests(scope, ofRedis::add), "comparing: reading");
+        if (!followers.isEmpty()) { // memdi must have exactly the deletions of that snapshot
+          followers.get(at).catchUp(offset, () -> false);
+        }
+      }
       long now = target.digest(ofMemdi) + Step.AsOf.TOLERANCE.toMillis();
       boolean lags = sources.stream().anyMatch(RedisSource::replicatesDurations);
       Duration tolerance = TTL_TOLERANCE.plus(lags ? since(begun) : Duration.ZERO);
@@ -78,6 +84,7 @@ final class ServerImport {
       differences.requireNone(
           "the copy differs from Redis",
           "Do not switch the clients. Stop all writes to Redis and memdi, and run the import again");
+      progress.print("compared all keys, and found no difference");
       target.end();
       return amount;
     } finally {
@@ -148,8 +155,11 @@ final class ServerImport {
     progress.update("following: lag %d ms, %s".formatted(lag.toMillis(), amount()));
   }
 
-  private void requireQuiet(long writes) {
+  private void requireQuiet(long writes) throws InterruptedException {
     requireUndisturbed();
+    for (RedisSource source : sources) {
+      source.awaitPrimary();
+    }
     followers.forEach(it -> it.catchUp(() -> false));
     if (clientWrites() != writes) {
       throw new ImportException(
@@ -163,7 +173,7 @@ final class ServerImport {
   }
 
   private long clientWrites() {
-    return followers.stream().mapToLong(it -> it.replay().writes() - it.replay().deletions()).sum();
+    return followers.stream().mapToLong(it -> it.replay().clientWrites()).sum();
   }
 
   private String amount() {

@@ -10,6 +10,7 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,7 +40,8 @@ class DamagedLogTest {
         var _ =
             RedisFiles.at(Files.write(file, changed))
                 .read(
-                    new CommandReplay(new LimitCheck(LimitCheck.defaults()), KeyScope.ALL, true),
+                    new CommandReplay(
+                        new LimitCheck(LimitCheck.defaults(), List.of()), KeyScope.ALL, true),
                     "checking",
                     progress);
         read++;

@@ -2,10 +2,13 @@ package dev.memdi.cli.migration;
 
 import static dev.memdi.cli.migration.WatchedRedis.call;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.memdi.Ports;
 import dev.memdi.cli.admin.Ended;
+import dev.memdi.cli.admin.KeyspaceCommand;
+import dev.memdi.cli.terminal.ProgressPrinter;
 import dev.memdi.edge.resp.RawRespClient;
 import dev.memdi.edge.resp.dispatch.RedisServer;
 import dev.memdi.testing.Await;
@@ -15,6 +18,7 @@ import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -79,6 +83,10 @@ class ImportServersTest {
 
   /** Holds the import up when it has caught up, and runs {@code meanwhile}. */
   private static Ended replace(String url, Runnable meanwhile, String... options) {
+    return replace(url, "memdi has caught up", meanwhile, options);
+  }
+
+  private static Ended replace(String url, String after, Runnable meanwhile, String... options) {
     StringWriter out = new StringWriter();
     StringWriter err =
         new StringWriter() {
@@ -86,7 +94,7 @@ class ImportServersTest {
 
           @Override
           public void flush() {
-            if (!hasRun && toString().contains("memdi has caught up")) {
+            if (!hasRun && toString().contains(after)) {
               hasRun = true;
               meanwhile.run();
             }
@@ -150,7 +158,51 @@ class ImportServersTest {
       assertThat(memdi.call("DBSIZE")).isEqualTo(":100");
 
       assertThat(succeeded(replace(url, "--allow-eviction"))).contains("101 keys");
+      send(redis, "CONFIG RESETSTAT");
       assertThat(failed(replace(url, () -> leaveFree(redis, -1_000_000)))).contains("has evicted");
+    }
+  }
+
+  @Test
+  void cacheThatEvictsAnywayIsFollowed() throws IOException {
+    try (RedisServer server = WatchedRedis.server(directory, "--maxmemory-policy", "allkeys-lru");
+        RawRespClient redis = server.raw()) {
+      IntStream.range(0, 100).forEach(it -> send(redis, "SETRANGE k" + it + " 50000 x"));
+      leaveFree(redis, -200_000);
+      assertThat(
+              succeeded(replace(url(server.port()), "comparing", () -> leaveFree(redis, -500_000))))
+          .contains("evicts keys, as it did before");
+    }
+  }
+
+  @Test
+  void deletionsAndReadersDoNotDisturbTheComparison() throws IOException {
+    try (RedisServer server = WatchedRedis.server(directory)) {
+      send(server.port(), "SET evicted 1; PFADD hll a");
+      Runnable late = () -> send(server.port(), "DEL evicted; PFCOUNT hll");
+      var _ = succeeded(replace(url(server.port()), "comparing", late));
+      assertThat(keys()).containsExactly("0/hll");
+      assertThat(
+              failed(
+                  replace(url(server.port()), "comparing", () -> send(server.port(), "SET a 1"))))
+          .contains("clients still write");
+    }
+  }
+
+  @Test
+  void replicaIsNoSourceIfItLagsOrAnotherWasPromoted() throws IOException {
+    try (RedisServer primary = WatchedRedis.server(directory);
+        RedisServer source = WatchedRedis.replicaOf(primary, directory);
+        RedisServer other = WatchedRedis.replicaOf(primary, directory)) {
+      String url = url(source.port());
+      assertThat(failed(replace(url, () -> send(other.port(), "REPLICAOF NO ONE; INCR orders"))))
+          .contains(url(other.port()) + " was promoted");
+      Runnable lag =
+          () -> {
+            send(source.port(), "CLIENT PAUSE 300000 WRITE");
+            send(primary.port(), "INCR orders");
+          };
+      assertThat(failed(replace(url, lag))).contains("lags behind its primary");
     }
   }
 
@@ -194,8 +246,34 @@ class ImportServersTest {
   private RedisServer clusterNode(int bus, String slots) throws IOException {
     RedisServer node =
         WatchedRedis.server(directory, "--cluster-enabled", "yes", "--cluster-port", "" + bus);
-    send(node.port(), "CLUSTER ADDSLOTSRANGE " + slots);
+    if (!slots.isEmpty()) {
+      send(node.port(), "CLUSTER ADDSLOTSRANGE " + slots);
+    }
     return node;
+  }
+
+  @Test
+  void clientsMayNotSwitchAfterAFailoverInACluster() throws IOException {
+    int bus = Ports.free();
+    try (RedisServer first = clusterNode(bus, "0 16383");
+        RedisServer second = clusterNode(Ports.free(), "");
+        RawRespClient primary = first.raw();
+        RawRespClient replica = second.raw()) {
+      String id = primary.exactly(List.of("CLUSTER", "MYID")).text();
+      send(replica, "CLUSTER MEET 127.0.0.1 %d %d".formatted(first.port(), bus));
+      Await.that("the meeting", () -> replica.call("CLUSTER", "REPLICATE", id).equals("+OK"));
+      Await.that("the replica", () -> primary.call("INFO").contains("state=online"));
+      Runnable failover =
+          () -> {
+            send(replica, "CLUSTER FAILOVER TAKEOVER");
+            Await.that("a write", () -> replica.call("SET", "order", "1").equals("+OK"));
+          };
+      assertThat(failed(replace(url(first.port()), failover))).contains("from the current primary");
+
+      Await.that("the new role", () -> primary.call("INFO").contains("master_link_status:up"));
+      var _ = succeeded(replace(url(first.port())));
+      assertThat(keys()).containsExactly("0/order");
+    }
   }
 
   @Test
@@ -234,6 +312,12 @@ class ImportServersTest {
       assertThat(succeeded(replace(url, writes))).doesNotContain("warning");
       assertThat(keys()).containsExactly("0/b", "0/d");
       assertThat(memdi.call("INCR", "b")).isEqualTo(":3");
+
+      var _ =
+          succeeded(
+              replace(
+                  url, () -> Stream.of(low, high).forEach(it -> send(it, "FUNCTION DELETE l"))));
+      assertThat(memdi.call("FCALL", "f", "0")).contains("not found");
 
       Runnable gap =
           () ->
@@ -278,6 +362,72 @@ class ImportServersTest {
       send(server.port(), "SET a 1; SELECT 15; SADD b 1; ACL SETUSER default -@dangerous");
       assertThat(succeeded(replace(url(server.port())))).contains("refuses INFO");
       assertThat(keys()).containsExactly("0/a", "15/b");
+    }
+  }
+
+  @Test
+  void userWithoutInfoLearnsOfEvictions() throws IOException {
+    try (RedisServer server = WatchedRedis.server(directory, "--maxmemory-policy", "volatile-ttl");
+        RawRespClient redis = server.raw()) {
+      IntStream.range(0, 100)
+          .forEach(it -> send(redis, "SETEX k%d 9000 %s".formatted(it, "x".repeat(50_000))));
+      send(redis, "ACL SETUSER default -info");
+      RedisSource source =
+          new RedisSource(
+              new RedisConnection.Server("127.0.0.1", server.port(), Optional.empty(), List.of()),
+              KeyScope.ALL,
+              false,
+              new ProgressPrinter(new PrintWriter(new StringWriter())));
+      KeyDigests filling =
+          new KeyDigests(KeyScope.ALL, _ -> send(redis, "CONFIG SET maxmemory 4mb"));
+      assertThatThrownBy(() -> source.read(filling, "checking"))
+          .hasMessageContaining("only INFO shows");
+    }
+  }
+
+  @Test
+  void computedValuesAreNoDifferences() throws IOException {
+    String fill =
+        """
+        local r = redis.call
+        for i = 1, 3000 do r('pfadd', 'dense', i, -i, ARGV[1] .. i) end
+        for i = 1, 200 do
+          r('geoadd', 'geo', i / 7, i / 11, i) r('xadd', 's', 'maxlen', '~', 150, '*', 'f', i)
+          for z = 1, 3 do r('zincrby', 'z' .. z, z / i, i % (50 * z)) end
+        end
+        r('zunionstore', 'sum', 3, 'z3', 'z1', 'z2', 'weights', 0.1, 0.7, 1.3)
+        r('geosearchstore', 'near', 'geo', 'fromlonlat', 1, 2, 'byradius', 9000, 'km', 'storedist')
+        r('pfadd', 'sparse', ARGV[1]) r('pfmerge', 'both', 'sparse', 'dense')
+        r('xgroup', 'create', 'empty', ARGV[1], '$', 'mkstream') r('xgroup', 'create', 's', ARGV[1], 0)
+        local read = r('xreadgroup', 'group', ARGV[1], 'c', 'count', 9, 'streams', 's', '>')[1][2]
+        r('xreadgroup', 'group', ARGV[1], 'n', 'count', 9, 'noack', 'streams', 's', '>')
+        r('xdel', 's', read[1][1], read[9][1]) r('xautoclaim', 's', ARGV[1], 'd', 0, 0, 'count', 3)
+        return 1
+        """;
+    try (RedisServer server = WatchedRedis.server(directory)) {
+      assertThat(call(server.port(), "EVAL", fill, "0", "copied")).isEqualTo(":1");
+      Runnable again =
+          () -> assertThat(call(server.port(), "EVAL", fill, "0", "replayed")).isEqualTo(":1");
+      assertThat(succeeded(replace(url(server.port()), again))).contains("compared all keys");
+    }
+  }
+
+  @Test
+  void sourceThatCannotFitChangesNothing() throws Exception {
+    try (RedisServer server = WatchedRedis.server(directory);
+        ServedCluster small = new ServedCluster(1, "memdi.limits.memory = 2MiB")) {
+      String url = url(server.port());
+      send(small.resp, "SET mine v");
+      send(server.port(), "SETRANGE a 1500000 x; RPUSH b " + "x".repeat(1_500_000));
+      assertThat(failed(small.run(new ImportCommand(), "--replace", "--until-idle", 0, url)))
+          .contains("memdi.limits.memory", "Nothing was changed");
+      var _ = succeeded(small.run(new KeyspaceCommand(), "create", "one", "--keys", 1));
+      send(server.port(), "SET a v");
+      assertThat(failed(small.run(new ImportCommand(), "--check", "--keyspace", "one", url)))
+          .contains("quota allows only 1 key");
+      send(server.port(), "DEL a");
+      var _ = succeeded(small.run(new ImportCommand(), "--check", "--keyspace", "one", url));
+      assertThat(small.resp.call("EXISTS", "mine")).isEqualTo(":1");
     }
   }
 
@@ -352,7 +502,7 @@ class ImportServersTest {
         return 1
         """;
     try (RedisServer server = WatchedRedis.server(directory)) {
-      for (String right : List.of("+psync", "-psync")) {
+      for (String right : List.of("+psync", "-psync", "-info")) {
         send(server.port(), "ACL SETUSER default " + right);
         assertThat(call(server.port(), "EVAL", fill, "0")).isEqualTo(":1");
         assertThat(succeeded(replace(url(server.port())))).contains("compared all keys");

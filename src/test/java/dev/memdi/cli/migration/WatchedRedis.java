@@ -20,8 +20,7 @@ final class WatchedRedis implements AutoCloseable {
 
   WatchedRedis(Path directory) throws IOException {
     primary = server(directory);
-    replica = server(directory, "--replicaof", "127.0.0.1", "" + primary.port());
-    Await.that("the replica", () -> call(primary.port(), "INFO").contains("state=online"));
+    replica = replicaOf(primary, directory);
     Path file =
         Files.writeString(
             directory.resolve("sentinel.conf"),
@@ -49,6 +48,16 @@ final class WatchedRedis implements AutoCloseable {
                 .toArray(String[]::new));
     var _ = call(server.port(), "CONFIG", "SET", "shutdown-timeout", "0"); // Redis 6 has none
     return server;
+  }
+
+  static RedisServer replicaOf(RedisServer primary, Path parent) throws IOException {
+    RedisServer replica = server(parent, "--replicaof", "127.0.0.1", "" + primary.port());
+    Await.that(
+        "the replica",
+        () ->
+            call(primary.port(), "INFO").contains(replica.port() + ",state=online")
+                && call(replica.port(), "INFO").contains("master_link_status:up"));
+    return replica;
   }
 
   static String call(int port, String... words) {
