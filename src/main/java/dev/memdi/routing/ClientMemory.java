@@ -1,6 +1,7 @@
 package dev.memdi.routing;
 
 import dev.memdi.config.Settings;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -9,6 +10,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.SequencedSet;
 import java.util.Set;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -28,13 +30,16 @@ public final class ClientMemory implements Extension {
   /** A client is slow if it moves less than {@link #PROGRESS} bytes in this many checks. */
   static final int SLOW_CHECKS = 8;
 
-  static final int PROGRESS = 1 << 20;
+  public static final int PROGRESS = 1 << 20;
+
+  /** The time that a connection gets to count an answer that has arrived. */
+  private static final Duration HANDOVER = Duration.ofMillis(50);
 
   private static final ExtensionId<ClientMemory> ID =
       new ExtensionId<>() {
         @Override
         public ClientMemory createExtension(ActorSystem<?> system) {
-          return new ClientMemory(0);
+          return new ClientMemory(0, task -> afterHandover(system, task));
         }
       };
 
@@ -44,13 +49,16 @@ public final class ClientMemory implements Extension {
   @SuppressWarnings("ArrayAsKeyOfSetOrMap") // by identity
   private final Map<byte[], Integer> references = new HashMap<>();
 
+  private final Executor later;
   private volatile long limit;
   private volatile boolean tight;
   private long used;
   private long reserved;
   private long closedClients;
 
-  public ClientMemory(long limit) {
+  /** {@code later} runs a task after {@link #HANDOVER}. */
+  public ClientMemory(long limit, Executor later) {
+    this.later = later;
     this.limit = limit;
   }
 
@@ -59,6 +67,10 @@ public final class ClientMemory implements Extension {
     ClientMemory memory = ID.apply(system);
     memory.limit = settings.node().clientMemory();
     return memory;
+  }
+
+  private static void afterHandover(ActorSystem<?> system, Runnable task) {
+    var _ = system.scheduler().scheduleOnce(HANDOVER, task, system.executionContext());
   }
 
   public long limit() {
@@ -126,8 +138,22 @@ public final class ClientMemory implements Extension {
       return bytes;
     }
 
-    /** Returns the room, or stops waiting for it. */
+    /**
+     * Returns the room, or stops waiting for it. An answer that fills the budget keeps its room for
+     * a moment. Otherwise the next would start before this one is counted, and exceed the hard
+     * limit.
+     */
     public void release() {
+      synchronized (ClientMemory.this) {
+        if (granted && bytes > limit / 4 && used + bytes >= limit) {
+          later.execute(this::free);
+        } else {
+          free();
+        }
+      }
+    }
+
+    private void free() {
       synchronized (ClientMemory.this) {
         reserved -= granted ? bytes : 0;
         granted = false;

@@ -7,7 +7,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ClientMemoryTest {
-  private final ClientMemory memory = new ClientMemory(1000);
+  private final List<Runnable> timers = new ArrayList<>();
+  private final ClientMemory memory = new ClientMemory(1000, timers::add);
   private final List<String> events = new ArrayList<>();
 
   private ClientMemory.Account holding(String name, long bytes) {
@@ -47,6 +48,18 @@ class ClientMemoryTest {
 
     assertThat(holding("second", 0).mayGrow()).isTrue();
     assertThat(events).containsExactly("lone");
+  }
+
+  @Test
+  void answerThatFillsTheBudgetIsCountedBeforeTheNextStarts() {
+    ClientMemory.Reservation first = memory.reserve(2000, _ -> {});
+    memory.reserve(2000, _ -> events.add("second"));
+    first.release();
+    ClientMemory.Account reader = holding("first", 2000);
+    timers.forEach(Runnable::run);
+    assertThat(events).isEmpty();
+    reader.hold(0);
+    assertThat(events).containsExactly("second");
   }
 
   @Test

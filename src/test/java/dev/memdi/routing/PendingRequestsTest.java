@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class PendingRequestsTest {
   private static final long MILLI = 1_000_000;
 
-  private final ClientMemory memory = new ClientMemory(1 << 20);
+  private final ClientMemory memory = new ClientMemory(1 << 20, Runnable::run);
   private final List<Long> granted = new ArrayList<>();
   private final PendingRequests pending =
       new PendingRequests(

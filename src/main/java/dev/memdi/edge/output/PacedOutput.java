@@ -13,6 +13,7 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,6 +45,7 @@ public final class PacedOutput extends ChannelDuplexHandler {
   private long elsewhere;
   private long counted;
   private long moved;
+  private BooleanSupplier isBusy = () -> false;
   private boolean sending;
   private boolean checking;
 
@@ -68,6 +70,11 @@ public final class PacedOutput extends ChannelDuplexHandler {
   private long inChannel() {
     ChannelOutboundBuffer buffer = channel.unsafe().outboundBuffer();
     return buffer == null ? 0 : buffer.totalPendingWriteBytes(); // null once it is closed
+  }
+
+  /** A client that waits for the node, as in {@code EXEC}, is not slow. */
+  public void excuseWhile(BooleanSupplier isBusy) {
+    this.isBusy = isBusy;
   }
 
   /** Sets the memory that the connection holds outside of this handler. */
@@ -174,6 +181,9 @@ public final class PacedOutput extends ChannelDuplexHandler {
   private void check() {
     checking = false;
     count();
+    if (unsent() == 0 && isBusy.getAsBoolean()) {
+      moved += ClientMemory.PROGRESS;
+    }
     account.check(moved);
   }
 

@@ -105,6 +105,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         new CommandPipeline(
             backend, opened, inbox, runsOf(context.executor()), context, () -> afterBatch(context));
     pipeline = commands;
+    output.excuseWhile(commands::isBusy);
     gracefulClose = new GracefulClose(context, inbox, commands, opened);
     backend.clients().add(opened);
     context.fireChannelActive();
@@ -408,6 +409,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
       if (answers == null) {
         break;
       }
+      countMemory();
       write(context, answers);
     }
     countMemory();

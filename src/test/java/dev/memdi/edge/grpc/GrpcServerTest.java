@@ -263,7 +263,9 @@ class GrpcServerTest extends GrpcEdgeFixture {
               meters
                   .scrape()
                   .contains("count{method=\"" + method + "\",status=\"resource_exhausted\"} 8"));
+      assertThat(backend(SETTINGS).memory().used()).as("the memory for clients").isPositive();
     }
+    Await.that("that memory is free", () -> backend(SETTINGS).memory().used() == 0);
   }
 
   /** The frames HEADERS and DATA of a call with an empty request. */

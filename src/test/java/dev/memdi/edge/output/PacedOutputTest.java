@@ -1,0 +1,66 @@
+package dev.memdi.edge.output;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.memdi.routing.ClientMemory;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.embedded.EmbeddedChannel;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+class PacedOutputTest {
+  private final ClientMemory memory = new ClientMemory(1 << 20, Runnable::run);
+  private final EmbeddedChannel channel = new EmbeddedChannel();
+  private final PacedOutput output = PacedOutput.of(channel, "test", memory);
+
+  PacedOutputTest() {
+    channel.pipeline().addLast(output);
+  }
+
+  private void setWritable(boolean writable) {
+    channel.unsafe().outboundBuffer().setUserDefinedWritability(1, writable);
+    channel.runPendingTasks();
+  }
+
+  private void passThreeSeconds() {
+    for (int i = 0; i < 12; i++) {
+      channel.advanceTimeBy(250, TimeUnit.MILLISECONDS);
+      channel.runPendingTasks();
+    }
+  }
+
+  @Test
+  void outputWaitsForTheSocketAndLeavesInSlices() {
+    byte[] value = new byte[300_000];
+    new Random(1).nextBytes(value);
+    byte[] end = {1, 2};
+    setWritable(false);
+    assertThat(channel.writeOutbound(value, Unpooled.wrappedBuffer(end))).isFalse();
+    assertThat(memory.used()).isEqualTo(value.length);
+
+    setWritable(true);
+
+    ByteBuf all = Unpooled.buffer();
+    for (ByteBuf slice = channel.readOutbound(); slice != null; slice = channel.readOutbound()) {
+      assertThat(slice.readableBytes()).isLessThanOrEqualTo(64 << 10);
+      all.writeBytes(slice);
+    }
+    assertThat(all).isEqualTo(Unpooled.wrappedBuffer(value, end));
+    assertThat(memory.used()).isZero();
+  }
+
+  @Test
+  void clientIsNotSlowWhileItWaitsForTheNode() {
+    output.holdElsewhere(2 << 20);
+    memory.reserve(1, _ -> {});
+    output.excuseWhile(() -> true);
+    passThreeSeconds();
+    assertThat(channel.isOpen()).isTrue();
+
+    output.excuseWhile(() -> false);
+    passThreeSeconds();
+    assertThat(channel.isOpen()).isFalse();
+  }
+}
