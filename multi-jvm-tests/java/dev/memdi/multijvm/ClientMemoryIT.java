@@ -77,6 +77,8 @@ class ClientMemoryIT {
       each.get();
     }
 
+    floodWithTransactionsAndMessages();
+
     Node asked = nodes.getFirst();
     assertThat(asked.metric("memdi_client_memory_disconnects_total")).isPositive();
     assertThat(asked.metric("memdi_resp_connections")).isPositive();
@@ -88,6 +90,27 @@ class ClientMemoryIT {
           node + " to free the memory",
           () -> Await.unless(node.metric("memdi_client_memory_used_bytes") == 0, "it has not"));
       assertThat(node.said()).doesNotContain("OutOfMemoryError");
+    }
+  }
+
+  private void floodWithTransactionsAndMessages() throws Exception {
+    work.clear();
+    run(
+        100,
+        client -> {
+          client.write("MULTI\r\nGET large\r\nPERSIST large\r\nEXEC\r\n");
+          assertThat(client.read() + client.read() + client.read()).isEqualTo("+OK+QUEUED+QUEUED");
+          assertReply(client.read(), "[" + LARGE + ", :0]");
+        });
+    run(
+        4,
+        client -> {
+          for (int i = 0; i < 40; i++) {
+            assertThat(client.call("PUBLISH", "unheard", LARGE)).isEqualTo(":0");
+          }
+        });
+    for (Future<?> each : work) {
+      each.get();
     }
   }
 

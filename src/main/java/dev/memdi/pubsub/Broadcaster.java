@@ -6,7 +6,9 @@ import dev.memdi.api.NodeId;
 import dev.memdi.cluster.transport.ActorLocator;
 import dev.memdi.cluster.transport.MessageSender;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -32,15 +34,25 @@ public final class Broadcaster extends AbstractBehavior<Broadcaster.Command> {
   /** A message between broadcasters: {@link BroadcasterSerializer} has its codec. */
   public sealed interface Remote extends Command {}
 
-  /** A message that was published at the sender's node. */
-  record Published(boolean sharded, Bytes channel, Bytes message) implements Remote {
+  /** A message that was published at the sender's node. Its serializer runs {@code whenSent}. */
+  record Published(boolean sharded, Bytes channel, Bytes message, Runnable whenSent)
+      implements Remote {
+    Published(boolean sharded, Bytes channel, Bytes message) {
+      this(sharded, channel, message, SendBacklog.UNCOUNTED);
+    }
+
+    Published countedIn(SendBacklog backlog) {
+      return new Published(sharded, channel, message, backlog.add(message.length()));
+    }
+
     int sizeEstimate() {
       return 64 + channel.length() + message.length();
     }
   }
 
   /** A message to publish at all nodes; {@code here} are its local receivers. */
-  record Publish(Published published, List<Channels.Audience> here) implements Command {}
+  record Publish(Published published, List<Channels.Audience> here, SendBacklog backlog)
+      implements Command {}
 
   record Listen(Channels.Listener listener) implements Command {}
 
@@ -51,6 +63,7 @@ public final class Broadcaster extends AbstractBehavior<Broadcaster.Command> {
   private final MessageSender sender;
   private final List<Channels.Listener> listeners = new ArrayList<>();
   private List<ActorRef<Command>> others = List.of();
+  private Map<ActorRef<Command>, Long> unreachable = Map.of(); // with the bytes sent since
 
   private Broadcaster(
       ActorContext<Command> context, NodeId self, Function<String, ActorRef<Command>> refs) {
@@ -74,12 +87,20 @@ public final class Broadcaster extends AbstractBehavior<Broadcaster.Command> {
   /** The interface of a broadcaster for the edges. */
   public static Channels channels(ActorRef<Command> broadcaster) {
     List<Channels.Listener> listeners = new CopyOnWriteArrayList<>();
+    SendBacklog backlog = new SendBacklog();
     return new Channels() {
+      @Override
+      public boolean isCongested(long nowMillis) {
+        return backlog.isFull(nowMillis);
+      }
+
       @Override
       public long publish(boolean sharded, Bytes channel, Bytes message) {
         List<Audience> here =
             listeners.stream().map(listener -> listener.audience(sharded, channel)).toList();
-        broadcaster.tell(new Publish(new Published(sharded, channel, message), here));
+        broadcaster.tell(
+            new Publish(
+                new Published(sharded, channel, message).countedIn(backlog), here, backlog));
         return here.stream().mapToLong(Audience::size).sum();
       }
 
@@ -111,20 +132,54 @@ public final class Broadcaster extends AbstractBehavior<Broadcaster.Command> {
 
   private Behavior<Command> on(Command command) {
     switch (command) {
-      case Publish(Published published, List<Channels.Audience> here) -> {
+      case Publish(Published published, List<Channels.Audience> here, SendBacklog backlog) -> {
         here.forEach(audience -> audience.tell(published.message()));
-        others.forEach(other -> sender.send(other, published, published.sizeEstimate()));
+        others.forEach(other -> send(other, published, backlog));
+        published.whenSent().run();
       }
-      case Published(boolean sharded, Bytes channel, Bytes message) ->
+      case Published(boolean sharded, Bytes channel, Bytes message, _) ->
           listeners.forEach(listener -> listener.audience(sharded, channel).tell(message));
       case Listen(Channels.Listener listener) -> listeners.add(listener);
-      case ViewChanged(ClusterView view) ->
-          others =
-              view.nodes().stream()
-                  .filter(node -> !node.id().equals(self))
-                  .map(node -> refs.apply(node.address()))
-                  .toList();
+      case ViewChanged(ClusterView view) -> viewChanged(view);
     }
     return this;
+  }
+
+  private void viewChanged(ClusterView view) {
+    Map<ActorRef<Command>, Long> before = unreachable;
+    unreachable = new HashMap<>();
+    others = new ArrayList<>();
+    for (ClusterView.Node node : view.nodes()) {
+      if (!node.id().equals(self)) {
+        ActorRef<Command> other = refs.apply(node.address());
+        others.add(other);
+        if (!node.reachable()) {
+          unreachable.put(other, before.getOrDefault(other, 0L));
+        }
+      }
+    }
+  }
+
+  /** Publishers do not wait for an unreachable node. It gets only the first large messages. */
+  private void send(ActorRef<Command> to, Published published, SendBacklog backlog) {
+    int size = published.message().length();
+    Long queued = unreachable.get(to);
+    if (size <= Channels.SMALL) {
+      sender.send(to, published, published.sizeEstimate());
+    } else if (queued == null) {
+      sender.send(to, published.countedIn(backlog), published.sizeEstimate());
+    } else if (queued <= SendBacklog.LIMIT) {
+      unreachable.put(to, queued + size);
+      Published uncounted =
+          new Published(published.sharded(), published.channel(), published.message());
+      sender.send(to, uncounted, published.sizeEstimate());
+      if (queued + size > SendBacklog.LIMIT) {
+        getContext()
+            .getLog()
+            .warn(
+                "dropping large published messages for {} until it is reachable",
+                to.path().address());
+      }
+    }
   }
 }

@@ -32,6 +32,7 @@ public final class BroadcasterSerializer extends SerializerWithStringManifest {
     ByteWriter out = new ByteWriter(published.sizeEstimate());
     out.putBytes(published.channel());
     out.putBytes(published.message());
+    published.whenSent().run();
     return out.toBytes().array();
   }
 

@@ -12,6 +12,14 @@ import java.util.Set;
  * blocks.
  */
 public interface Channels {
+  /** The transport's queues hold too few messages of this size to matter. */
+  int SMALL = 4096;
+
+  /** Whether the publishers of larger messages must pause, since too many wait to be sent. */
+  default boolean isCongested(long nowMillis) {
+    return false;
+  }
+
   /**
    * Publishes to the listeners of shard channels if {@code sharded}, else to those of other
    * channels. Returns the number of receivers at this node. They are those that listen at the

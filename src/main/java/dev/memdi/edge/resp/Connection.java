@@ -45,6 +45,7 @@ import org.slf4j.LoggerFactory;
  */
 final class Connection extends ChannelInboundHandlerAdapter {
   private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
+  private static final Duration PUBLISHER_PAUSE = Duration.ofMillis(5);
 
   private final RespBackend backend;
   private final Function<Channel, GuardedNode> node;
@@ -52,6 +53,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   private final RequestQueue inbox;
   private @Nullable Future<?> stall; // ends the connection while its output stays full
   private long idleSeconds;
+  private boolean pausing; // as a publisher
   private @Nullable Client client;
   private @Nullable CommandPipeline pipeline;
   private @Nullable GracefulClose gracefulClose;
@@ -267,7 +269,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
   /** Closes a client that has been idle for too long. Called each second while there is a limit. */
   void checkIdle(long limitSeconds) {
     boolean waits =
-        pipeline().isBusy()
+        pausing
+            || pipeline().isBusy()
             || client().isSubscribed()
             || client().stats().is(ClientStats.ClientFlag.MONITOR)
             || client().answers().areOwed()
@@ -325,8 +328,18 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
   /** Starts the next batch, or ends the connection, if it can. */
   private void advance(ChannelHandlerContext context) {
-    boolean waits = pipeline().isBusy() || !context.channel().isWritable();
+    boolean waits = pausing || pipeline().isBusy() || !context.channel().isWritable();
     if (waits || inbox.isClosed() || !context.channel().isActive()) {
+      return;
+    }
+    if (client().node().publishesTooFast(backend.clock())) {
+      pausing = true;
+      Runnable resume =
+          () -> {
+            pausing = false;
+            advance(context);
+          };
+      var _ = new ChannelLoop(context.executor()).schedule(resume, PUBLISHER_PAUSE);
       return;
     }
     if (pipeline().startPlainSets()) {

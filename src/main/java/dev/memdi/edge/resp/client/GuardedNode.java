@@ -28,6 +28,7 @@ import dev.memdi.command.registry.ScriptCommand;
 import dev.memdi.command.scan.Glob;
 import dev.memdi.edge.resp.plan.Errors;
 import dev.memdi.edge.resp.protocol.WireRequest;
+import dev.memdi.pubsub.Channels;
 import dev.memdi.routing.Administration;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.guard.GuardedRouter;
@@ -56,6 +57,7 @@ public final class GuardedNode {
   private final Supplier<List<GuardedRouter>> leaderless;
   private final Administration administration;
   private volatile Rights last;
+  private volatile boolean hasPublished; // a large message, since the channels last had room
   private volatile @Nullable Known known;
 
   /** The last session that was verified for the user. */
@@ -305,7 +307,18 @@ public final class GuardedNode {
   /** Returns the number of receivers at this node; see {@link dev.memdi.pubsub.Channels}. */
   public long publish(boolean sharded, Bytes channel, Bytes message) {
     checkPublish(channel);
+    if (message.length() > Channels.SMALL) {
+      hasPublished = true;
+    }
     return node.channels().publish(sharded, channel, message);
+  }
+
+  /** Whether the client must pause, since it publishes faster than other nodes receive. */
+  public boolean publishesTooFast(Clock clock) {
+    if (hasPublished) {
+      hasPublished = node.channels().isCongested(clock.epochMillis());
+    }
+    return hasPublished;
   }
 
   /** Throws {@link CommandException} if the user may not publish on this channel. */

@@ -64,7 +64,8 @@ public final class TransactionCommands {
   private static Plan exec(Call call) {
     Transaction transaction = inTransaction(call, "EXEC");
     try {
-      return TransactionRun.exec(transaction, call.client(), call.backend());
+      Plan exec = TransactionRun.exec(transaction, call.client(), call.backend());
+      return ExecReservation.before(exec, transaction, call);
     } finally { // only now, so that WAIT is planned as a part of the transaction
       call.client().endTransaction();
       call.client().unwatch();
