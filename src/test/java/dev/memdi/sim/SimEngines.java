@@ -158,7 +158,8 @@ final class SimEngines {
     if (call == SimEngine.Call.OPEN && of(machine).names().contains(store)) {
       watchers.coverage().count("recovery from an engine");
     }
-    if (call == SimEngine.Call.DELETE && intact.needs(store)) {
+    // Before its first flush, a store has nothing that the log lacks. A restart replaces it.
+    if (call == SimEngine.Call.DELETE && intact.needs(store) && of(machine).isMarked(store)) {
       world.fail(
           new AssertionError(
               "StoresStayIntact: %s deletes %s too early".formatted(machine, store)));
