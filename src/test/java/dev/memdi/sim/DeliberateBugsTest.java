@@ -29,8 +29,8 @@ class DeliberateBugsTest {
       truncates entries that match the leader's | is told to replace committed index | 1
       votes although it has just answered a leader with a lease | LeasesNeverOverlap | 17
       trusts its lease while leadership is transferred | LeasesNeverOverlap | 4
-      trusts its lease for longer than its voters withhold their votes | LeasesNeverOverlap | 23
-      answers reads without confirming that it is still the leader | Linearizability | 5
+      trusts its lease for longer than its voters withhold their votes | LeasesNeverOverlap | 13
+      answers reads without confirming that it is still the leader | Linearizability | 6
       answers reads before the term's first commit | Linearizability | 12
       serves direct reads from a table that lags behind the commit index | Linearizability | 1
       leaves the members out of snapshots | MembersAgree | 1
@@ -42,16 +42,16 @@ class DeliberateBugsTest {
       leaves kept outcomes out of snapshots | AppliedPrefixesAgree | 2
       forgets outcomes that are still waited for | Linearizability | 0
       expires keys too early | Linearizability | 2
-      does half of a batch | Linearizability | 19
+      does half of a batch | Linearizability | 1
       runs other writes between the steps of one write | Linearizability | 1
       runs steps although a watched key has changed | Linearizability | 1
       does repeated steps twice | Linearizability | 0
       does half of a batch among its steps | Linearizability | 1
-      answers reads while it replays its log | Linearizability | 281
+      answers reads while it replays its log | Linearizability | 44
       sends its vote before the vote is durable | NoIdentityTwice | 0
       does not persist its vote | NoIdentityTwice | 1
-      acknowledges entries before they are on its disk | CommittedNeverLost | 16
-      does not persist that entries were replaced | the cluster does not recover | 44
+      acknowledges entries before they are on its disk | CommittedNeverLost | 11
+      does not persist that entries were replaced | the cluster does not recover | 1
       keeps a snapshot without its term and its vote | NoIdentityTwice | 1
       keeps a snapshot without its members | the cluster does not recover | 1
       votes although it may have forgotten what it acknowledged | NoVoteAfterAmnesia | 0
