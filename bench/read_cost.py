@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
-"""The CPU time of a pipelined GET, beside another build.
+"""The CPU time of a pipelined GET or SET, beside another build.
 
-    bench/read_cost.py --other FOLDER [--pairs 3] [--rounds 200]
+    bench/read_cost.py --other FOLDER [--pairs 3] [--rounds 200] [--set]
 
 Each build runs as a single node, which answers from its own table. That is the cheapest request, so added work shows
 most. The builds take short turns, and a ratio is the median of those within a round. No two JVMs compile alike, so the
@@ -37,7 +37,7 @@ def listens(port):
         return probe.connect_ex(("127.0.0.1", port)) == 0
 
 
-def prepared(node, pipeline):
+def prepared(node, pipeline, sets):
     """Fills the node, and returns a function that gives it one turn."""
     node.await_ready()
     wait("the Redis port", lambda: listens(node.resp), 60)  # it opens after that of HTTP
@@ -45,13 +45,14 @@ def prepared(node, pipeline):
     keys, chosen = ["key:%012d" % number for number in range(KEYS)], random.Random(1)
     sweep(connections, [b"".join(command("SET", key, VALUE) for key in keys[i::CONNECTIONS]) for i in range(CONNECTIONS)],
           b"+OK\r\n" * (KEYS // CONNECTIONS))
-    sweeps = [[b"".join(command("GET", key) for key in chosen.sample(keys, pipeline)) for _ in connections]
+    sweeps = [[b"".join(command("SET", key, VALUE) if sets else command("GET", key)
+                        for key in chosen.sample(keys, pipeline)) for _ in connections]
               for _ in range(SWEEPS)]
 
     def turn():
         used = Costs([node.process.pid])
         for requests in sweeps:
-            sweep(connections, requests, FOUND * pipeline)
+            sweep(connections, requests, (b"+OK\r\n" if sets else FOUND) * pipeline)
         return used.since(SWEEPS * CONNECTIONS * pipeline)[0]["cpu_us"]
     return turn
 
@@ -59,7 +60,7 @@ def prepared(node, pipeline):
 def pair(folder, args):
     nodes = [OneMemdi(folder, number=number, root=root) for number, root in enumerate((args.this, args.other))]
     try:
-        turns, rounds = [prepared(node, args.pipeline) for node in nodes], []
+        turns, rounds = [prepared(node, args.pipeline, args.set) for node in nodes], []
         for number in range(args.warm + args.rounds):
             found = {turn: turn() for turn in (reversed(turns) if number % 2 else turns)}
             rounds.append([found[turn] for turn in turns])
@@ -81,6 +82,7 @@ def main():
     parser.add_argument("--other", required=True, help="the folder of another build")
     parser.add_argument("--this", default=ROOT, help="the folder of the build to judge")
     parser.add_argument("--pipeline", type=int, default=16)
+    parser.add_argument("--set", action="store_true", help="measure SET instead of GET")
     parser.add_argument("--pairs", type=int, default=3)
     parser.add_argument("--rounds", type=int, default=200)
     parser.add_argument("--warm", type=int, default=150, help="rounds that do not count")
