@@ -30,11 +30,17 @@ import dev.memdi.statistics.NodeStatistics.Protocol;
 import dev.memdi.statistics.RequestTally;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /** {@code MEMDI}: the command of memdi's Java client. See {@code dev.memdi.client.protocol}. */
 public final class MemdiCommands {
 
   private static final Reply NONE = _ -> {};
+
+  /**
+   * A client that gets no session asks again only after a minute. It waits two seconds for a map.
+   */
+  private static final long HELLO_WAIT_MILLIS = 1000;
 
   private MemdiCommands() {}
 
@@ -68,11 +74,25 @@ public final class MemdiCommands {
           "ERR keyspace %s has no leaders, and this client is too old for that: upgrade it"
               .formatted(keyspace.name()));
     }
-    return new Plan.Later(whenDone ->
-        call.backend()
-            .topology()
-            .slotMap(keyspace, call.client().local())
-            .thenAccept(map -> whenDone.accept(Reply.bulk(map(call, keyspace, map).toBytes()))));
+    Plan answer =
+        new Plan.Later(whenDone ->
+            call.backend()
+                .topology()
+                .slotMap(keyspace, call.client().local())
+                .thenAccept(
+                    map -> whenDone.accept(Reply.bulk(map(call, keyspace, map).toBytes()))));
+    return whenSealsAreKnown(call, keyspace.isLeaderless() ? 0 : HELLO_WAIT_MILLIS, () -> answer);
+  }
+
+  private static Plan whenSealsAreKnown(Call call, long atMostMillis, Supplier<Plan> rest) {
+    SealScope seals = call.backend().sessions().seals();
+    return seals.isKnown() || atMostMillis == 0
+        ? rest.get()
+        : new Plan.Awaited(() ->
+            seals
+                .whenKnown()
+                .completeOnTimeout(false, atMostMillis, TimeUnit.MILLISECONDS)
+                .thenApply(_ -> rest));
   }
 
   private static ClusterMap map(Call call, Keyspace keyspace, SlotMap map) {
@@ -109,14 +129,8 @@ public final class MemdiCommands {
     long each = bytes.length() / Math.max(1, requests.size());
     SealScope seals = call.backend().sessions().seals();
     long patience = seals.isKnown() ? 0 : shortestSessionTimeout(requests);
-    if (patience > 0) { // a node that has just started must not reject a session of its cluster
-      return new Plan.Awaited(() ->
-          seals
-              .whenKnown()
-              .completeOnTimeout(false, patience, TimeUnit.MILLISECONDS)
-              .thenApply(_ -> () -> start(call, requests, each)));
-    }
-    return start(call, requests, each);
+    // a node that has just started must not reject a session of its cluster
+    return whenSealsAreKnown(call, patience, () -> start(call, requests, each));
   }
 
   /** In milliseconds; 0 if no request has a session. */
