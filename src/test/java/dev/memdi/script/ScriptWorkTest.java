@@ -44,9 +44,13 @@ class ScriptWorkTest implements MergedTable.Shards {
   void scriptsOfOneRequestShareALimit() {
     BatchExecutor executor = executor(LuaLimits.DEFAULT.steps());
     String usesAllSteps = "local s = ('x'):rep(1e6) while s == s do end";
-    List<Result> results = run(executor, usesAllSteps, 5);
-    assertThat(results.get(3).toString()).contains("the script needs more than");
-    assertThat(results.get(4).toString()).contains("earlier scripts of this request");
+    assertThat(run(executor, usesAllSteps, 4).get(3).toString())
+        .contains("the script needs more than");
+    assertThat(outcome(executor, 5, "eval", usesAllSteps, "0"))
+        .as("the edge sends such a pipeline again in halves")
+        .isInstanceOf(Outcome.Refused.class)
+        .asString()
+        .contains("earlier scripts of this request");
     assertThat(run(executor, "return 1", 1)).singleElement().isInstanceOf(Result.Replied.class);
   }
 
