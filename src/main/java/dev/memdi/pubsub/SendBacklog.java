@@ -4,7 +4,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The large messages that wait to be sent to other nodes. The transport limits only their number,
- * and drops some without notice. So a backlog that does not move is forgotten. Thread-safe.
+ * and drops some without notice. So a backlog that does not shrink is forgotten. Thread-safe.
  */
 final class SendBacklog {
   static final Runnable UNCOUNTED = () -> {};
@@ -12,7 +12,7 @@ final class SendBacklog {
   static final long STUCK_MILLIS = 2000;
 
   private volatile AtomicLong bytes = new AtomicLong();
-  private volatile boolean moved;
+  private long lowest = Long.MAX_VALUE; // since it became full
   private long movedAt;
 
   /** Counts a message, until the result is run. */
@@ -22,19 +22,19 @@ final class SendBacklog {
     }
     AtomicLong counter = bytes;
     counter.addAndGet(size);
-    moved = true;
-    return () -> {
-      counter.addAndGet(-size);
-      moved = true;
-    };
+    return () -> counter.addAndGet(-size);
   }
 
   synchronized boolean isFull(long nowMillis) {
-    if (moved) {
-      moved = false;
+    long now = bytes.get();
+    if (now <= LIMIT) {
+      lowest = Long.MAX_VALUE;
+    } else if (now < lowest) {
+      lowest = now;
       movedAt = nowMillis;
     } else if (Math.abs(nowMillis - movedAt) >= STUCK_MILLIS) {
       bytes = new AtomicLong();
+      lowest = Long.MAX_VALUE;
     }
     return bytes.get() > LIMIT;
   }

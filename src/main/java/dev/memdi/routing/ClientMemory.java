@@ -3,9 +3,11 @@ package dev.memdi.routing;
 import dev.memdi.config.Settings;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.SequencedSet;
@@ -54,6 +56,7 @@ public final class ClientMemory implements Extension {
   private volatile boolean tight;
   private long used;
   private long reserved;
+  private long heldByWaiting; // a part of used, which only a grant can free
   private long closedClients;
 
   /** {@code later} runs a task after {@link #HANDOVER}. */
@@ -100,8 +103,18 @@ public final class ClientMemory implements Extension {
   }
 
   /** Asks for room for an answer. Reservations are granted in their order. */
-  public synchronized Reservation reserve(long bytes, Consumer<Reservation> whenGranted) {
-    Reservation reservation = new Reservation(bytes, whenGranted);
+  public Reservation reserve(long bytes, Consumer<Reservation> whenGranted) {
+    return reserve(bytes, 0, whenGranted);
+  }
+
+  /**
+   * Asks for room for a transaction, which must not wait for the {@code held} bytes of its own
+   * commands.
+   */
+  public synchronized Reservation reserve(
+      long bytes, long held, Consumer<Reservation> whenGranted) {
+    Reservation reservation = new Reservation(bytes, held, whenGranted);
+    heldByWaiting += held;
     waiting.add(reservation);
     grant();
     return reservation;
@@ -113,10 +126,11 @@ public final class ClientMemory implements Extension {
    */
   private void grant() {
     while (!waiting.isEmpty()
-        && used + reserved < limit
+        && used - heldByWaiting + reserved < limit
         && (reserved == 0 || reserved + waiting.getFirst().bytes <= limit / 4)) {
       Reservation next = waiting.removeFirst();
       reserved += next.bytes;
+      heldByWaiting -= next.held;
       next.granted = true;
       next.whenGranted.accept(next);
     }
@@ -126,11 +140,13 @@ public final class ClientMemory implements Extension {
   /** Room for one answer, until it has arrived. */
   public final class Reservation {
     private final long bytes;
+    private final long held;
     private final Consumer<Reservation> whenGranted;
     private boolean granted;
 
-    private Reservation(long bytes, Consumer<Reservation> whenGranted) {
+    private Reservation(long bytes, long held, Consumer<Reservation> whenGranted) {
       this.bytes = bytes;
+      this.held = held;
       this.whenGranted = whenGranted;
     }
 
@@ -157,7 +173,7 @@ public final class ClientMemory implements Extension {
       synchronized (ClientMemory.this) {
         reserved -= granted ? bytes : 0;
         granted = false;
-        waiting.remove(this);
+        heldByWaiting -= waiting.remove(this) ? held : 0;
         grant();
       }
     }
@@ -168,17 +184,15 @@ public final class ClientMemory implements Extension {
     return new Account(disconnect);
   }
 
+  /** If fast readers fill the budget, closing a few small clients would not help. */
   private void closeSlowClients() {
     while (used >= limit) {
-      Account largest =
-          holders.stream()
-              .filter(account -> account.checks >= SLOW_CHECKS)
-              .max(Comparator.comparingLong(Account::size))
-              .orElse(null);
-      if (largest == null) {
+      List<Account> slow =
+          holders.stream().filter(account -> account.checks >= SLOW_CHECKS).toList();
+      if (slow.stream().mapToLong(Account::size).sum() <= limit / 8) {
         return;
       }
-      largest.evict();
+      Collections.max(slow, Comparator.comparingLong(Account::size)).evict();
     }
   }
 

@@ -8,6 +8,15 @@ class SendBacklogTest {
   private final SendBacklog backlog = new SendBacklog();
 
   @Test
+  void furtherMessagesDoNotKeepLostOnesCounted() {
+    backlog.add(9 << 20);
+    assertThat(backlog.isFull(0)).isTrue();
+    backlog.add(1 << 20).run();
+
+    assertThat(backlog.isFull(SendBacklog.STUCK_MILLIS)).isFalse();
+  }
+
+  @Test
   void backlogIsFullUntilItsMessagesAreSentOrLost() {
     Runnable sent = backlog.add(9 << 20);
     assertThat(backlog.isFull(0)).isTrue();

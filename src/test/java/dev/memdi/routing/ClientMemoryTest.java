@@ -63,6 +63,26 @@ class ClientMemoryTest {
   }
 
   @Test
+  void transactionsDoNotWaitForTheirOwnCommands() {
+    holding("first", 1000);
+    holding("second", 200);
+    memory.reserve(100, 200, _ -> events.add("second runs"));
+    assertThat(events).isEmpty();
+
+    memory.reserve(100, 1000, _ -> {});
+
+    assertThat(events).containsExactly("second runs");
+  }
+
+  @Test
+  void fastReaderDoesNotGetASmallSlowClientClosed() {
+    check(holding("reading", 1200), ClientMemory.PROGRESS);
+    check(holding("small", 20), 0);
+
+    assertThat(events).isEmpty();
+  }
+
+  @Test
   void messageToManySubscribersCountsOnce() {
     byte[] message = new byte[900];
     List<ClientMemory.Account> all = List.of(holding("a", 0), holding("b", 0), holding("c", 0));

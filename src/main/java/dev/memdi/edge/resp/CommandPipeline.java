@@ -234,6 +234,11 @@ final class CommandPipeline {
   /** Ends a batch, or sends the replies that it has at a pause. */
   private void answer(
       CommandBatch batch, ReplyWriter out, List<Supplier<Reply>> waiting, int count) {
+    if (busy && batch.mayStillWrite() && !context.channel().isActive()) {
+      batch.forgetAnswered(); // the client has gone, but its writes must have no holes
+      batch.resume();
+      return;
+    }
     if (!batch.isPaused() || !busy || !context.channel().isActive()) {
       finishBatch(out, waiting, count);
       return;

@@ -12,6 +12,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -50,7 +51,7 @@ class LoweredLimitsTest {
       ZUNIONSTORE z@ 2 z@ z@
       DEL l@ h@ z@
       EVAL "redis.call('incr', 'n@') return redis.pcall('lrange', 'l@', 0, -1)" 0
-      EVAL "redis.call('incr', KEYS[1]) for i = 1, #0 do end return 1" 1 n@
+      EVAL "redis.call('incr', KEYS[1]) for i = 1, #00 do end return 1" 1 n@
       """
           .lines()
           .toList();
@@ -82,8 +83,14 @@ class LoweredLimitsTest {
         """
         memdi.limits { key = %d, value = %d, session-pending-bytes = %d }
         memdi.node.resp.in-flight-bytes = %d
+        memdi.scripts.max-steps = %d
         """
-            .formatted(random.nextInt(16, 500), value, pending, pending / 2);
+            .formatted(
+                random.nextInt(16, 500),
+                value,
+                pending,
+                pending / 2,
+                random.nextInt(100_000, 200_000));
     try (RespNode node = RespNode.start(1, limits);
         RawRespClient limited = node.raw(0);
         RawRespClient oneByOne = node.raw(0);
@@ -93,6 +100,25 @@ class LoweredLimitsTest {
       limited.call("SELECT", "1");
       oneByOne.call("SELECT", "2");
       comparePipelines(limited, oneByOne, random);
+    }
+  }
+
+  @Test
+  void transactionAboveTheMemoryForClientsDoesNotWaitForItself() {
+    String large = "v".repeat(500_000);
+    try (RespNode node = RespNode.start(1, "memdi.node.client-memory = 1MiB");
+        RawRespClient client = node.raw(0)) {
+      client.call("SET", "large", large);
+      client.call("MULTI");
+      IntStream.range(0, 3).forEach(i -> client.call("SET", "k" + i, large));
+      client.call("GET", "large");
+      assertThat(client.call("EXEC").replace(large, "large")).isEqualTo("[+OK, +OK, +OK, large]");
+
+      pipeline(
+          client,
+          IntStream.range(0, 900).mapToObj(i -> "SET " + "k".repeat(900) + i + " 1").toList());
+      assertThat(pipeline(client, List.of("MULTI", "KEYS *", "GET large", "EXEC")).getLast())
+          .hasSizeGreaterThan(900 * 900 + large.length());
     }
   }
 

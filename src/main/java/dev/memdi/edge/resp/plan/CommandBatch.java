@@ -212,6 +212,11 @@ public final class CommandBatch {
     return parts != null || defers || submitted < steps.size();
   }
 
+  /** Whether more than deferred reads is left, at a pause. */
+  public boolean mayStillWrite() {
+    return readSteps < steps.size() && (parts != null || submitted < steps.size());
+  }
+
   /** Whether a command and all before it have their outcomes, at a pause. */
   public boolean isAnswered(int command) {
     return endOf(command) <= answered;
@@ -220,8 +225,12 @@ public final class CommandBatch {
   /** Frees the outcomes of the answered commands. */
   public void forgetAnswered() {
     int end = begins[commandOf(answered)];
-    Arrays.fill(outcomes, forgotten, end, null);
+    forget(forgotten, end);
     forgotten = end;
+  }
+
+  private void forget(int fromStep, int toStep) {
+    Arrays.fill(outcomes, fromStep, toStep, null);
   }
 
   public void resume() {
@@ -257,11 +266,14 @@ public final class CommandBatch {
 
   /** Answers behind a deferred read are read again, since no budget counts them while they wait. */
   private void dropEarlyReads() {
+    if (parts != null && parts.removeIf(part -> part.reads) && parts.isEmpty()) {
+      parts = null; // they would overtake the reads before them
+    }
     int from = begins[commandOf(answered)];
     for (ShardSteps group : round) {
       for (int i = 0; group != null && group.reads && i < group.size; i++) {
         if (group.numbers[i] >= from) {
-          outcomes[group.numbers[i]] = null;
+          forget(group.numbers[i], group.numbers[i] + 1);
           answered = Math.min(answered, group.numbers[i]);
         }
       }

@@ -41,18 +41,25 @@ final class ExecReservation {
     if (!(exec instanceof Plan.Awaited write) || !call.backend().usesCoordinators(call.client())) {
       return exec;
     }
+    if (transaction.commands().stream().anyMatch(Transaction.Queued::readsAllKeys)) {
+      return exec; // such a read reserves room itself, and would wait for this reservation
+    }
     Map<Integer, List<Operation.Read>> reads = readsByShard(transaction, call);
     return reads.isEmpty()
         ? exec
         : new Plan.Awaited(() ->
             size(reads, call)
                 .<Supplier<Plan>>thenApply(size ->
-                    () -> size <= LARGE ? write : withRoom(size, write, call.backend().memory())));
+                    () ->
+                        size <= LARGE
+                            ? write
+                            : withRoom(
+                                size, transaction.weight(), write, call.backend().memory())));
   }
 
-  private static Plan withRoom(long size, Plan.Awaited write, ClientMemory memory) {
+  private static Plan withRoom(long size, long held, Plan.Awaited write, ClientMemory memory) {
     return Plan.<ClientMemory.Reservation>after(
-        whenGranted -> memory.reserve(size, whenGranted),
+        whenGranted -> memory.reserve(size, held, whenGranted),
         room ->
             new Plan.Awaited(() ->
                 CompletableFuture.completedFuture(write.work())
