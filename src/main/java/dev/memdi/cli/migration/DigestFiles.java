@@ -71,9 +71,9 @@ final class DigestFiles implements Closeable {
    * Compares these digests of Redis with those of memdi. A key that has expired by {@code now} may
    * be missing. Deadlines may differ by {@code tolerance} milliseconds.
    */
-  Findings compareWith(DigestFiles memdi, long now, long tolerance, ProgressPrinter progress)
+  ImportProblems compareWith(DigestFiles memdi, long now, long tolerance, ProgressPrinter progress)
       throws IOException {
-    Findings findings = new Findings();
+    ImportProblems findings = new ImportProblems();
     for (int partition = 0; partition < PARTITIONS; partition++) {
       progress.update("comparing: %d %%".formatted(100 * partition / PARTITIONS));
       Map<Long, Digest> copies = memdi.read(partition);

@@ -139,7 +139,7 @@ public final class ImportCommand implements Callable<Integer> {
       arity = "0..1",
       converter = NotEmpty.class,
       description =
-          "An RDB file, an append-only file or directory, or redis://[USER[:PASSWORD]@]HOST[:PORT][/DATABASE]; rediss:// for TLS.")
+          "An RDB file, an append-only file or directory, or redis://[USER[:PASSWORD]@]HOST[:PORT] with an optional /DATABASE; rediss:// for TLS.")
   private String source = "";
 
   private final CompletableFuture<Integer> exitCode = new CompletableFuture<>();

@@ -91,7 +91,8 @@ final class KeyDigests implements RdbListener {
       out.accept(
           new Digest(
               hash(key.database(), key.name(), field.name()),
-              "field '%s' of %s".formatted(field.name(), Findings.key(key.database(), key.name())),
+              "field '%s' of %s"
+                  .formatted(field.name(), ImportProblems.key(key.database(), key.name())),
               hash(field.value()),
               Math.min(deadline(field.expiresAt()), deadline(key.expiresAt()))));
     }
@@ -103,7 +104,7 @@ final class KeyDigests implements RdbListener {
       out.accept(
           new Digest(
               hash(key.database(), key.name()),
-              Findings.key(key.database(), key.name()),
+              ImportProblems.key(key.database(), key.name()),
               hash(key.type(), unordered, Bytes.wrap(ordered.digest())),
               deadline(key.expiresAt())));
     }

@@ -118,11 +118,11 @@ final class LimitCheck implements ImportTarget {
 
   @Override
   public void end() {
-    Findings findings = new Findings();
+    ImportProblems findings = new ImportProblems();
     refused.forEach((key, size) -> {
       Bytes name = Database.name(key);
       findings.add(
-          Findings.key(Database.of(key), name)
+          ImportProblems.key(Database.of(key), name)
               + (name.length() > limits.key()
                   ? " has a name of %d bytes, and memdi.limits.key is %d"
                       .formatted(name.length(), limits.key())

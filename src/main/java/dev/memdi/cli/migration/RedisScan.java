@@ -113,7 +113,7 @@ record RedisScan(RedisSource source, RedisConnection redis, RdbListener listener
         bytes += sizes[to++];
       }
       if (from == 0 || bytes > IN_FLIGHT_BYTES) {
-        source.requireRoom(redis.describe(), bytes, Findings.key(database, keys.get(from)));
+        source.requireRoom(redis.describe(), bytes, ImportProblems.key(database, keys.get(from)));
       }
       dump(database, keys.subList(from, to));
       from = to;

@@ -79,7 +79,8 @@ final class ServerImport {
       long now = target.digest(ofMemdi) + Step.AsOf.TOLERANCE.toMillis();
       boolean lags = sources.stream().anyMatch(RedisSource::replicatesDurations);
       Duration tolerance = TTL_TOLERANCE.plus(lags ? since(begun) : Duration.ZERO);
-      Findings differences = ofRedis.compareWith(ofMemdi, now, tolerance.toMillis(), progress);
+      ImportProblems differences =
+          ofRedis.compareWith(ofMemdi, now, tolerance.toMillis(), progress);
       requireQuiet(writes);
       differences.requireNone(
           "the copy differs from Redis",

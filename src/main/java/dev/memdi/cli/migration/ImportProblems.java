@@ -5,7 +5,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /** Collects the lines of one error message. Beyond the first hundred it only counts them. */
-final class Findings {
+final class ImportProblems {
   private static final int MOST_LINES = 100;
 
   private final Set<String> lines = new TreeSet<>();
