@@ -99,7 +99,8 @@ class CollectionRoutesTest extends HttpEdgeFixture {
     router.collections.allowed = false;
     post("/kv/k/members", "{\"add\":[\"a\"]}")
         .isProblem(503, "unavailable", "refused", "need all nodes of the cluster to know them");
-    get("/kv/k/fields").isProblem(503, "unavailable", "refused", "or one has an earlier version");
+    get("/kv/k/fields")
+        .isProblem(503, "unavailable", "refused", "know them: one has an earlier version");
     assertThat(router.requests).isEmpty();
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.memdi.KeyValues;
+import dev.memdi.access.AuditLog;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Database;
 import dev.memdi.api.HashSlot;
@@ -57,7 +58,11 @@ class DatabasesTest {
           shop,
           "SELECT 3;GET a:1;KEYS *;DBSIZE;GET b:1;MOVE b:1 0;LPUSH b:2 x;LPUSH a:3 x;MOVE a:1 4",
           "+OK;x;[a:1, a:2];:2;-NOPERM access denied: shop may not read default/b:1;-NOPERM;-NOPERM;:1;:1");
-      assertThat(node.access().records().getFirst().target()).isEqualTo("default/b:1");
+      assertThat(node.access().records())
+          .filteredOn(record -> record.outcome() == AuditLog.Outcome.DENIED)
+          .map(record -> record.target())
+          .first()
+          .isEqualTo("default/b:1");
       expect(shop, "FLUSHDB;DBSIZE;SELECT 4;DBSIZE;FLUSHALL;DBSIZE", "+OK;:0;+OK;:1;+OK;:0");
     }
     expect(admin, "KEYS *;SELECT 0;DBSIZE", "[b:1];+OK;:0");
