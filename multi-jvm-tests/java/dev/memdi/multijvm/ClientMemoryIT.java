@@ -65,19 +65,9 @@ class ClientMemoryIT {
     fill(connect(1));
     startSlowClients();
     startReadingClients();
-
-    List<RawRespClient> modest = List.of(connect(0), connect(1), connect(2));
-    Await.that(
-        "the clients to finish",
-        () -> {
-          modest.forEach(ClientMemoryIT::makeSmallRequests);
-          return work.stream().allMatch(Future::isDone);
-        });
-    for (Future<?> each : work) {
-      each.get();
-    }
-
+    serveModestClientsMeanwhile();
     floodWithTransactionsAndMessages();
+    floodWithLargeRepliesOfWrites();
 
     Node asked = nodes.getFirst();
     assertThat(asked.metric("memdi_client_memory_disconnects_total")).isPositive();
@@ -108,6 +98,38 @@ class ClientMemoryIT {
           for (int i = 0; i < 40; i++) {
             assertThat(client.call("PUBLISH", "unheard", LARGE)).isEqualTo(":0");
           }
+        });
+    for (Future<?> each : work) {
+      each.get();
+    }
+  }
+
+  private void floodWithLargeRepliesOfWrites() throws Exception {
+    work.clear();
+    String script = "redis.call('incr', 'runs') return redis.call('get', KEYS[1])";
+    neverRead(20, ports.getFirst(), "GETEX huge\r\n");
+    run(20, client -> assertReply(client.call("GETEX", "huge", "PERSIST"), HUGE));
+    run(10, client -> assertReply(client.call("EVAL", script, "1", "huge"), HUGE));
+    run(100, client -> assertReply(client.call("EVAL", script, "1", "large"), LARGE));
+    run(
+        4,
+        client -> {
+          client.write("PERSIST medium\r\nGET medium\r\n".repeat(300));
+          for (int i = 0; i < 300; i++) {
+            assertReply(client.read() + client.read(), ":0" + MEDIUM);
+          }
+        });
+    serveModestClientsMeanwhile();
+    assertThat(connect(1).call("GET", "runs")).isEqualTo("110");
+  }
+
+  private void serveModestClientsMeanwhile() throws Exception {
+    List<RawRespClient> modest = List.of(connect(0), connect(1), connect(2));
+    Await.that(
+        "the clients to finish",
+        () -> {
+          modest.forEach(ClientMemoryIT::makeSmallRequests);
+          return work.stream().allMatch(Future::isDone);
         });
     for (Future<?> each : work) {
       each.get();

@@ -112,7 +112,8 @@ final class BatchRun implements MergedTable.Shards {
             request.exec.steps(),
             room == WriteBounds.Room.FREE
                 ? bounds
-                : new WriteBounds(bounds.value(), bounds.operation(), room));
+                : new WriteBounds(bounds.value(), bounds.operation(), room),
+            request.allowance);
     long bytes = table.bytes() - bytesAtStart + SizeEstimate.of(outcome);
     long limit = context.limits().requestBytes();
     if (onLoop && (unusable.isPresent() || outcome instanceof Outcome.Refused)) {

@@ -20,6 +20,7 @@ final class WaitingExec {
   final Id id;
   final Operation.Exec exec;
   final WriteBounds bounds;
+  final long allowance;
   final int bytes;
   final long arrivedMillis;
   private final long floor;
@@ -39,6 +40,7 @@ final class WaitingExec {
     this.id = new Id(write.incarnation(), write.sequence());
     this.exec = exec;
     this.bounds = write.bounds();
+    this.allowance = write.allowance();
     this.bytes = OperationSize.of(exec);
     this.arrivedMillis = nowMillis;
     this.floor = write.floor();

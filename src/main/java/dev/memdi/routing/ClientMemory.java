@@ -21,7 +21,7 @@ import org.apache.pekko.actor.typed.ExtensionId;
 
 /**
  * A node's budget for the replies, messages and open transactions of all its clients, like Redis'
- * {@code maxmemory-clients}. Above it, large reads wait and the largest slow clients are closed.
+ * {@code maxmemory-clients}. Above it, large answers wait and the largest slow clients are closed.
  * Thread-safe. Small requests never take its lock. Callbacks run under the lock, so they may only
  * schedule their work.
  */
@@ -56,7 +56,7 @@ public final class ClientMemory implements Extension {
   private volatile boolean tight;
   private long used;
   private long reserved;
-  private long heldByWaiting; // a part of used, which only a grant can free
+  private long queued; // a part of used, which may need a grant to become free
   private long closedClients;
 
   /** {@code later} runs a task after {@link #HANDOVER}. */
@@ -92,29 +92,19 @@ public final class ClientMemory implements Extension {
     return closedClients;
   }
 
-  /** Whether a large read would have to wait. */
+  /** Whether a large answer would have to wait. */
   public boolean isTight() {
     return tight;
   }
 
-  /** The largest answer that needs no reservation, while a shard has this many unanswered reads. */
-  public long allowance(int reads) {
-    return Math.max(SMALL, (tight ? 4 * SMALL : limit / 32) / reads);
+  /** The largest answer that needs no reservation, while a shard has this many like requests. */
+  public long allowance(int requests) {
+    return Math.max(SMALL, (tight ? 4 * SMALL : limit / 32) / Math.max(1, requests));
   }
 
   /** Asks for room for an answer. Reservations are granted in their order. */
-  public Reservation reserve(long bytes, Consumer<Reservation> whenGranted) {
-    return reserve(bytes, 0, whenGranted);
-  }
-
-  /**
-   * Asks for room for a transaction, which must not wait for the {@code held} bytes of its own
-   * commands.
-   */
-  public synchronized Reservation reserve(
-      long bytes, long held, Consumer<Reservation> whenGranted) {
-    Reservation reservation = new Reservation(bytes, held, whenGranted);
-    heldByWaiting += held;
+  public synchronized Reservation reserve(long bytes, Consumer<Reservation> whenGranted) {
+    Reservation reservation = new Reservation(bytes, whenGranted);
     waiting.add(reservation);
     grant();
     return reservation;
@@ -122,15 +112,16 @@ public final class ClientMemory implements Extension {
 
   /**
    * Answers on their way get a quarter of the budget, since leaders and the transport hold copies
-   * of them. One answer may exceed what is left, or the largest would wait for ever.
+   * of them. One answer may exceed what is left, or the largest would wait for ever. One also goes
+   * if transactions fill the budget, since these may be waiting for it.
    */
   private void grant() {
     while (!waiting.isEmpty()
-        && used - heldByWaiting + reserved < limit
-        && (reserved == 0 || reserved + waiting.getFirst().bytes <= limit / 4)) {
+        && (reserved == 0
+            ? used < limit || used - queued < limit / 4
+            : used + reserved < limit && reserved + waiting.getFirst().bytes <= limit / 4)) {
       Reservation next = waiting.removeFirst();
       reserved += next.bytes;
-      heldByWaiting -= next.held;
       next.granted = true;
       next.whenGranted.accept(next);
     }
@@ -140,13 +131,11 @@ public final class ClientMemory implements Extension {
   /** Room for one answer, until it has arrived. */
   public final class Reservation {
     private final long bytes;
-    private final long held;
     private final Consumer<Reservation> whenGranted;
     private boolean granted;
 
-    private Reservation(long bytes, long held, Consumer<Reservation> whenGranted) {
+    private Reservation(long bytes, Consumer<Reservation> whenGranted) {
       this.bytes = bytes;
-      this.held = held;
       this.whenGranted = whenGranted;
     }
 
@@ -173,7 +162,7 @@ public final class ClientMemory implements Extension {
       synchronized (ClientMemory.this) {
         reserved -= granted ? bytes : 0;
         granted = false;
-        heldByWaiting -= waiting.remove(this) ? held : 0;
+        waiting.remove(this);
         grant();
       }
     }
@@ -197,15 +186,18 @@ public final class ClientMemory implements Extension {
   }
 
   /**
-   * Messages and the replies to writes can't wait. If they grow too fast, clients are closed before
-   * they have proved slow. The largest client does not count, so a lone one is always served.
+   * Messages can't wait, and neither can the answers of an earlier release. If they grow too fast,
+   * clients are closed before they have proved slow, and subscribers first. The largest client does
+   * not count, so a lone one is always served.
    */
   private void enforceHardLimit() {
     long most = limit + limit / 2;
-    while (used > most && used - holders.stream().mapToLong(Account::size).max().orElse(0) > most) {
-      holders.stream()
-          .max(Comparator.comparingLong(account -> account.size() * (1 + account.checks)))
-          .orElseThrow()
+    while (used - queued > most
+        && used - queued - holders.stream().mapToLong(Account::output).max().orElse(0) > most) {
+      Collections.max(
+              holders,
+              Comparator.comparing((Account account) -> account.getsMessages)
+                  .thenComparingLong(account -> account.output() * (1 + account.checks)))
           .evict();
     }
   }
@@ -215,7 +207,9 @@ public final class ClientMemory implements Extension {
     private final LongConsumer disconnect;
     private final Queue<byte[]> arrays = new ArrayDeque<>(0);
     private long own;
+    private long ownQueued; // a part of own
     private long shared;
+    private volatile boolean getsMessages;
     private long movedBefore;
     private int checks; // since its last progress
     private boolean closed;
@@ -228,12 +222,30 @@ public final class ClientMemory implements Extension {
       return own + shared;
     }
 
-    /** Sets the bytes that it holds, apart from the retained arrays. */
-    public void hold(long bytes) {
+    private long output() {
+      return size() - ownQueued;
+    }
+
+    /** Notes that the client gets messages, which can't wait for room. */
+    public void getsMessages() {
+      if (!getsMessages) {
+        getsMessages = true;
+      }
+    }
+
+    /**
+     * Sets the bytes that it holds, apart from the retained arrays.
+     *
+     * @param output what the client can free by reading
+     * @param waiting its open transaction, and answers that wait for those of earlier commands
+     */
+    public void hold(long output, long waiting) {
       synchronized (ClientMemory.this) {
         if (!closed) {
-          used += bytes - own;
-          own = bytes;
+          used += output + waiting - own;
+          queued += waiting - ownQueued;
+          own = output + waiting;
+          ownQueued = waiting;
           changed();
           enforceHardLimit();
         }
@@ -318,7 +330,9 @@ public final class ClientMemory implements Extension {
       synchronized (ClientMemory.this) {
         closed = true;
         used -= own;
+        queued -= ownQueued;
         own = 0;
+        ownQueued = 0;
         while (!arrays.isEmpty()) {
           releaseOldest();
         }

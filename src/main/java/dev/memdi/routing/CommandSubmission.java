@@ -62,7 +62,7 @@ public final class CommandSubmission {
       router.block(call);
       return Optional.of(call);
     } else {
-      router.submit(request, answer);
+      router.submit(request, PacedCallback.of(answer));
     }
     return Optional.empty();
   }

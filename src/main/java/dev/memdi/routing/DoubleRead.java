@@ -150,12 +150,7 @@ final class DoubleRead {
             }
             countDown(then);
           };
-      routing
-          .sender()
-          .send(
-              part.shard,
-              read,
-              DivisibleRead.is(whenDone) ? (DivisibleRead) answered::accept : answered);
+      routing.sender().send(part.shard, read, PacedCallback.like(whenDone, answered));
     }
     countDown(then);
   }

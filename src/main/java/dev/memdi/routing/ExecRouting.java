@@ -165,12 +165,14 @@ public record ExecRouting(int shards, Sender sender) {
     sender.send(
         home,
         request,
-        outcome -> {
-          if (home != 0 && outcome instanceof Outcome.Refused(Refusal.CrossShard _)) {
-            sender.send(0, request, whenDone);
-          } else {
-            whenDone.accept(outcome);
-          }
-        });
+        PacedCallback.like(
+            whenDone,
+            outcome -> {
+              if (home != 0 && outcome instanceof Outcome.Refused(Refusal.CrossShard _)) {
+                sender.send(0, request, whenDone);
+              } else {
+                whenDone.accept(outcome);
+              }
+            }));
   }
 }

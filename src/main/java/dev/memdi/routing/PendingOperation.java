@@ -1,7 +1,9 @@
 package dev.memdi.routing;
 
+import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Request;
+import dev.memdi.api.codec.Allowance;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -13,6 +15,7 @@ final class PendingOperation {
   static final long OWN = 0;
 
   Request request;
+  long sequence;
   long deadline;
   private final long session;
   private final Consumer<Outcome> whenDone;
@@ -21,6 +24,7 @@ final class PendingOperation {
   boolean waiting = true; // for the next burst
   boolean needsView; // it is not sent until the node knows its cluster
   boolean whole; // its burst needs version 2
+  boolean paced; // it has an allowance
   int attempts;
   int unresolved; // attempts that a leader may have accepted
   long burst;
@@ -62,8 +66,26 @@ final class PendingOperation {
     bytes += again.bytes;
   }
 
+  /**
+   * Whether it may wait for room. That lets later writes overtake it, which the Java API avoids. A
+   * coordinator keeps no order anyway.
+   */
+  boolean mayWait() {
+    return switch (request.operation()) {
+      case Operation.Fetch _ -> false;
+      case Operation.Read _, Operation.Exec _ -> true;
+      case Operation.Steps _ -> whenDone instanceof PacedCallback;
+      default -> false;
+    };
+  }
+
   boolean isDivisible() {
-    return DivisibleRead.is(whenDone);
+    return PacedCallback.isDivisible(whenDone);
+  }
+
+  /** Its allowance, if it has not reserved room and its neighbours get {@code usual} bytes. */
+  long allowance(long usual) {
+    return !paced ? Allowance.ANY : room == null ? usual : 2 * room.bytes();
   }
 
   void releaseRoom() {

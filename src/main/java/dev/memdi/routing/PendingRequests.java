@@ -10,20 +10,19 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.WriteBounds;
-import dev.memdi.api.WriteNumber;
+import dev.memdi.api.codec.Allowance;
 import dev.memdi.api.codec.BurstEncoder;
-import dev.memdi.api.codec.ReadAllowance;
 import dev.memdi.config.Limits;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The unanswered operations of a {@link ShardSession}. It numbers them, unless a client has, and
@@ -31,6 +30,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It sends no operation that a node of the cluster could not read. Until this node knows its
  * cluster, operations wait if their execution depends on the feature level.
+ *
+ * <p>An operation whose answer is over its {@link Allowance} reserves {@link ClientMemory}, and is
+ * then sent again. A write of this node gets a new number for that, since the shard has kept the
+ * refusal. So it does not hold the floor down while it waits.
  */
 final class PendingRequests {
   /**
@@ -44,6 +47,8 @@ final class PendingRequests {
   /** With more bytes pending, repetitions would slow down a leader that holds writes back. */
   private static final long MANY_BYTES = 32 << 10;
 
+  private static final Operation NO_STEPS = new Operation.Steps(List.of(), List.of());
+
   /** Linearizable reads that are sent in one message. */
   record ReadBurst(long number, List<NumberedRead> reads) {}
 
@@ -55,6 +60,7 @@ final class PendingRequests {
   private final WriteBursts bursts;
   private final SequencedMap<Long, PendingOperation> writes = new LinkedHashMap<>(); // as arrived
   private final SequencedMap<Long, PendingOperation> reads = new LinkedHashMap<>();
+  private final Map<Long, PendingOperation> refusedWrites = new LinkedHashMap<>(); // wait for room
   private int level = ClusterLimits.UNKNOWN;
   private long lastSequence;
   private long lastBurst;
@@ -86,7 +92,7 @@ final class PendingRequests {
   }
 
   boolean isEmpty() {
-    return writes.isEmpty() && reads.isEmpty();
+    return writes.isEmpty() && reads.isEmpty() && refusedWrites.isEmpty();
   }
 
   /** Adds an operation, or returns the reason why it is refused. */
@@ -105,11 +111,10 @@ final class PendingRequests {
     if (unreadable.isPresent()) {
       return unreadable;
     }
-    PendingOperation same =
-        switch (request.operation()) {
-          case Operation.Write write -> writes.putIfAbsent(sequence(request), pending);
-          case Operation.Read read -> reads.put(++lastSequence, pending);
-        };
+    boolean isWrite = request.operation() instanceof Operation.Write;
+    pending.sequence =
+        isWrite && request.number().isPresent() ? request.number().get().logged() : ++lastSequence;
+    PendingOperation same = (isWrite ? writes : reads).putIfAbsent(pending.sequence, pending);
     if (same != null) {
       if (same.session() != pending.session()) { // hardly ever: see WriteNumber
         return Optional.of(new Refusal.Busy("the place of another client's write"));
@@ -126,7 +131,9 @@ final class PendingRequests {
       return Optional.empty(); // it works for nodes that have checked the level
     }
     boolean mayMeetLimit = FeatureCheck.mayMeetLimit(operation);
-    pending.whole = mayMeetLimit && level >= ClusterView.Node.WHOLE_TRANSACTIONS;
+    boolean version2 = level >= ClusterView.Node.WHOLE_TRANSACTIONS;
+    pending.paced = pending.mayWait() && (version2 || operation instanceof Operation.Read);
+    pending.whole = version2 && (mayMeetLimit || pending.paced);
     pending.needsView =
         level == ClusterLimits.UNKNOWN && (mayMeetLimit || FeatureCheck.level(operation) > 0);
     return level == ClusterLimits.UNKNOWN
@@ -159,9 +166,9 @@ final class PendingRequests {
         || request.operation() instanceof Operation.Fetch;
   }
 
-  /** The number of the operation that was added last, unless its client has numbered it. */
-  long lastSequence() {
-    return lastSequence;
+  /** The operation that was added last, unless its client has numbered it. */
+  PendingOperation last() {
+    return Objects.requireNonNull(writes.getOrDefault(lastSequence, reads.get(lastSequence)));
   }
 
   /**
@@ -170,26 +177,20 @@ final class PendingRequests {
    * number only once, so the outcome is either that of the original or an empty {@code
    * Result.Many}.
    */
-  void withdraw(long sequence, Refusal refusal) {
-    PendingOperation write = writes.get(sequence);
-    if (write != null && write.unresolved > 0) {
-      write.request = write.request.of(new Operation.Steps(List.of(), List.of()));
-      write.waiting = true; // the original may still wait for a coordinator or a lock
-      return;
-    }
-    PendingOperation pending = write == null ? reads.remove(sequence) : writes.remove(sequence);
-    if (pending != null) {
+  void withdraw(PendingOperation pending, Refusal refusal) {
+    if (writes.containsKey(pending.sequence) && pending.unresolved > 0) {
+      pending.request = pending.request.of(NO_STEPS);
+      pending.waiting = true; // the original may still wait for a coordinator or a lock
+    } else if (writes.remove(pending.sequence, pending)
+        || refusedWrites.remove(pending.sequence, pending)
+        || reads.remove(pending.sequence, pending)) {
       conclude(pending, new Outcome.Refused(refusal));
     }
   }
 
-  private long sequence(Request write) {
-    return write.number().map(WriteNumber::logged).orElseGet(() -> ++lastSequence);
-  }
-
   /** The waiting writes, in as few bursts as possible. */
   List<WriteBursts.WriteBurst> writeBursts(long now) {
-    return bursts.of(writes, now);
+    return bursts.of(writes, memory.allowance(writes.size()), now);
   }
 
   /** The waiting linearizable reads. */
@@ -206,6 +207,7 @@ final class PendingRequests {
 
   private List<NumberedRead> takeReads(Consistency consistency, long now) {
     List<NumberedRead> taken = new ArrayList<>();
+    long allowance = memory.allowance(reads.size());
     for (var entry : reads.entrySet()) {
       PendingOperation pending = entry.getValue();
       if (pending.isDue() && pending.request.consistency() == consistency) {
@@ -214,7 +216,7 @@ final class PendingRequests {
         }
         taken.add(
             new NumberedRead(
-                withAllowance(entry.getKey(), pending),
+                Allowance.with(entry.getKey(), pending.allowance(allowance)),
                 (Operation.Read) pending.request.operation()));
         pending.sent(lastBurst, now);
       }
@@ -222,57 +224,65 @@ final class PendingRequests {
     return taken;
   }
 
-  private long withAllowance(long sequence, PendingOperation read) {
-    long allowed = read.room == null ? memory.allowance(reads.size()) : 2 * read.room.bytes();
-    return isOfCoordinator(read.request) ? sequence : ReadAllowance.with(sequence, allowed);
-  }
-
-  /** Removes the read that an answer ends. A read with a large answer waits for room instead. */
-  private @Nullable PendingOperation removeRead(Answers.Answer answer) {
-    long sequence = ReadAllowance.without(answer.sequence());
-    Refusal.TooLarge excess = ReadAllowance.excess(answer.outcome());
-    PendingOperation read = excess == null ? null : reads.get(sequence);
-    if (excess == null || read == null || read.isDivisible()) {
-      return reads.remove(sequence);
-    }
-    // otherwise it answers an earlier attempt
-    if (read.room == null || (!read.needsRoom && excess.limit() > read.room.bytes())) {
-      read.releaseRoom();
-      read.waiting = true;
-      read.needsRoom = true;
-      read.room = memory.reserve(excess.size(), _ -> whenGranted.accept(sequence));
-    }
-    return null;
-  }
-
-  /** A read has got room for its answer. Its timeout starts again. */
+  /** An operation has got room for its answer. Its timeout starts again. */
   void granted(long sequence, long now) {
-    PendingOperation read = reads.get(sequence);
-    if (read != null) {
-      read.needsRoom = false;
-      read.deadline = now + read.request.timeout().toNanos();
+    PendingOperation pending = refusedWrites.remove(sequence);
+    if (pending != null) {
+      pending.sequence = ++lastSequence;
+      writes.put(pending.sequence, pending);
+    } else {
+      pending = writes.getOrDefault(sequence, reads.get(sequence));
+    }
+    if (pending != null) {
+      pending.needsRoom = false;
+      pending.deadline = now + pending.request.timeout().toNanos();
     }
   }
 
   /** The session has stopped. */
   void releaseRoom() {
-    reads.values().forEach(PendingOperation::releaseRoom);
+    all().forEach(PendingOperation::releaseRoom);
   }
 
   void answered(Answers answers, long now) {
     for (Answers.Answer answer : answers.answers()) {
-      PendingOperation pending = writes.remove(answer.sequence());
+      PendingOperation write = writes.get(answer.sequence());
+      PendingOperation pending =
+          write == null ? reads.get(Allowance.without(answer.sequence())) : write;
       if (pending == null) {
-        pending = removeRead(answer);
-      } else {
-        answeredBurst = pending.burst;
+        continue;
+      }
+      if (write != null) {
+        answeredBurst = write.burst;
         answeredAt = now;
       }
-      if (pending != null) {
-        latencies.add(now - pending.deadline + pending.request.timeout().toNanos());
-        conclude(pending, answer.outcome());
+      Refusal.TooLarge excess = Allowance.excess(answer.outcome());
+      if (excess != null && !pending.isDivisible()) {
+        awaitRoom(pending, excess);
+        continue;
+      }
+      (write == null ? reads : writes).remove(pending.sequence);
+      latencies.add(now - pending.deadline + pending.request.timeout().toNanos());
+      conclude(pending, answer.outcome());
+      if (write != null && write.room != null && write.session() == PendingOperation.OWN) {
+        var _ = add(write.request.of(NO_STEPS), now, _ -> {}); // its floor frees the large outcome
       }
     }
+  }
+
+  private void awaitRoom(PendingOperation pending, Refusal.TooLarge excess) {
+    if (pending.room != null && (pending.needsRoom || excess.limit() <= pending.room.bytes())) {
+      return; // this answers an earlier attempt
+    }
+    long sequence = pending.sequence;
+    if (pending.session() == PendingOperation.OWN && writes.remove(sequence, pending)) {
+      pending.unresolved = 0;
+      refusedWrites.put(sequence, pending);
+    }
+    pending.releaseRoom();
+    pending.waiting = true;
+    pending.needsRoom = true;
+    pending.room = memory.reserve(excess.size(), _ -> whenGranted.accept(sequence));
   }
 
   private void conclude(PendingOperation pending, Outcome outcome) {
@@ -336,8 +346,8 @@ final class PendingRequests {
   }
 
   /**
-   * Answers the operations whose timeout has passed. Reads wait on for room, unless the shard has
-   * failed a read that had it.
+   * Answers the operations whose timeout has passed. They wait on for room, unless the shard has
+   * failed one that had it.
    */
   void expire(long now) {
     List<PendingOperation> expired = remove(each -> now - each.deadline >= 0 && !each.needsRoom);
@@ -372,12 +382,14 @@ final class PendingRequests {
     List<PendingOperation> removed = new ArrayList<>();
     Predicate<PendingOperation> take = pending -> which.test(pending) && removed.add(pending);
     writes.values().removeIf(take);
+    refusedWrites.values().removeIf(take);
     reads.values().removeIf(take);
     return removed;
   }
 
   private List<PendingOperation> all() {
     List<PendingOperation> all = new ArrayList<>(writes.values());
+    all.addAll(refusedWrites.values());
     all.addAll(reads.values());
     return all;
   }

@@ -185,8 +185,8 @@ public final class ShardRouter implements Router {
   }
 
   private static Consumer<Outcome> answer(Request request, Consumer<Outcome> whenDone) {
-    return request.ack() == Ack.DISK && !DivisibleRead.is(whenDone)
-        ? outcome -> whenDone.accept(onDisk(outcome))
+    return request.ack() == Ack.DISK
+        ? PacedCallback.like(whenDone, outcome -> whenDone.accept(onDisk(outcome)))
         : whenDone;
   }
 

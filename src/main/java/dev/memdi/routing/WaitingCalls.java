@@ -64,7 +64,7 @@ final class WaitingCalls {
     final Map<Queue, Long> queues = new LinkedHashMap<>(2); // revisions before the attempt
     ReplyValue.@Nullable Blocked blocked; // by the last attempt that found nothing
     @Nullable Assurance assurance; // of that attempt
-    long sequence; // of the attempt in flight, or 0
+    @Nullable PendingOperation attempt; // in flight
     boolean busy; // with an attempt, or with the pause after one
     boolean stalled; // one of its shards does not answer, so others need not wait for it
 
@@ -155,7 +155,8 @@ final class WaitingCalls {
     if (waiter == null) {
       return;
     }
-    if (waiter.sequence == 0) {
+    PendingOperation attempt = waiter.attempt;
+    if (attempt == null) {
       giveUp(waiter);
       return;
     }
@@ -166,7 +167,7 @@ final class WaitingCalls {
         return;
       }
     }
-    pending.withdraw(waiter.sequence, BlockingCall.CANCELLED);
+    pending.withdraw(attempt, BlockingCall.CANCELLED);
     host.flushSoon();
   }
 
@@ -237,7 +238,7 @@ final class WaitingCalls {
         && !first.busy
         && first.call.request().operation() instanceof Operation.Write) {
       attempt(first);
-      if (first.sequence != 0) {
+      if (first.attempt != null) {
         started.add(first.call);
       }
     }
@@ -287,14 +288,16 @@ final class WaitingCalls {
     request = spanned == null ? request : ExecRouting.ofAttempt(request);
     Optional<Refusal> refusal = blocked == null ? Optional.empty() : call.refusal();
     if (refusal.isEmpty()) {
-      refusal = pending.add(request.within(FOREVER), clock.nanos(), it -> answered(waiter, it));
+      refusal =
+          pending.add(
+              request.within(FOREVER), clock.nanos(), PacedCallback.of(it -> answered(waiter, it)));
     }
     if (refusal.isPresent()) {
       answered(waiter, new Outcome.Refused(refusal.get()));
       return;
     }
     waiter.busy = true;
-    waiter.sequence = pending.lastSequence();
+    waiter.attempt = pending.last();
     waiter.queues.replaceAll(
         (queue, _) -> Math.max(queue.changed, spanned == null ? -1 : spanned.reached(queue.key)));
     host.flushSoon();
@@ -303,12 +306,12 @@ final class WaitingCalls {
   private void answered(Waiter waiter, Outcome ofAttempt) {
     Outcome outcome = BlockingCall.ofStep(ofAttempt);
     waiter.stalled =
-        waiter.sequence != 0
+        waiter.attempt != null
             && waiter.call.shards() != null
             && outcome instanceof Outcome.Refused(Refusal why)
             && stalls(waiter, why);
     waiter.busy = false;
-    waiter.sequence = 0;
+    waiter.attempt = null;
     switch (outcome) {
       case Outcome.Done(Result.Replied(ReplyValue.Blocked blocked), Assurance assurance) -> {
         waiter.assurance = assurance;

@@ -39,10 +39,11 @@ final class WriteBursts {
   }
 
   /** The waiting ones of {@code writes}, in as few bursts as the size limit allows. */
-  List<WriteBurst> of(Map<Long, PendingOperation> writes, long now) {
+  List<WriteBurst> of(Map<Long, PendingOperation> writes, long allowance, long now) {
     Map<Long, Group> groups = new LinkedHashMap<>();
     long floor = 0;
     Group last = null;
+    boolean whole = false;
     for (Map.Entry<Long, PendingOperation> entry : writes.entrySet()) {
       PendingOperation pending = entry.getValue();
       long session = pending.session();
@@ -56,16 +57,23 @@ final class WriteBursts {
           last = groups.computeIfAbsent(key, _ -> new Group(session, ackLeader, new ArrayList<>()));
         }
         last.writes().add(entry);
+        whole |= pending.whole;
       }
     }
     List<WriteBurst> bursts = new ArrayList<>();
     for (Group group : groups.values()) {
-      encode(group, floor, now, bursts);
+      encode(group, floor, whole, allowance, now, bursts);
     }
     return bursts;
   }
 
-  private void encode(Group group, long ownFloor, long now, List<WriteBurst> bursts) {
+  private void encode(
+      Group group,
+      long ownFloor,
+      boolean whole,
+      long allowance,
+      long now,
+      List<WriteBurst> bursts) {
     List<Long> sequences = new ArrayList<>();
     long number = 0;
     long floor = ownFloor;
@@ -84,14 +92,17 @@ final class WriteBursts {
         if (group.session() != PendingOperation.OWN) {
           encoder.of(group.session());
         }
+        if (whole) {
+          encoder.markWhole();
+        }
       }
       if (group.session() != PendingOperation.OWN) {
         floor = pending.request.number().map(WriteNumber::loggedFloor).orElse(floor);
       }
-      encoder.add(write.getKey(), (Operation.Write) pending.request.operation());
-      if (pending.whole) {
-        encoder.markWhole();
-      }
+      encoder.add(
+          write.getKey(),
+          (Operation.Write) pending.request.operation(),
+          pending.allowance(allowance));
       sequences.add(write.getKey());
       pending.sent(number, now);
     }

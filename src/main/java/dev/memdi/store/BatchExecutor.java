@@ -76,13 +76,14 @@ public final class BatchExecutor {
   }
 
   /** Changed keys get {@link PendingRevisions}. A request that throws has changed nothing. */
-  public Outcome execute(Operation.Steps steps, WriteBounds bounds) {
+  public Outcome execute(Operation.Steps steps, WriteBounds bounds, long allowance) {
     int actions = afterCommit.size();
     int counted = counts.size();
     luaSteps = 0;
     Outcome outcome;
     try {
-      outcome = executor.execute(steps, bounds, PendingRevisions.FIRST + ++requests, 0);
+      outcome =
+          executor.execute(steps, bounds, true, allowance, PendingRevisions.FIRST + ++requests, 0);
     } catch (RuntimeException | StackOverflowError e) {
       executor.transaction().undoDownTo(0);
       executor.transaction().publish();

@@ -6,7 +6,7 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Result;
-import dev.memdi.api.codec.ReadAllowance;
+import dev.memdi.api.codec.Allowance;
 import dev.memdi.store.eviction.Evictor;
 import dev.memdi.store.eviction.KeyAccesses;
 import dev.memdi.store.transaction.BatchId;
@@ -133,7 +133,7 @@ public final class PublishedTable {
     }
 
     private <T> @Nullable Result many(List<T> parts, Function<T, @Nullable Result> reader) {
-      Result all = ReadAllowance.many(parts, reader, LARGE_ANSWER, bounds.answerBytes());
+      Result all = Allowance.many(parts, reader, LARGE_ANSWER, bounds.answerBytes());
       return all instanceof Result.Many ? all : null;
     }
 

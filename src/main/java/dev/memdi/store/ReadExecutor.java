@@ -5,7 +5,7 @@ import dev.memdi.api.Assurance;
 import dev.memdi.api.NumberedRead;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
-import dev.memdi.api.codec.ReadAllowance;
+import dev.memdi.api.codec.Allowance;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -112,7 +112,7 @@ final class ReadExecutor {
   }
 
   private Outcome outcome(NumberedRead one, long at, Assurance assurance) {
-    long allowed = ReadAllowance.of(one.sequence());
+    long allowed = Allowance.of(one.sequence());
     return TableReader.outcome(
         state.read(one.read(), at, bounds.pageBytes(), bounds.answerBytes(), allowed), assurance);
   }

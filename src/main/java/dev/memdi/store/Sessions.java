@@ -2,6 +2,7 @@ package dev.memdi.store;
 
 import dev.memdi.api.ClientSession;
 import dev.memdi.api.Outcome;
+import dev.memdi.api.codec.Allowance;
 import dev.memdi.store.transaction.BatchAnswer;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -104,6 +105,9 @@ final class Sessions {
       return kept;
     }
     Outcome outcome = apply.get();
+    if (ClientSession.is(incarnation) && Allowance.excess(outcome) != null) {
+      return outcome; // the edge has no other number with which it could repeat the write
+    }
     if (rules.keepsRefusals() || !(outcome instanceof Outcome.Refused)) {
       keep(incarnation, session, sequence, outcome);
     }

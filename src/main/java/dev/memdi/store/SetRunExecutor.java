@@ -6,6 +6,7 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Result;
 import dev.memdi.api.SetRun;
 import dev.memdi.api.WriteBounds;
+import dev.memdi.api.codec.Allowance;
 import dev.memdi.store.history.Causes;
 import dev.memdi.table.StoredValue;
 import dev.memdi.table.Table;
@@ -60,7 +61,8 @@ final class SetRunExecutor {
     long index = firstIndex;
     for (Operation.Steps write : run.asSteps()) {
       // Steps without checks are never refused as a whole.
-      Outcome.Done done = (Outcome.Done) writes.execute(write, bounds, false, index++, stamp);
+      Outcome.Done done =
+          (Outcome.Done) writes.execute(write, bounds, false, Allowance.ANY, index++, stamp);
       results.addAll(((Result.Many) done.result()).results());
     }
     return WriteTransaction.done(

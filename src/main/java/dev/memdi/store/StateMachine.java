@@ -171,7 +171,8 @@ public final class StateMachine implements WaitedKeys.Source {
     }
     return client.write() instanceof Operation.Coordination message
         ? participant.apply(message, client.bounds().room(), index, stamp, outcomes)
-        : executor.execute(client.write(), client.bounds(), client.whole(), index, stamp);
+        : executor.execute(
+            client.write(), client.bounds(), client.whole(), client.allowance(), index, stamp);
   }
 
   /** The shard's part in two-phase commit. */

@@ -13,6 +13,7 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.Result;
 import dev.memdi.api.SizeEstimate;
 import dev.memdi.api.Step;
+import dev.memdi.api.codec.Allowance;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.OwnRefusals;
 import dev.memdi.command.registry.DataCommands;
@@ -32,6 +33,9 @@ import org.jspecify.annotations.Nullable;
 final class StepExecutor {
   /** Beyond all values: nothing is added to an offset above this, since it could overflow. */
   private static final long FAR = Long.MAX_VALUE / 2;
+
+  /** An answer up to this size takes no more memory than its step. Replay depends on it. */
+  private static final int SMALL_ANSWER = 128;
 
   private final StoreRules rules;
   private final WriteTransaction transaction;
@@ -56,14 +60,16 @@ final class StepExecutor {
    * refused halfway, the caller undoes its changes.
    *
    * @param whole false for the log entries of earlier releases, which went on after an own refusal
+   * @param allowance for the answers of the steps, apart from small ones
    */
-  Outcome execute(Operation.Steps write, boolean whole) {
+  Outcome execute(Operation.Steps write, boolean whole, long allowance) {
     Outcome.@Nullable Refused failed = transaction.firstFailure(write.checks());
     if (failed != null && rules.holdsStepsToChecks()) {
       return failed;
     }
     List<Result> results = new ArrayList<>(write.steps().size());
     long answered = 0;
+    long large = 0; // a part of these
     for (Step step : write.steps()) {
       Optional<Result> failure = Step.failNext(write.steps(), results);
       if (failure.isPresent()) {
@@ -93,6 +99,11 @@ final class StepExecutor {
       }
       answered += size;
       results.add(result);
+      large += size > SMALL_ANSWER ? size : 0;
+      if (large > allowance) { // the size assumes that the other steps are alike
+        long all = large * write.steps().size() / results.size();
+        return new Outcome.Refused(Allowance.refusal(Math.min(all, most), allowance));
+      }
     }
     return WriteTransaction.done(new Result.Many(results));
   }

@@ -15,7 +15,7 @@ import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
 import dev.memdi.api.SizeEstimate;
 import dev.memdi.api.Step;
-import dev.memdi.api.codec.ReadAllowance;
+import dev.memdi.api.codec.Allowance;
 import dev.memdi.command.registry.DataCommands;
 import dev.memdi.store.eviction.KeyAccesses;
 import dev.memdi.table.ElementReader;
@@ -79,10 +79,10 @@ final class TableReader {
                   new Context(Bytes.EMPTY));
           case Operation.GetMany(List<Key> keys) ->
               Objects.requireNonNull(
-                  ReadAllowance.many(keys, key -> get(key, shardTime), allowed, answerBytes));
+                  Allowance.many(keys, key -> get(key, shardTime), allowed, answerBytes));
           case Operation.ReadEach(List<Operation.Read> reads) ->
               Objects.requireNonNull(
-                  ReadAllowance.many(
+                  Allowance.many(
                       reads,
                       each -> read(each, shardTime, pageBytes, answerBytes, Long.MAX_VALUE),
                       allowed,
@@ -111,7 +111,7 @@ final class TableReader {
           case Operation.UnchangedSince unchanged -> history.apply(unchanged, shardTime);
           case Operation.Count(Bytes prefix) -> new Result.Counted(count(prefix, shardTime));
         };
-    return result instanceof Result.Many ? result : ReadAllowance.bound(result, allowed);
+    return result instanceof Result.Many ? result : Allowance.bound(result, allowed);
   }
 
   /** Counts within the database of the prefix. */

@@ -12,6 +12,7 @@ import dev.memdi.api.Result;
 import dev.memdi.api.SetRun;
 import dev.memdi.api.Step;
 import dev.memdi.api.WriteBounds;
+import dev.memdi.api.codec.Allowance;
 import dev.memdi.api.codec.LoggedCommand;
 import dev.memdi.store.history.Causes;
 import dev.memdi.table.StoredValue;
@@ -65,12 +66,17 @@ final class WriteExecutor {
 
   /** Executes {@code write} at the log index {@code atIndex}, stamped {@code atStamp}. */
   Outcome execute(Operation.Write write, WriteBounds within, long atIndex, long atStamp) {
-    return execute(write, within, true, atIndex, atStamp);
+    return execute(write, within, true, Allowance.ANY, atIndex, atStamp);
   }
 
-  /** Executes a write of the log, with the rule that {@link LoggedCommand.Client#whole} chooses. */
+  /** Executes a write with the rules that its {@link LoggedCommand.Client} names. */
   Outcome execute(
-      Operation.Write write, WriteBounds within, boolean whole, long atIndex, long atStamp) {
+      Operation.Write write,
+      WriteBounds within,
+      boolean whole,
+      long allowance,
+      long atIndex,
+      long atStamp) {
     transaction.begin(within, atIndex, atStamp);
     if (hasDueKeys()) {
       removeDueOf(write);
@@ -81,7 +87,7 @@ final class WriteExecutor {
           case Operation.Change change -> change(change);
           case Operation.SetMany many -> all(many.sets());
           case Operation.Batch batch -> batch(batch);
-          case Operation.Steps many -> steps.execute(many, whole);
+          case Operation.Steps many -> steps.execute(many, whole, allowance);
           case Operation.Exec _, Operation.Coordination _ -> NEEDS_COORDINATOR;
           case SetRun _ -> throw new IllegalArgumentException("a run is several writes");
         };

@@ -13,7 +13,7 @@ class ClientMemoryTest {
 
   private ClientMemory.Account holding(String name, long bytes) {
     ClientMemory.Account account = memory.open(_ -> events.add(name));
-    account.hold(bytes);
+    account.hold(bytes, 0);
     return account;
   }
 
@@ -58,20 +58,35 @@ class ClientMemoryTest {
     ClientMemory.Account reader = holding("first", 2000);
     timers.forEach(Runnable::run);
     assertThat(events).isEmpty();
-    reader.hold(0);
+    reader.hold(0, 0);
     assertThat(events).containsExactly("second");
   }
 
   @Test
-  void transactionsDoNotWaitForTheirOwnCommands() {
-    holding("first", 1000);
-    holding("second", 200);
-    memory.reserve(100, 200, _ -> events.add("second runs"));
-    assertThat(events).isEmpty();
+  void answersGoOneAtATimeWhileTransactionsFillTheBudget() {
+    holding("transaction", 0).hold(0, 1200);
+    ClientMemory.Reservation first = memory.reserve(10, _ -> events.add("first"));
+    memory.reserve(10, _ -> events.add("second"));
+    assertThat(events).containsExactly("first");
 
-    memory.reserve(100, 1000, _ -> {});
+    ClientMemory.Account reader = holding("reader", 300);
+    first.release();
+    assertThat(events).containsExactly("first");
+    reader.hold(0, 0);
+    assertThat(events).containsExactly("first", "second");
+  }
 
-    assertThat(events).containsExactly("second runs");
+  @Test
+  void floodOfMessagesClosesSubscribersAndNoClientThatWaitsOrReads() {
+    holding("transaction", 0).hold(0, 1200);
+    holding("reader", 700);
+    holding("other reader", 700);
+    for (int i = 0; i < 10; i++) {
+      ClientMemory.Account subscriber = holding("subscriber", 0);
+      subscriber.getsMessages();
+      subscriber.hold(300, 0);
+    }
+    assertThat(events).hasSize(8).containsOnly("subscriber");
   }
 
   @Test

@@ -17,9 +17,9 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.Step;
 import dev.memdi.api.WriteNumber;
+import dev.memdi.api.codec.Allowance;
 import dev.memdi.api.codec.BurstDecoder;
 import dev.memdi.api.codec.LoggedCommand;
-import dev.memdi.api.codec.ReadAllowance;
 import dev.memdi.command.RandomCalls;
 import dev.memdi.config.Settings;
 import java.time.Duration;
@@ -52,7 +52,7 @@ class PendingRequestsTest {
   @Test
   void largeReadWaitsForRoomBeyondItsTimeoutAndIsNotRepeatedEarly() {
     ClientMemory.Account other = memory.open(_ -> {});
-    other.hold(memory.limit());
+    other.hold(memory.limit(), 0);
     List<Outcome> outcomes = new ArrayList<>();
     Request get =
         new Request(
@@ -62,7 +62,7 @@ class PendingRequestsTest {
             Duration.ofSeconds(5));
     assertThat(pending.add(get, 0, outcomes::add)).isEmpty();
     long first = pending.reads(0).orElseThrow().reads().getFirst().sequence();
-    Outcome large = new Outcome.Refused(ReadAllowance.refusal(3_000_000, ReadAllowance.of(first)));
+    Outcome large = new Outcome.Refused(Allowance.refusal(3_000_000, Allowance.of(first)));
     Answers refusal = new Answers(0, List.of(new Answers.Answer(first, large)));
     pending.answered(refusal, 0);
     pending.expire(9000 * MILLI);
@@ -71,7 +71,7 @@ class PendingRequestsTest {
     other.close();
     pending.granted(granted.getFirst(), 9000 * MILLI);
     long second = pending.reads(9000 * MILLI).orElseThrow().reads().getFirst().sequence();
-    assertThat(ReadAllowance.of(second)).isEqualTo(4 << 20);
+    assertThat(Allowance.of(second)).isEqualTo(4 << 20);
     pending.answered(refusal, 9000 * MILLI); // of a repetition
     assertThat(granted).hasSize(1);
     assertThat(pending.sendOverdueAgain(11_000 * MILLI)).isFalse();
@@ -81,6 +81,64 @@ class PendingRequestsTest {
     pending.expire(14_000 * MILLI);
     assertThat(outcomes).hasSize(1);
     assertThat(memory.used()).isZero();
+  }
+
+  @Test
+  void writeWithALargeAnswerWaitsWithoutHoldingTheFloorAndGetsANewNumber() {
+    seeCluster(ClusterView.Node.LATEST);
+    ClientMemory.Account other = memory.open(_ -> {});
+    other.hold(memory.limit(), 0);
+    List<Outcome> outcomes = new ArrayList<>();
+    assertThat(pending.add(pop(), 0, PacedCallback.of(outcomes::add))).isEmpty();
+    answer(1, new Outcome.Refused(Allowance.refusal(3_000_000, onlySentWrite().allowance())));
+    write();
+    assertThat(onlySentWrite().floor()).isEqualTo(2);
+    answer(1, new Outcome.Unknown("a repetition was below the floor"));
+    answer(2, new Outcome.Unknown("any outcome"));
+    pending.expire(9000 * MILLI);
+    assertThat(outcomes).isEmpty();
+
+    other.close();
+    pending.granted(granted.getFirst(), 0);
+    LoggedCommand.Client again = onlySentWrite();
+    assertThat(List.of(again.sequence(), again.allowance())).containsExactly(3L, 4L << 20);
+    answer(3, new Outcome.Unknown("any outcome"));
+
+    assertThat(outcomes).hasSize(1);
+    assertThat(memory.used()).isZero();
+    assertThat(onlySentWrite().floor()).as("the replicas may drop the answer").isEqualTo(4);
+  }
+
+  @Test
+  void popThatWaitsForRoomIsWithdrawnAtOnce() {
+    seeCluster(ClusterView.Node.LATEST);
+    List<Outcome> outcomes = new ArrayList<>();
+    assertThat(pending.add(pop(), 0, PacedCallback.of(outcomes::add))).isEmpty();
+    PendingOperation attempt = pending.last();
+    answer(1, new Outcome.Refused(Allowance.refusal(100_000, onlySentWrite().allowance())));
+
+    pending.withdraw(attempt, BlockingCall.CANCELLED);
+    pending.granted(granted.getFirst(), 0);
+
+    assertThat(outcomes).containsExactly(new Outcome.Refused(BlockingCall.CANCELLED));
+    assertThat(pending.isEmpty()).isTrue();
+  }
+
+  @Test
+  void writeOfTheJavaApiKeepsItsPlaceInTheOrder() {
+    seeCluster(ClusterView.Node.LATEST);
+    assertThat(pending.add(pop(), 0, _ -> {})).isEmpty();
+
+    assertThat(onlySentWrite().allowance()).isEqualTo(Allowance.ANY);
+  }
+
+  private static Request pop() {
+    Operation pop = new Operation.Steps(List.of(), List.of(RandomCalls.of("LPOP l")));
+    return new Request(pop, Ack.QUORUM, Consistency.LINEARIZABLE, Duration.ofSeconds(5));
+  }
+
+  private void answer(long sequence, Outcome outcome) {
+    pending.answered(new Answers(0, List.of(new Answers.Answer(sequence, outcome))), 0);
   }
 
   private void write() {

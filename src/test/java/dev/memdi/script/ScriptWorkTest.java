@@ -8,6 +8,7 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
 import dev.memdi.api.WriteBounds;
+import dev.memdi.api.codec.Allowance;
 import dev.memdi.command.Scripts;
 import dev.memdi.lua.LuaLimits;
 import dev.memdi.store.BatchExecutor;
@@ -93,7 +94,8 @@ class ScriptWorkTest implements MergedTable.Shards {
     Step script = new Step.Script(words, List.of(), 0, 1, 1);
     return executor.execute(
         new Operation.Steps(List.of(), Collections.nCopies(times, script)),
-        new WriteBounds(1 << 20, 32 << 20));
+        new WriteBounds(1 << 20, 32 << 20),
+        Allowance.ANY);
   }
 
   @Override

@@ -256,7 +256,7 @@ final class Cluster {
             return Behaviors.same();
           });
         }),
-        PEKKO);
+        config.withOnlyPath("pekko.remote").withFallback(PEKKO));
   }
 
   /** Several faults may want to start a machine that is down. */

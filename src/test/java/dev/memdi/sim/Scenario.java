@@ -143,7 +143,7 @@ record Scenario(
     return ConfigFactory.parseString(
         """
         memdi {
-          node.data = "/data"
+          node { data = "/data", client-memory = 64MiB }
           cluster {
             shards = %d, replicas = %d, expect = %d, rebalance-after = 3s, durability = %s
           }

@@ -27,7 +27,7 @@ import java.util.random.RandomGenerator;
  * Clients that send runs of sets, each key only once. They read a key at all nodes while its run is
  * under way, and right after its answer.
  */
-final class SetRunClients {
+final class SetRunClients implements ExtraClients {
   private final World world;
   private final Cluster cluster;
   private final RandomGenerator random;
@@ -43,7 +43,8 @@ final class SetRunClients {
     this.random = world.random().split();
   }
 
-  void play() {
+  @Override
+  public void play() {
     List<Cluster.Life> lives = List.copyOf(cluster.lives());
     if (running && !lives.isEmpty()) {
       write(lives.get(random.nextInt(lives.size())));
@@ -111,8 +112,9 @@ final class SetRunClients {
         whenDone);
   }
 
-  /** Reads all acknowledged keys, after the faults have ended. */
-  void finish() {
+  /** Reads all acknowledged keys. */
+  @Override
+  public void finish() {
     running = false;
     world.run(Duration.ofSeconds(5));
     Cluster.Life life = cluster.lives().iterator().next();

@@ -47,7 +47,7 @@ class SetRunSimulationTest {
 
   private static void run(long seed, Scenario scenario) {
     try (Simulation simulation = new Simulation(seed, scenario)) {
-      simulation.withSetRuns().run();
+      simulation.with(SetRunClients::new).run();
     }
   }
 }

@@ -1,5 +1,6 @@
 package dev.memdi.sim;
 
+import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.api.Ack;
 import dev.memdi.api.Consistency;
@@ -38,6 +39,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 
 /**
  * One simulated run: the cluster starts, clients work under faults, the faults are healed, and the
@@ -73,7 +75,7 @@ final class Simulation implements AutoCloseable {
   private final Optional<Directories> directories;
   private final DiskNemesis disks;
   private Optional<FieldWriters> fieldWriters = Optional.empty();
-  private Optional<SetRunClients> setRuns = Optional.empty();
+  private Optional<ExtraClients> extra = Optional.empty();
   private Optional<SimTransactions> transactions = Optional.empty();
 
   Simulation(long seed, Scenario scenario) {
@@ -81,7 +83,11 @@ final class Simulation implements AutoCloseable {
   }
 
   Simulation(long seed, Scenario scenario, RunTrace trace) {
-    this(seed, scenario, trace, Optional.empty());
+    this(seed, scenario, trace, ConfigFactory.empty(), Optional.empty());
+  }
+
+  Simulation(long seed, Scenario scenario, Config settings) {
+    this(seed, scenario, RunTrace.ofHash(), settings, Optional.empty());
   }
 
   /**
@@ -89,18 +95,25 @@ final class Simulation implements AutoCloseable {
    */
   static Simulation withMixedUpDisks(long seed, Scenario scenario, AdmissionRules rules) {
     return new Simulation(
-        seed, scenario, RunTrace.ofHash(), Optional.of(new Directories(rules, 0)));
+        seed,
+        scenario,
+        RunTrace.ofHash(),
+        ConfigFactory.empty(),
+        Optional.of(new Directories(rules, 0)));
   }
 
   private Simulation(
-      long seed, Scenario scenario, RunTrace trace, Optional<Directories> directories) {
+      long seed,
+      Scenario scenario,
+      RunTrace trace,
+      Config settings,
+      Optional<Directories> directories) {
     this.directories = directories;
     this.scenario = scenario;
     this.world = new World(seed, trace);
     this.watchers = new Watchers(world, coverage, scenario.bug().lossRules());
     this.hasCatalog = runsAsProduction(seed, scenario);
-    this.cluster =
-        new Cluster(world, scenario, watchers, hasCatalog, ConfigFactory.empty(), directories);
+    this.cluster = new Cluster(world, scenario, watchers, hasCatalog, settings, directories);
     if (hasCatalog) {
       cluster.requireCatalog();
     }
@@ -131,9 +144,8 @@ final class Simulation implements AutoCloseable {
     return this;
   }
 
-  /** Others send runs of sets meanwhile. */
-  Simulation withSetRuns() {
-    setRuns = Optional.of(new SetRunClients(world, cluster));
+  Simulation with(BiFunction<World, Cluster, ExtraClients> clients) {
+    extra = Optional.of(clients.apply(world, cluster));
     return this;
   }
 
@@ -148,7 +160,7 @@ final class Simulation implements AutoCloseable {
     await(() -> cluster.isWhole(voters()), BOOTSTRAP_WITHIN, "the shards do not bootstrap");
     Workload workload = new Workload(world, cluster, scenario, recorder, coverage);
     fieldWriters.ifPresent(FieldWriters::play);
-    setRuns.ifPresent(SetRunClients::play);
+    extra.ifPresent(ExtraClients::play);
     transactions.ifPresent(SimTransactions::play);
     playFaults();
     disturbLeadership();
@@ -190,7 +202,7 @@ final class Simulation implements AutoCloseable {
         "the cluster does not recover");
     workload.stop();
     fieldWriters.ifPresent(FieldWriters::stop);
-    setRuns.ifPresent(SetRunClients::finish);
+    extra.ifPresent(ExtraClients::finish);
     transactions.ifPresent(clients -> clients.finish(watchers));
     world.run(Duration.ofSeconds(6)); // whatever is under way ends or times out
     readEverything(workload);

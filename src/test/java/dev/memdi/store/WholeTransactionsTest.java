@@ -6,12 +6,15 @@ import dev.memdi.api.Condition;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
+import dev.memdi.api.Refusal;
 import dev.memdi.api.Step;
 import dev.memdi.api.WriteBounds;
+import dev.memdi.api.codec.Allowance;
 import dev.memdi.api.codec.BurstEncoder;
 import dev.memdi.command.RandomCalls;
 import dev.memdi.testing.TestProfile;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.LongStream;
@@ -65,6 +68,23 @@ class WholeTransactionsTest {
     assertThat(shard.get("n")).isEqualTo("2");
   }
 
+  @Test
+  void writeWhoseAnswerIsOverItsAllowanceHasNoEffect() {
+    TestShard shard = new TestShard();
+    Operation.Steps pop =
+        transaction(
+            Stream.of("INCR n", "RPUSH l " + "v".repeat(5000), "LPOP l")
+                .<Step>map(RandomCalls::of)
+                .toList());
+    Operation.Steps many = transaction(Collections.nCopies(1000, RandomCalls.of("INCR n")));
+
+    Refusal.TooLarge excess = Allowance.excess(apply(shard, pop, WriteBounds.WIDEST, true, 4096));
+    assertThat(excess.size()).isBetween(5000L, 5100L);
+    apply(shard, pop, WriteBounds.WIDEST, true, 2 * excess.size());
+    apply(shard, many, WriteBounds.WIDEST, true, 4096);
+    assertThat(shard.get("n")).as("small answers do not count").isEqualTo("1001");
+  }
+
   private boolean tears(long seed, boolean whole) {
     Random random = new Random(seed);
     TestShard limited = new TestShard();
@@ -72,7 +92,7 @@ class WholeTransactionsTest {
     for (int round = 0; round < 40; round++) {
       Operation.Steps write =
           transaction(Stream.generate(() -> step(random)).limit(1 + random.nextInt(8)).toList());
-      Outcome outcome = apply(limited, write, bounds(random), whole);
+      Outcome outcome = apply(limited, write, bounds(random), whole, 1L << random.nextInt(7, 20));
       if (outcome instanceof Outcome.Refused) {
         refused++;
         unlimited.entry(); // keeps the revisions equal
@@ -113,12 +133,17 @@ class WholeTransactionsTest {
 
   private static Outcome apply(
       TestShard shard, Operation.Steps write, WriteBounds bounds, boolean whole) {
+    return apply(shard, write, bounds, whole, Allowance.ANY);
+  }
+
+  private static Outcome apply(
+      TestShard shard, Operation.Steps write, WriteBounds bounds, boolean whole, long allowance) {
     long sequence = shard.state.appliedIndex() + 1;
     BurstEncoder encoder = new BurstEncoder(TestShard.EDGE, bounds);
-    encoder.add(sequence, write);
     if (whole) {
       encoder.markWhole();
     }
+    encoder.add(sequence, write, allowance);
     return shard.entry(encoder.build(sequence)).getFirst();
   }
 

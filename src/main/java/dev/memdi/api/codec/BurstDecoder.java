@@ -116,7 +116,10 @@ public final class BurstDecoder implements Iterator<LoggedCommand> {
           default -> {
             sequence += in.takeSigned();
             Operation.Write write = OperationCodec.readWrite(in);
-            yield new LoggedCommand.Client(incarnation, floor, sequence, write, bounds, whole);
+            long allowance =
+                Allowance.ofExponent(whole ? (int) in.takeUpTo(62, "an allowance") : 0);
+            yield new LoggedCommand.Client(
+                incarnation, floor, sequence, write, bounds, whole, allowance);
           }
         };
     left -= command.indices();

@@ -24,7 +24,8 @@ import java.util.Map;
  *   version 1 | 8 EVICT | count | { key, revision }*
  * </pre>
  *
- * <p>Version 2 has the same layout. Its writes are {@link LoggedCommand.Client#whole}.
+ * <p>In version 2, one byte with its {@link Allowance} follows each write. Its writes are {@link
+ * LoggedCommand.Client#whole}.
  *
  * <p>While the memory for data is full, a leader turns BOUNDED into FULL; into OVER_QUOTA while the
  * quota of the keyspace is used up, or DISK_FULL while an engine's disk is full. Versions of memdi
@@ -75,14 +76,25 @@ public final class BurstEncoder {
   }
 
   public void add(long sequence, Operation.Write write) {
+    add(sequence, write, Allowance.ANY);
+  }
+
+  /** Only a burst of version 2 has the allowance. */
+  public void add(long sequence, Operation.Write write, long allowance) {
     out.putSigned(sequence - previous);
     OperationCodec.writeWrite(write, out);
+    if (out.array()[0] == WHOLE_VERSION) {
+      out.putByte(Allowance.exponent(allowance));
+    }
     previous = sequence;
     count += SetRun.indicesOf(write);
   }
 
-  /** Gives the next burst version 2, which nodes of memdi 0.2 and before can't read. */
+  /** Gives the next burst, which is empty so far, version 2. memdi 0.2 and before can't read it. */
   public void markWhole() {
+    if (count > 0) {
+      throw new IllegalStateException("the burst has writes of version 1");
+    }
     out.array()[0] = WHOLE_VERSION;
   }
 

@@ -20,6 +20,7 @@ public sealed interface LoggedCommand {
    * @param floor the lowest sequence for which that edge still waits at this shard
    * @param sequence the number that the edge gave to the write
    * @param whole whether one of memdi's own limits refuses all steps of the write, and not just one
+   * @param allowance see {@link Allowance}
    */
   record Client(
       long incarnation,
@@ -27,12 +28,13 @@ public sealed interface LoggedCommand {
       long sequence,
       Operation.Write write,
       WriteBounds bounds,
-      boolean whole)
+      boolean whole,
+      long allowance)
       implements LoggedCommand {
     /** Creates a write of a burst of version 1. */
     public Client(
         long incarnation, long floor, long sequence, Operation.Write write, WriteBounds bounds) {
-      this(incarnation, floor, sequence, write, bounds, false);
+      this(incarnation, floor, sequence, write, bounds, false, Allowance.ANY);
     }
 
     /** Creates a write without bounds. */

@@ -43,7 +43,9 @@ public final class PacedOutput extends ChannelDuplexHandler {
   private volatile long unsent; // of the queue
   private long ownBytes; // of the queue
   private long elsewhere;
+  private long queued;
   private long counted;
+  private long countedQueued;
   private long moved;
   private BooleanSupplier isBusy = () -> false;
   private boolean sending;
@@ -77,10 +79,16 @@ public final class PacedOutput extends ChannelDuplexHandler {
     this.isBusy = isBusy;
   }
 
-  /** Sets the memory that the connection holds outside of this handler. */
-  public void holdElsewhere(long bytes) {
-    if (bytes != elsewhere) {
-      elsewhere = bytes;
+  /** See {@link ClientMemory.Account#getsMessages}. */
+  public void getsMessages() {
+    account.getsMessages();
+  }
+
+  /** Sets the memory outside of this handler: see {@link ClientMemory.Account#hold}. */
+  public void holdElsewhere(long output, long queued) {
+    if (output != elsewhere || queued != this.queued) {
+      this.elsewhere = output;
+      this.queued = queued;
       count();
     }
   }
@@ -167,12 +175,14 @@ public final class PacedOutput extends ChannelDuplexHandler {
 
   /** Counts in steps, so that small replies never touch what all threads share. */
   private void count() {
-    long held = (ownBytes + elsewhere + inChannel()) / ClientMemory.SMALL * ClientMemory.SMALL;
-    if (held != counted) {
-      counted = held;
-      account.hold(held);
+    long output = (ownBytes + elsewhere + inChannel()) / ClientMemory.SMALL * ClientMemory.SMALL;
+    long waiting = queued / ClientMemory.SMALL * ClientMemory.SMALL;
+    if (output != counted || waiting != countedQueued) {
+      counted = output;
+      countedQueued = waiting;
+      account.hold(output, waiting);
     }
-    if ((held > 0 || !queue.isEmpty()) && !checking && channel.isOpen()) {
+    if ((output + waiting > 0 || !queue.isEmpty()) && !checking && channel.isOpen()) {
       checking = true;
       var _ = channel.eventLoop().schedule(this::check, CHECK_MILLIS, TimeUnit.MILLISECONDS);
     }

@@ -56,6 +56,7 @@ final class CommandPipeline {
   private final Client client;
   private final RequestQueue inbox;
   private final ChannelHandlerContext context;
+  private final Runnable atPause;
   private final Runnable whenDone;
   private final SetRuns runs;
   private final Command set;
@@ -69,6 +70,7 @@ final class CommandPipeline {
   private int usualCommands; // in the last batch
   private BatchRecord record; // of the latest batch
   private @Nullable Runnable paused; // continues the batch when the client has read its replies
+  private long heldBytes; // of the outcomes that wait behind a deferred command
   private long earlyBytes; // of the replies that the batch has sent at its pauses
 
   /** {@code whenDone} runs after each batch, unless the connection has closed. */
@@ -78,6 +80,7 @@ final class CommandPipeline {
       RequestQueue inbox,
       SetRuns runs,
       ChannelHandlerContext context,
+      Runnable atPause,
       Runnable whenDone) {
     this.backend = backend;
     this.client = client;
@@ -85,6 +88,7 @@ final class CommandPipeline {
     this.runs = runs;
     this.set = backend.commands().named("set").orElseThrow();
     this.context = context;
+    this.atPause = atPause;
     this.whenDone = whenDone;
     this.record = new BatchRecord(backend, client, 0);
     this.maxBatchBytes = backend.settings().node().resp().inFlightBytes();
@@ -92,6 +96,11 @@ final class CommandPipeline {
 
   boolean isBusy() {
     return busy;
+  }
+
+  /** The size of the outcomes that wait for those of earlier commands. */
+  long heldBytes() {
+    return heldBytes;
   }
 
   /** The number of completed batches. */
@@ -234,7 +243,7 @@ final class CommandPipeline {
   /** Ends a batch, or sends the replies that it has at a pause. */
   private void answer(
       CommandBatch batch, ReplyWriter out, List<Supplier<Reply>> waiting, int count) {
-    if (busy && batch.mayStillWrite() && !context.channel().isActive()) {
+    if (busy && !context.channel().isActive() && batch.mayStillWrite()) {
       batch.forgetAnswered(); // the client has gone, but its writes must have no holes
       batch.resume();
       return;
@@ -250,6 +259,8 @@ final class CommandPipeline {
     waiting.subList(0, sent).clear();
     unanswered = waiting.size();
     batch.forgetAnswered();
+    heldBytes = batch.heldBytes();
+    atPause.run();
     earlyBytes += out.length();
     out.moveTo(context);
     context.flush();
@@ -406,6 +417,7 @@ final class CommandPipeline {
       return; // giveUp() has answered it
     }
     busy = false;
+    heldBytes = 0;
     batches++;
     backend.clients().count(requests);
     boolean open = context.channel().isActive();

@@ -105,7 +105,13 @@ final class Connection extends ChannelInboundHandlerAdapter {
     client = opened;
     CommandPipeline commands =
         new CommandPipeline(
-            backend, opened, inbox, runsOf(context.executor()), context, () -> afterBatch(context));
+            backend,
+            opened,
+            inbox,
+            runsOf(context.executor()),
+            context,
+            this::countMemory,
+            () -> afterBatch(context));
     pipeline = commands;
     output.excuseWhile(commands::isBusy);
     gracefulClose = new GracefulClose(context, inbox, commands, opened);
@@ -287,7 +293,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
   private void countMemory() {
     Transaction open = client().transaction().orElse(null);
-    output().holdElsewhere(client().answers().unsent() + (open == null ? 0 : open.weight()));
+    output()
+        .holdElsewhere(
+            client().answers().unsent(),
+            pipeline().heldBytes() + (open == null ? 0 : open.weight()));
   }
 
   private long slowReaderMillis() {
@@ -411,6 +420,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
       disconnect(context, "reads messages too slowly: more than " + limit + " bytes are waiting");
       return;
     }
+    output().getsMessages();
     write(context, push);
   }
 

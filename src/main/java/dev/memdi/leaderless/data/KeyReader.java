@@ -11,7 +11,7 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
 import dev.memdi.api.SizeEstimate;
-import dev.memdi.api.codec.ReadAllowance;
+import dev.memdi.api.codec.Allowance;
 import dev.memdi.leaderless.core.version.KeyTable;
 import dev.memdi.leaderless.core.version.TableKeys;
 import dev.memdi.leaderless.core.version.Version;
@@ -147,7 +147,7 @@ public final class KeyReader {
   }
 
   private <T> Result many(List<T> parts, Function<T, @Nullable Result> reader) {
-    return Objects.requireNonNull(ReadAllowance.many(parts, reader, Long.MAX_VALUE, answerBytes));
+    return Objects.requireNonNull(Allowance.many(parts, reader, Long.MAX_VALUE, answerBytes));
   }
 
   /** The versions that a read returns, the latest first. */

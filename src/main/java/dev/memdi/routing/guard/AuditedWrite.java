@@ -12,6 +12,7 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Result;
 import dev.memdi.api.SetRun;
 import dev.memdi.api.Step;
+import dev.memdi.api.codec.Allowance;
 import dev.memdi.command.KeySpec;
 import dev.memdi.command.registry.DataCommands;
 import dev.memdi.command.registry.ScriptCommand;
@@ -35,6 +36,10 @@ record AuditedWrite(
 
   @Override
   public void accept(Outcome outcome) {
+    if (Allowance.excess(outcome) != null) {
+      whenDone.accept(outcome); // the edge sends its commands again
+      return;
+    }
     Outcome answer = outcome;
     switch (write) {
       case Operation.Change change -> record(List.of(change.key()), ending(outcome));

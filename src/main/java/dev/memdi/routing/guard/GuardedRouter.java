@@ -27,6 +27,7 @@ import dev.memdi.config.Limits;
 import dev.memdi.routing.BlockingCall;
 import dev.memdi.routing.OutcomeCollector;
 import dev.memdi.routing.OutcomeCollector.Part;
+import dev.memdi.routing.PacedCallback;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.ShardCopy;
 import dev.memdi.routing.guard.KeyRights.Denial;
@@ -235,7 +236,9 @@ public final class GuardedRouter implements Router {
     Consumer<Outcome> answer =
         (hasScript || audit.includesWrites())
                 && request.operation() instanceof Operation.Write write
-            ? new AuditedWrite(write, keyspace().name(), caller.asOfNow(), audit, whenDone)
+            ? PacedCallback.like(
+                whenDone,
+                new AuditedWrite(write, keyspace().name(), caller.asOfNow(), audit, whenDone))
             : whenDone;
     if (rights.areUnlimited()) {
       execution.accept(request, answer);

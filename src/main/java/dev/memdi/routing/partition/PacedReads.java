@@ -4,10 +4,10 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Request;
 import dev.memdi.api.SizeEstimate;
-import dev.memdi.api.codec.ReadAllowance;
+import dev.memdi.api.codec.Allowance;
 import dev.memdi.routing.ClientMemory;
-import dev.memdi.routing.DivisibleRead;
 import dev.memdi.routing.ForwardingRouter;
+import dev.memdi.routing.PacedCallback;
 import dev.memdi.routing.Router;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -61,8 +61,8 @@ public final class PacedReads extends ForwardingRouter {
     long allowed = memory.allowance(USUAL_READS);
     if (size <= allowed) {
       whenDone.accept(outcome);
-    } else if (DivisibleRead.is(whenDone)) {
-      whenDone.accept(new Outcome.Refused(ReadAllowance.refusal(size, allowed)));
+    } else if (PacedCallback.isDivisible(whenDone)) {
+      whenDone.accept(new Outcome.Refused(Allowance.refusal(size, allowed)));
     } else {
       var _ =
           memory.reserve(

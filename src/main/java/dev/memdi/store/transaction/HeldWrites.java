@@ -30,10 +30,10 @@ public final class HeldWrites {
   public void add(LoggedCommand.Client write, ActorRef<Answers> requester) {
     if (bytes < MOST_BYTES) {
       BurstEncoder encoder = new BurstEncoder(write.incarnation(), write.bounds());
-      encoder.add(write.sequence(), write.write());
       if (write.whole()) {
         encoder.markWhole();
       }
+      encoder.add(write.sequence(), write.write(), write.allowance());
       bytes += encoder.sizeInBytes();
       held.put(
           new HeldNumber(write.incarnation(), write.sequence()),

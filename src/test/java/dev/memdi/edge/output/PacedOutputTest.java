@@ -53,7 +53,8 @@ class PacedOutputTest {
 
   @Test
   void clientIsNotSlowWhileItWaitsForTheNode() {
-    output.holdElsewhere(2 << 20);
+    output.holdElsewhere(0, 2 << 20);
+    memory.reserve(1, _ -> {});
     memory.reserve(1, _ -> {});
     output.excuseWhile(() -> true);
     passThreeSeconds();

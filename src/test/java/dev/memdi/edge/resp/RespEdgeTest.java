@@ -240,22 +240,32 @@ class RespEdgeTest {
     String[] values = new String[12];
     List<List<String>> commands = new ArrayList<>();
     List<List<String>> expected = new ArrayList<>();
-    for (int i = 0; i < 300; i++) {
+    int count = 0;
+    for (int i = 0; i < 400; i++) {
       int a = i < values.length ? i : random.nextInt(values.length);
       int b = random.nextInt(values.length);
-      int kind = i < values.length ? 0 : random.nextInt(12);
-      if (kind == 0) {
-        values[a] = i + "v".repeat(a % 3 * 20_000);
-      }
+      int kind = i < values.length ? 0 : random.nextInt(16);
+      String key = "large" + a;
+      String before = values[a];
+      values[a] = kind < 2 ? i + "v".repeat(a % 3 * 20_000) : before;
+      String script = "return {tostring(redis.call('incr', 'count')), redis.call('get', KEYS[1])}";
       commands.add(
           switch (kind) {
-            case 0 -> List.of("SET", "large" + a, values[a]);
-            case 1 -> List.of("MGET", "large" + a, "large" + b);
-            case 2 -> List.of("ECHO", "OK");
-            default -> List.of("GET", "large" + a);
+            case 0 -> List.of("SET", key, values[a]);
+            case 1 -> List.of("GETSET", key, values[a]);
+            case 2 -> List.of("MGET", key, "large" + b);
+            case 3 -> List.of("ECHO", "OK");
+            case 4 -> List.of("EVAL", script, "1", key);
+            case 5, 6 -> List.of("GETEX", key, "EX", "1000");
+            default -> List.of("GET", key);
           });
       expected.add(
-          kind == 1 ? List.of(values[a], values[b]) : List.of(kind > 2 ? values[a] : "OK"));
+          switch (kind) {
+            case 0, 3 -> List.of("OK");
+            case 2 -> List.of(before, values[b]);
+            case 4 -> List.of(Integer.toString(++count), before);
+            default -> List.of(before);
+          });
     }
     try (RespNode tight = RespNode.start(1, "memdi.node.client-memory = 1MiB");
         RawRespClient client = tight.raw(0)) {

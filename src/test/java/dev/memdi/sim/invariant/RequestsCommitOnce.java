@@ -3,6 +3,7 @@ package dev.memdi.sim.invariant;
 import dev.memdi.api.Burst;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Operation;
+import dev.memdi.api.codec.Allowance;
 import dev.memdi.api.codec.BurstContent;
 import dev.memdi.api.codec.BurstDecoder;
 import dev.memdi.api.codec.LoggedCommand;
@@ -15,7 +16,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** A request is in at most one committed batch of a home. */
+/**
+ * A request is in at most one committed batch of a home. An attempt that is over its allowance does
+ * not count: it has no effect, and a client's number stays free for the next one.
+ */
 public final class RequestsCommitOnce extends CommitInvariant {
   private record Numbered(int home, long incarnation, long sequence) {}
 
@@ -41,6 +45,9 @@ public final class RequestsCommitOnce extends CommitInvariant {
     newDecision(before, after)
         .ifPresent(decision -> {
           for (BatchAnswer answer : proposed.get(decision.id())) {
+            if (Allowance.excess(answer.outcome()) != null) {
+              continue;
+            }
             var request = new Numbered(shard, answer.incarnation(), answer.sequence());
             BatchId first = committed.computeIfAbsent(request, _ -> decision.id());
             Invariant.require(

@@ -50,8 +50,9 @@ class HeldWritesTest {
   }
 
   @Test
-  void transactionKeepsTheVersionOfItsBurst() {
-    var whole = new LoggedCommand.Client(1, 3, 7, write(7, Bytes.EMPTY).write(), BOUNDS, true);
+  void transactionKeepsItsRulesAndItsAllowance() {
+    var whole =
+        new LoggedCommand.Client(1, 3, 7, write(7, Bytes.EMPTY).write(), BOUNDS, true, 1 << 20);
     held.add(whole, edge);
 
     assertThat(new BurstDecoder(propose().getFirst()).next()).isEqualTo(whole);

@@ -81,7 +81,7 @@ final class GrpcConnection {
 
   void addUnsent(long bytes) {
     unsent += bytes;
-    output.holdElsewhere(unsent);
+    output.holdElsewhere(unsent, 0);
   }
 
   /** The number of calls, with cancelled ones whose handlers still run. */

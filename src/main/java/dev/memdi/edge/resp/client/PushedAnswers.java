@@ -21,7 +21,7 @@ public final class PushedAnswers {
   private static final int SMALL = 1024;
   private static final int LARGE = 256 * 1024;
 
-  /** The estimated size of the answer to a read, until the first one is known. */
+  /** The estimated size of an answer that may be large, until the first one is known. */
   private static final long FIRST_GUESS = 256 * 1024;
 
   /** A smaller answer lowers the estimate by the difference divided by this number. */
@@ -96,19 +96,19 @@ public final class PushedAnswers {
   /**
    * Counts the memory of a request that starts now.
    *
-   * @param reads whether its answer may be large
+   * @param mayBeLarge whether its answer may be
    * @return what {@link #end} needs
    */
-  public long begin(long bytes, boolean reads) {
-    long reserved = bytes + (reads ? expected : 0);
+  public long begin(long bytes, boolean mayBeLarge) {
+    long reserved = bytes + (mayBeLarge ? expected : 0);
     held.addAndGet(reserved);
     return reserved;
   }
 
   /** Answers a request for which {@link #begin} has returned {@code reserved}. */
-  public void end(long reserved, boolean reads, NodeAnswer answer) {
+  public void end(long reserved, boolean mayBeLarge, NodeAnswer answer) {
     Bytes encoded = answer.toBytes();
-    if (reads) {
+    if (mayBeLarge) {
       updateEstimate(encoded.length());
     }
     held.addAndGet(encoded.length() - reserved);

@@ -24,6 +24,7 @@ import dev.memdi.edge.resp.protocol.Reply;
 import dev.memdi.edge.resp.protocol.ReplyWriter;
 import dev.memdi.edge.resp.protocol.WireRequest;
 import dev.memdi.routing.ExecRouting;
+import dev.memdi.routing.PacedCallback;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -183,7 +184,7 @@ public final class TransactionRun {
             Consistency.LINEARIZABLE,
             options.timeout());
     return Plan.<Outcome>after(
-        whenDone -> client.router().submit(request, whenDone), this::written);
+        whenDone -> client.router().submit(request, PacedCallback.of(whenDone)), this::written);
   }
 
   private Plan written(Outcome outcome) {

@@ -13,12 +13,12 @@ import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.SizeEstimate;
 import dev.memdi.api.Step;
-import dev.memdi.api.codec.ReadAllowance;
+import dev.memdi.api.codec.Allowance;
 import dev.memdi.command.StepAnswers;
 import dev.memdi.command.registry.DataCommands;
 import dev.memdi.routing.ClientMemory;
-import dev.memdi.routing.DivisibleRead;
 import dev.memdi.routing.FeatureCheck;
+import dev.memdi.routing.PacedCallback;
 import dev.memdi.routing.Router;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,6 +30,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,11 +40,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Adjacent commands for a coordinator are one operation. It begins when the commands before it
  * are done, and those after it wait for it.
  *
- * <p>An operation that is over a limit has no effect. Its two halves are then sent one after the
- * other, so no command fails because of its neighbours.
- *
- * <p>A pipeline's reads with large answers are deferred, and then read in their order, a few at a
- * time. The batch pauses before each further round, so that the client can take its replies.
+ * <p>An operation has no effect if it is over a limit, or if its answer is too large for the memory
+ * of clients. Its commands are then deferred, and sent again in their order, a few at a time. So no
+ * command fails because of its neighbours. A pipeline pauses before each further round, so that the
+ * client can take its replies.
  */
 public final class CommandBatch {
   /**
@@ -58,12 +58,11 @@ public final class CommandBatch {
   }
 
   /** The steps that go to one shard or to a coordinator as one operation, by their numbers. */
-  private final class ShardSteps implements DivisibleRead {
+  private final class ShardSteps {
     final int shard;
     final boolean reads;
     int[] numbers = new int[USUAL_STEPS];
     int size;
-    @Nullable ShardSteps next; // is sent when this one has its outcome
 
     ShardSteps(int shard, boolean reads) {
       this.shard = shard;
@@ -77,14 +76,6 @@ public final class CommandBatch {
       numbers[size++] = number;
     }
 
-    ShardSteps part(int from, int to, @Nullable ShardSteps then) {
-      ShardSteps part = new ShardSteps(shard, reads);
-      part.numbers = Arrays.copyOfRange(numbers, from, to);
-      part.size = to - from;
-      part.next = then;
-      return part;
-    }
-
     List<Step> steps() {
       Step[] chosen = new Step[size];
       for (int i = 0; i < size; i++) {
@@ -93,17 +84,9 @@ public final class CommandBatch {
       return List.of(chosen);
     }
 
-    @Override
-    public boolean isDivisible() {
-      return pauses
-          && (reads
-              ? window > 1
-              : shard == COORDINATOR && middle(this) > 0 && arePlainReads(steps()));
-    }
-
-    @Override
-    public void accept(Outcome outcome) {
-      onOutcome(this, outcome);
+    /** Whether it has steps of a later command than that of this step. */
+    boolean reachesBeyond(int step) {
+      return numbers[size - 1] >= endOf(commandOf(step));
     }
   }
 
@@ -111,7 +94,6 @@ public final class CommandBatch {
   private static final int USUAL_STEPS = 6;
   private static final int USUAL_COMMANDS = 16;
   private static final Outcome[] NO_OUTCOMES = {};
-  private static final ShardSteps[] NO_GROUPS = {};
 
   private final Router router;
   private final Options options;
@@ -122,15 +104,13 @@ public final class CommandBatch {
   private Outcome[] outcomes = NO_OUTCOMES; // by step; safe to read once waiting is 0
   private final AtomicInteger waiting = new AtomicInteger();
   private @Nullable BitSet coordinated; // by step; most batches have none
-  private int submitted; // steps
-  private @Nullable List<ShardSteps> parts; // of refused operations, for the next round
+  private int submitted; // the end of the steps that are sent or deferred
+  private int end; // of the steps of this round
   private Runnable whenDone = () -> {};
-  private @Nullable ShardSteps[] round = NO_GROUPS; // the last ones that went to the shards
   private boolean pauses;
-  private boolean defers; // some submitted reads have no outcome
-  private boolean overflowed; // a read of this round was deferred
-  private int window; // the commands of a round of deferred reads
-  private int answered; // the first step without an outcome, at a pause
+  private boolean overflowed; // an operation of this round was deferred
+  private int window; // the commands of a round of deferred steps
+  private int answered; // the first step without an outcome, between two rounds
   private int forgotten; // steps
 
   public CommandBatch(Router router, Options options) {
@@ -197,24 +177,34 @@ public final class CommandBatch {
   public void submit(Runnable whenDone) {
     this.whenDone = whenDone;
     outcomes = new Outcome[steps.size()];
+    window = commands;
     proceed();
   }
 
   /** Like {@link #submit(Runnable)}, but {@code whenReady} also runs at each pause. */
   public void submitInParts(Runnable whenReady) {
     pauses = true;
-    window = commands;
     submit(whenReady);
   }
 
   /** Whether the batch needs a further round, which {@link #resume} starts. */
   public boolean isPaused() {
-    return parts != null || defers || submitted < steps.size();
+    return answered < steps.size();
   }
 
-  /** Whether more than deferred reads is left, at a pause. */
+  /** Whether a write is left, at a pause. */
   public boolean mayStillWrite() {
-    return readSteps < steps.size() && (parts != null || submitted < steps.size());
+    return IntStream.range(answered, steps.size())
+        .anyMatch(step -> outcomes[step] == null && !isRead(steps.get(step)));
+  }
+
+  /** The size of the outcomes that wait behind a deferred command, at a pause. */
+  public long heldBytes() {
+    long bytes = 0;
+    for (int step = answered; step < submitted; step++) {
+      bytes += outcomes[step] == null ? 0 : SizeEstimate.of(outcomes[step]);
+    }
+    return bytes;
   }
 
   /** Whether a command and all before it have their outcomes, at a pause. */
@@ -224,13 +214,9 @@ public final class CommandBatch {
 
   /** Frees the outcomes of the answered commands. */
   public void forgetAnswered() {
-    int end = begins[commandOf(answered)];
-    forget(forgotten, end);
-    forgotten = end;
-  }
-
-  private void forget(int fromStep, int toStep) {
-    Arrays.fill(outcomes, fromStep, toStep, null);
+    int first = begins[commandOf(answered)];
+    Arrays.fill(outcomes, forgotten, first, null);
+    forgotten = first;
   }
 
   public void resume() {
@@ -243,19 +229,19 @@ public final class CommandBatch {
 
   /** Ends a round. Returns whether the next one starts at once. */
   private boolean endRound() {
-    if (pauses && (overflowed || isPaused())) {
+    if (overflowed || end < submitted) {
       long bytes = 0;
       while (answered < submitted && outcomes[answered] != null) {
         bytes += SizeEstimate.of(outcomes[answered++]);
       }
-      defers = (defers || overflowed) && answered < submitted;
       if (overflowed) {
-        dropEarlyReads();
         window = Math.max(1, window / 8);
       } else if (bytes < ClientMemory.SMALL) {
         window = Math.min(2 * window, commands);
       }
       overflowed = false;
+    } else {
+      answered = submitted;
     }
     boolean goesOn = !pauses && isPaused();
     if (!goesOn) {
@@ -264,46 +250,36 @@ public final class CommandBatch {
     return goesOn;
   }
 
-  /** Answers behind a deferred read are read again, since no budget counts them while they wait. */
-  private void dropEarlyReads() {
-    if (parts != null && parts.removeIf(part -> part.reads) && parts.isEmpty()) {
-      parts = null; // they would overtake the reads before them
-    }
-    int from = begins[commandOf(answered)];
-    for (ShardSteps group : round) {
-      for (int i = 0; group != null && group.reads && i < group.size; i++) {
-        if (group.numbers[i] >= from) {
-          forget(group.numbers[i], group.numbers[i] + 1);
-          answered = Math.min(answered, group.numbers[i]);
-        }
-      }
-    }
-  }
-
   /** Submits the remaining steps until some have to be waited for. */
   private void proceed() {
     do {
       waiting.set(1);
-      int from = submitted;
-      if (parts != null) {
-        List<ShardSteps> due = parts;
-        parts = null;
-        due.forEach(this::submit);
-      } else if (defers) { // no write of their round has changed their keys
-        submitToShards(answered, Math.min(submitted, endOf(commandOf(answered) + window - 1)));
-      } else if (coordinated != null && coordinated.get(from)) {
-        submitted = coordinated.nextClearBit(from);
+      boolean atCoordinator = coordinated != null && coordinated.get(answered);
+      if (answered == submitted) {
+        submitted = endOfRun(atCoordinator);
+      }
+      end = window == commands ? submitted : Math.min(submitted, endOfWindow());
+      if (atCoordinator) {
         ShardSteps group = new ShardSteps(COORDINATOR, false);
-        for (int i = from; i < submitted; i++) {
-          group.add(i);
-        }
+        IntStream.range(answered, end).forEach(group::add);
         submit(group);
       } else {
-        int next = coordinated == null ? -1 : coordinated.nextSetBit(from);
-        submitted = next < 0 ? steps.size() : next;
-        submitToShards(from, submitted);
+        submitToShards(answered, end);
       }
     } while (waiting.decrementAndGet() == 0 && endRound());
+  }
+
+  /** The end of the next steps that all need a coordinator, or all need none. */
+  private int endOfRun(boolean atCoordinator) {
+    int next =
+        coordinated == null
+            ? -1
+            : atCoordinator ? coordinated.nextClearBit(answered) : coordinated.nextSetBit(answered);
+    return next < 0 ? steps.size() : next;
+  }
+
+  private int endOfWindow() {
+    return endOf(commandOf(answered) + window - 1);
   }
 
   private void submitToShards(int from, int to) {
@@ -311,7 +287,6 @@ public final class CommandBatch {
         readSteps == 0 || readSteps == steps.size() ? Set.of() : changedKeys(from, to);
     int shards = router.shards();
     @Nullable ShardSteps[] groups = new ShardSteps[2 * shards]; // the writes, then the reads
-    round = groups;
     for (int i = from; i < to; i++) {
       if (outcomes[i] != null) {
         continue;
@@ -382,6 +357,9 @@ public final class CommandBatch {
 
   private void submit(ShardSteps group) {
     waiting.incrementAndGet();
+    // only the first command waits for room, since later replies would be held behind it
+    boolean divisible = pauses && commands > 1 && group.reachesBeyond(answered);
+    PacedCallback callback = new PacedCallback(divisible, outcome -> onOutcome(group, outcome));
     if (group.shard == COORDINATOR) {
       List<Step> all = group.steps();
       Operation atomic =
@@ -389,7 +367,8 @@ public final class CommandBatch {
               ? readEach(all) // mostly needs no coordinator
               : new Operation.Exec(new Operation.Steps(List.of(), all), false);
       router.submit(
-          new Request(atomic, options.ack(), Consistency.LINEARIZABLE, options.timeout()), group);
+          new Request(atomic, options.ack(), Consistency.LINEARIZABLE, options.timeout()),
+          callback);
       return;
     }
     Operation operation = group.reads ? read(group.steps()) : write(group.steps());
@@ -397,7 +376,7 @@ public final class CommandBatch {
         group.shard,
         new Request(
             operation, options.ack(), options.consistencyOf(group.shard), options.timeout()),
-        group);
+        callback);
   }
 
   private Operation read(List<Step> reads) {
@@ -425,51 +404,28 @@ public final class CommandBatch {
   }
 
   private void onOutcome(ShardSteps group, Outcome outcome) {
-    boolean splits =
-        outcome instanceof Outcome.Refused(Refusal why)
-            && (why instanceof Refusal.TooLarge
-                || why instanceof Refusal.Invalid
-                || FeatureCheck.isOfLevel(why));
-    int middle = splits ? middle(group) : 0;
-    ShardSteps next = group.next;
-    if (group.reads && ReadAllowance.excess(outcome) != null) {
-      overflowed = true;
-      next = null;
-    } else if (middle > 0) {
-      next = group.part(0, middle, group.part(middle, group.size, next));
-    } else if (outcome instanceof Outcome.Done(Result.Many(var results), Assurance assurance)) {
+    if (outcome instanceof Outcome.Done(Result.Many(var results), Assurance assurance)) {
       for (int i = 0; i < results.size(); i++) {
         outcomes[group.numbers[i]] = outcomeOf(results.get(i), assurance);
       }
+    } else if (Allowance.excess(outcome) != null
+        || (mayBeOfNeighbours(outcome) && group.reachesBeyond(group.numbers[0]))) {
+      overflowed = true;
     } else {
       for (int i = 0; i < group.size; i++) {
         outcomes[group.numbers[i]] = outcome;
       }
-    }
-    if (next != null) {
-      sendInNextRound(next);
     }
     if (waiting.decrementAndGet() == 0 && endRound()) {
       proceed();
     }
   }
 
-  /** The shards answer on different threads. */
-  private synchronized void sendInNextRound(ShardSteps part) {
-    parts = parts == null ? new ArrayList<>() : parts;
-    parts.add(part);
-  }
-
-  /** The start of a command near the middle, to split at; 0 if there is only one command. */
-  private int middle(ShardSteps group) {
-    int best = 0;
-    for (int i = 1; i < group.size; i++) {
-      boolean begins = commandOf(group.numbers[i]) != commandOf(group.numbers[i - 1]);
-      if (begins && (best == 0 || 2 * i <= group.size)) {
-        best = i;
-      }
-    }
-    return best;
+  private static boolean mayBeOfNeighbours(Outcome outcome) {
+    return outcome instanceof Outcome.Refused(Refusal why)
+        && (why instanceof Refusal.TooLarge
+            || why instanceof Refusal.Invalid
+            || FeatureCheck.isOfLevel(why));
   }
 
   private int commandOf(int step) {

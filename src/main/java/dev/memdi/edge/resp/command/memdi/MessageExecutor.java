@@ -86,6 +86,8 @@ record MessageExecutor(Client client, RespBackend backend, long messageBytes, Re
     }
     Request asked = message.request();
     boolean reads = operation instanceof Operation.Read;
+    boolean mayBeLarge =
+        reads || operation instanceof Operation.Steps || operation instanceof Operation.Append;
     Request request =
         check.fitted(
             reads // then without the number of a write
@@ -94,14 +96,14 @@ record MessageExecutor(Client client, RespBackend backend, long messageBytes, Re
     answers()
         .requests()
         .add(() -> {
-          long reserved = answers().begin(OVERHEAD + messageBytes, reads);
+          long reserved = answers().begin(OVERHEAD + messageBytes, mayBeLarge);
           router.submit(
               request,
               outcome -> {
                 tally.answered(operation, outcome);
                 NodeAnswer answer =
                     new ClientAnswer(message.sequence(), isMoved(message, router), outcome);
-                answers().end(reserved, reads, answer);
+                answers().end(reserved, mayBeLarge, answer);
               });
         });
   }

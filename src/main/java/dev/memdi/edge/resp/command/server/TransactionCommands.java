@@ -64,8 +64,7 @@ public final class TransactionCommands {
   private static Plan exec(Call call) {
     Transaction transaction = inTransaction(call, "EXEC");
     try {
-      Plan exec = TransactionRun.exec(transaction, call.client(), call.backend());
-      return ExecReservation.before(exec, transaction, call);
+      return TransactionRun.exec(transaction, call.client(), call.backend());
     } finally { // only now, so that WAIT is planned as a part of the transaction
       call.client().endTransaction();
       call.client().unwatch();

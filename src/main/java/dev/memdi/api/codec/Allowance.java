@@ -10,20 +10,34 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The largest answer that the sender of a read has room for. It is a power of two, whose exponent
- * travels in bits 55 to 60 of the read's number. Nodes of earlier releases return the number as it
- * is, and send 0, which allows any answer.
+ * The largest answer that the sender of a request has room for. A request with a larger answer is
+ * refused without any effect. The allowance travels as the exponent of a power of two; 0 allows any
+ * answer.
+ *
+ * <p>A write has it in its burst. A read has it in bits 55 to 60 of its number, which nodes of
+ * earlier releases return as it is.
  */
-public final class ReadAllowance {
+public final class Allowance {
+  public static final long ANY = Long.MAX_VALUE;
+
   private static final String ANSWER = "an answer without a reservation";
   private static final int SHIFT = 55;
   private static final long BITS = 63L << SHIFT;
 
-  private ReadAllowance() {}
+  private Allowance() {}
 
-  /** The number of a read that allows more than half of {@code bytes}, and at most all of them. */
+  /** The exponent that allows more than half of {@code bytes}, and at most all of them. */
+  static int exponent(long bytes) {
+    return bytes == ANY ? 0 : 63 - Long.numberOfLeadingZeros(bytes);
+  }
+
+  static long ofExponent(int exponent) {
+    return exponent == 0 ? ANY : 1L << exponent;
+  }
+
+  /** The number of a read with that allowance. */
   public static long with(long sequence, long bytes) {
-    return sequence | (long) (63 - Long.numberOfLeadingZeros(bytes)) << SHIFT;
+    return sequence | (long) exponent(bytes) << SHIFT;
   }
 
   public static long without(long number) {
@@ -32,14 +46,14 @@ public final class ReadAllowance {
 
   /** The bytes that the read with this number allows. */
   public static long of(long number) {
-    return (number & BITS) == 0 ? Long.MAX_VALUE : 1L << ((number & BITS) >> SHIFT);
+    return ofExponent((int) ((number & BITS) >> SHIFT));
   }
 
   public static Refusal refusal(long size, long allowed) {
     return new Refusal.TooLarge(ANSWER, size, allowed);
   }
 
-  /** The refusal of a read whose answer is over its allowance; null for other outcomes. */
+  /** The refusal of a request whose answer is over its allowance; null for other outcomes. */
   public static Refusal.@Nullable TooLarge excess(Outcome outcome) {
     return outcome instanceof Outcome.Refused(Refusal.TooLarge large) && large.what().equals(ANSWER)
         ? large
@@ -48,7 +62,7 @@ public final class ReadAllowance {
 
   /** Replaces a result that is too large by its refusal. */
   public static Result bound(Result result, long allowed) {
-    long size = allowed == Long.MAX_VALUE ? 0 : SizeEstimate.of(result);
+    long size = allowed == ANY ? 0 : SizeEstimate.of(result);
     return size <= allowed ? result : new Result.Failed(refusal(size, allowed));
   }
 

@@ -1,0 +1,9 @@
+package dev.memdi.sim;
+
+/** Clients that run beside the workload of a {@link Simulation}, and check their own results. */
+interface ExtraClients {
+  void play();
+
+  /** Stops and checks, after the faults have ended. */
+  void finish();
+}
