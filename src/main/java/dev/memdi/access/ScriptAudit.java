@@ -10,6 +10,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The actions of one run of a script for the audit log. They travel with the script's reply to the
@@ -28,12 +29,20 @@ public final class ScriptAudit {
   /** The target lacks the keyspace, which only the asked node knows by name. */
   private record Action(String word, Bytes target, boolean isDenied) {}
 
+  /** The report is part of the answer. Its keys may take one such part of the answer's limit. */
+  private static final int PARTS = 32;
+
+  private static final int BYTES_OF_ACTION = 10;
+
   private final Scope scope;
   private final Set<Action> actions = new LinkedHashSet<>();
   private int denials;
+  private long room; // for the names of further written keys
+  private @Nullable Bytes unlisted; // the common prefix of the written keys beyond that
 
-  public ScriptAudit(Scope scope) {
+  public ScriptAudit(Scope scope, long answerBytes) {
     this.scope = scope;
+    this.room = answerBytes / PARTS;
   }
 
   /** The target of {@code flushall} or {@code flushdb} in the audit log. */
@@ -46,9 +55,20 @@ public final class ScriptAudit {
   }
 
   public void wrote(Bytes key) {
-    if (includesWrites()) {
-      actions.add(new Action(Verb.WRITE.word(), key, false));
+    if (!includesWrites()) {
+      return;
     }
+    Action write = new Action(Verb.WRITE.word(), key, false);
+    if (room > 0) {
+      room -= actions.add(write) ? BYTES_OF_ACTION + key.length() : 0;
+    } else if (!actions.contains(write)) {
+      unlisted = unlisted == null ? key : commonPrefix(unlisted, key);
+    }
+  }
+
+  private static Bytes commonPrefix(Bytes one, Bytes other) {
+    int length = Arrays.mismatch(one.array(), other.array());
+    return length < 0 ? one : Bytes.wrap(Arrays.copyOf(one.array(), length));
   }
 
   public void flushed(String command, int database) {
@@ -59,10 +79,8 @@ public final class ScriptAudit {
   public void denied(String word, Bytes target) {
     if (denials < AuditTrail.MOST_DENIALS) {
       int kept = Math.min(target.length(), AuditTrail.LONGEST_DENIED);
-      denials +=
-          actions.add(new Action(word, Bytes.wrap(Arrays.copyOf(target.array(), kept)), true))
-              ? 1
-              : 0;
+      Action denial = new Action(word, Bytes.wrap(Arrays.copyOf(target.array(), kept)), true);
+      denials += actions.add(denial) ? 1 : 0;
     }
   }
 
@@ -70,6 +88,9 @@ public final class ScriptAudit {
   public Result attachTo(Result.Replied reply) {
     if (scope == Scope.NOTHING || (actions.isEmpty() && !includesWrites())) {
       return reply;
+    }
+    if (unlisted != null) {
+      actions.add(new Action(Verb.WRITE.word(), unlisted.concat(Bytes.utf8("*")), false));
     }
     ByteWriter out = new ByteWriter();
     for (Action action : actions) {

@@ -14,6 +14,7 @@ import java.util.List;
 public record ScriptTerms(CommandRights commands, Prefixes subscribe, ScriptAudit.Scope audit) {
   private static final String EVENTS = "@events ";
   private static final String WRITES = "@writes ";
+  private static final String NOTHING = "@silent ";
   private static final String END_OF_PREFIX = ": ";
 
   public static ScriptTerms of(Step.Script.Allowed allowed) {
@@ -35,7 +36,15 @@ public record ScriptTerms(CommandRights commands, Prefixes subscribe, ScriptAudi
     return new ScriptTerms(
         commands.allowAll() ? CommandRights.UNSTATED : commands,
         new Prefixes(subscribe),
-        text.startsWith(WRITES, mark) ? ScriptAudit.Scope.WRITES : ScriptAudit.Scope.EVENTS);
+        text.startsWith(EVENTS, mark)
+            ? ScriptAudit.Scope.EVENTS
+            : text.startsWith(WRITES, mark) ? ScriptAudit.Scope.WRITES : ScriptAudit.Scope.NOTHING);
+  }
+
+  /** The same rights, for a script whose reply must come without a {@link ScriptAudit}. */
+  public static Step.Script.Allowed withoutReport(Step.Script.Allowed allowed) {
+    String text = allowed.commands().replace(EVENTS, NOTHING).replace(WRITES, NOTHING);
+    return new Step.Script.Allowed(allowed.read(), allowed.write(), allowed.publish(), text);
   }
 
   /** The terms of a user's script. */

@@ -100,6 +100,9 @@ public record ClusterView(List<Node> nodes) {
     /** The lowest level of a node that reads seals of sessions which name their cluster. */
     public static final int CLUSTER_SEALS = 8;
 
+    /** The lowest level of a node that takes the audit report out of a script's reply. */
+    public static final int SCRIPT_REPORTS = 8;
+
     /** The lowest level of a node with settings for idle connections and TCP keepalive. */
     public static final int CONNECTION_TIMES = 8;
 

@@ -36,12 +36,12 @@ public final class LuaScripts {
   private static final int STACK_OF_ANY_THREAD = 1 << 20;
 
   final ScriptHost host;
+  final long replyBytes;
   final RecentValues<Bytes> cursors = new RecentValues<>(CACHED_BYTES);
 
   private final RecentValues<CompiledScript> scripts = new RecentValues<>(CACHED_BYTES);
   private final RecentValues<FunctionLibrary> libraries = new RecentValues<>(CACHED_BYTES);
   private final LuaLimits limits;
-  private final long replyBytes;
 
   /** {@code replyBytes} bounds a reply, as {@link SizeEstimate} counts it. */
   public LuaScripts(LuaLimits limits, long replyBytes, ScriptHost host) {

@@ -53,7 +53,7 @@ final class ScriptRun {
     this.keys = keys;
     this.scripts = scripts;
     this.random = new SplittableRandom(request.seed());
-    this.audit = new ScriptAudit(request.rights().terms().audit());
+    this.audit = new ScriptAudit(request.rights().terms().audit(), scripts.replyBytes);
     this.database = request.database();
   }
 

@@ -227,7 +227,7 @@ public final class GuardedRouter implements Router {
       BiConsumer<Request, Consumer<Outcome>> execution, Request asked, Consumer<Outcome> whenDone) {
     KeyRights rights = rights();
     boolean hasScript = ScriptGuard.hasScript(asked.operation());
-    Request request = hasScript ? ScriptGuard.withRights(asked, rights) : asked;
+    Request request = hasScript ? ScriptGuard.withRights(asked, rights, level()) : asked;
     Refusal unfit = unfit(request.operation(), limits.get());
     if (unfit != null) {
       whenDone.accept(new Outcome.Refused(unfit));

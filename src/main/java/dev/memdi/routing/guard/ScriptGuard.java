@@ -1,5 +1,7 @@
 package dev.memdi.routing.guard;
 
+import dev.memdi.access.ScriptTerms;
+import dev.memdi.api.ClusterView;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Request;
 import dev.memdi.api.Step;
@@ -15,8 +17,15 @@ final class ScriptGuard {
         || (operation instanceof Operation.Exec exec && hasScript(exec.steps().steps()));
   }
 
-  static Request withRights(Request request, KeyRights rights) {
-    Step.Script.Allowed allowed = rights.allowed();
+  /**
+   * A client may retry a numbered write at any node, and gets the stored outcome there. An older
+   * node would not take the audit report out of it.
+   */
+  static Request withRights(Request request, KeyRights rights, int level) {
+    Step.Script.Allowed allowed =
+        request.number().isPresent() && level < ClusterView.Node.SCRIPT_REPORTS
+            ? ScriptTerms.withoutReport(rights.allowed())
+            : rights.allowed();
     return switch (request.operation()) {
       case Operation.Steps steps -> request.of(withRights(steps, allowed));
       case Operation.Exec(var steps, boolean needsRevisions) when !allHave(steps, allowed) ->

@@ -75,6 +75,26 @@ class ScriptAuditTest {
   }
 
   @Test
+  void reportOfManyKeysLeavesRoomForTheReply() {
+    String settings =
+        """
+        memdi.access.audit-writes = on
+        memdi.limits { value = 64KiB, session-pending-bytes = 1MiB }
+        memdi.node.resp.in-flight-bytes = 512KiB
+        """;
+    try (RespNode node = RespNode.start(1, settings);
+        RawRespClient client = node.raw(0)) {
+      String script =
+          "for i = 100, 399 do redis.call('del', 'old:' .. i .. ARGV[1]) end return string.rep('y', 100000)";
+      assertThat(client.call("EVAL", script, "0", "x".repeat(1000))).hasSize(100_000);
+      assertThat(actions())
+          .hasSize(34)
+          .startsWith("write,default/old:100" + "x".repeat(1000) + ",done,lua")
+          .endsWith("write,default/old:*,done,lua");
+    }
+  }
+
+  @Test
   void aclLogHasTheDenialsThatAScriptCaught() {
     RespNode node = RespNode.sharedOne();
     try (RawRespClient admin = node.raw(0);

@@ -7,10 +7,13 @@ import dev.memdi.access.Caller;
 import dev.memdi.access.Grant;
 import dev.memdi.access.Grants;
 import dev.memdi.access.Origin;
+import dev.memdi.access.ScriptAudit;
+import dev.memdi.access.ScriptTerms;
 import dev.memdi.access.User;
 import dev.memdi.access.Verb;
 import dev.memdi.api.Ack;
 import dev.memdi.api.Bytes;
+import dev.memdi.api.ClusterView;
 import dev.memdi.api.CollectionType;
 import dev.memdi.api.Condition;
 import dev.memdi.api.Consistency;
@@ -24,7 +27,9 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.Step;
+import dev.memdi.api.WriteNumber;
 import dev.memdi.command.PlainShard;
+import dev.memdi.command.registry.ScriptCommand;
 import dev.memdi.config.Limits;
 import dev.memdi.routing.PlainRouter;
 import dev.memdi.routing.Router;
@@ -34,18 +39,36 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class GuardedRouterTest {
   private final List<String> recorded = new ArrayList<>();
   private boolean includesWrites;
+  private int level = ClusterView.Node.LATEST;
+  private Step.Script.Allowed ofScript;
   private Limits limits = limits(1024, 1024);
   private User user = user("read,write default/orders:");
 
   private final GuardedRouter router =
       new GuardedRouter(
-          new PlainRouter(),
+          new PlainRouter() {
+            @Override
+            public int level() {
+              return level;
+            }
+
+            @Override
+            public void submit(Request request, Consumer<Outcome> whenDone) {
+              if (request.operation() instanceof Operation.Exec exec) {
+                ofScript = ((Step.Script) exec.steps().steps().getFirst()).allowed();
+                whenDone.accept(new Outcome.Unknown("no scripts run here"));
+              } else {
+                super.submit(request, whenDone);
+              }
+            }
+          },
           new Caller(new Origin("http", "127.0.0.1"), () -> user),
           new AuditLog() {
             @Override
@@ -115,6 +138,33 @@ class GuardedRouterTest {
     assertThat(recorded)
         .containsExactly(
             "write default/" + key + " DENIED", "write default/orders:" + key + " DONE");
+  }
+
+  /** A node of 0.2.0 would pass the stored outcome of a retry to the client, with the report. */
+  @Test
+  void scriptThatMayBeRetriedAtAnOlderNodeAsksForNoReport() {
+    user = user("read,write default/orders:", "subscribe news");
+    List<Bytes> words = Stream.of("EVAL", "return 1", "0").map(Bytes::utf8).toList();
+    Request eval =
+        new Request(
+            ScriptCommand.operation(new Step.Script(words, List.of(), 0, 0, 0)),
+            Ack.QUORUM,
+            Consistency.LINEARIZABLE,
+            Duration.ofSeconds(1));
+    Request numbered = eval.with(new WriteNumber(-1, 1, 1));
+    ScriptTerms usual = termsOf(numbered);
+    assertThat(usual.audit()).isEqualTo(ScriptAudit.Scope.EVENTS);
+
+    level = ClusterView.Node.SET_RUNS;
+    assertThat(termsOf(eval)).isEqualTo(usual);
+    assertThat(termsOf(numbered))
+        .isEqualTo(new ScriptTerms(usual.commands(), usual.subscribe(), ScriptAudit.Scope.NOTHING));
+    assertThat(ofScript.write()).containsExactly(Bytes.utf8("orders:"));
+  }
+
+  private ScriptTerms termsOf(Request script) {
+    router.submit(script, _ -> {});
+    return ScriptTerms.of(ofScript);
   }
 
   @Test
