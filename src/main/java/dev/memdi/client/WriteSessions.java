@@ -39,6 +39,8 @@ final class WriteSessions {
     }
     if (map.ticket().isPresent()) {
       current = new Current(new WriteSession(map.ticket().get()), now, wallClock.getAsLong());
+    } else if (!map.leaderless() && map.leaders().stream().allMatch(String::isEmpty)) {
+      notBefore = now + ASKS_EVERY; // the node may be starting
     } else {
       notBefore = now + PAUSE; // the user can't have one, or the node is too old
     }

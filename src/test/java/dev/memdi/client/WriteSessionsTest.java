@@ -49,11 +49,25 @@ class WriteSessionsTest {
 
   @Test
   void clientWithoutASessionSeldomAsksForOne() {
-    sessions.offered(
-        new ClusterMap("", OPTIONS, 1, 1, "a", List.of(), List.of(), 3, Optional.empty(), false),
-        0);
+    offerNone(List.of("a", ""), false);
     assertThat(sessions.isDue(Duration.ofSeconds(59).toNanos())).isFalse();
     assertThat(sessions.isDue(Duration.ofMinutes(1).toNanos())).isTrue();
+  }
+
+  @Test
+  void clientSoonAsksAgainIfItsNodeIsStarting() {
+    offerNone(List.of("", ""), false);
+    assertThat(sessions.isDue(Duration.ofMillis(999).toNanos())).isFalse();
+    assertThat(sessions.isDue(Duration.ofSeconds(1).toNanos())).isTrue();
+
+    offerNone(List.of("", ""), true);
+    assertThat(sessions.isDue(Duration.ofSeconds(59).toNanos())).as("leaderless").isFalse();
+  }
+
+  private void offerNone(List<String> leaders, boolean leaderless) {
+    sessions.offered(
+        new ClusterMap("", OPTIONS, 1, 1, "a", List.of(), leaders, 4, Optional.empty(), leaderless),
+        0);
   }
 
   @Test

@@ -3,6 +3,7 @@ package dev.memdi.edge.resp;
 import dev.memdi.Memdi;
 import dev.memdi.access.FixedAccess;
 import dev.memdi.testing.SharedClusters;
+import org.apache.pekko.actor.typed.ActorSystem;
 
 /** A server whose users a test adds and removes. It ends with its node. */
 public final class GuardedRespNode {
@@ -15,7 +16,11 @@ public final class GuardedRespNode {
   }
 
   GuardedRespNode(Memdi node) {
-    port = RespNode.serve(node, "memdi.access.file = users.conf", node.routers(), access);
+    this(node.system(), node);
+  }
+
+  GuardedRespNode(ActorSystem<?> system, Memdi node) {
+    port = RespNode.serve(system, node, "memdi.access.file = users.conf", node.routers(), access);
   }
 
   public FixedAccess access() {

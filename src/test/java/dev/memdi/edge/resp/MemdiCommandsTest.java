@@ -36,11 +36,15 @@ import dev.memdi.client.protocol.QuorumReadRequest;
 import dev.memdi.client.protocol.SessionTicket;
 import dev.memdi.client.protocol.UnknownSession;
 import dev.memdi.routing.ClusterLimits;
+import dev.memdi.testing.Await;
 import dev.memdi.testing.SharedClusters;
 import dev.memdi.testing.SharesClusters;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -209,6 +213,60 @@ class MemdiCommandsTest {
 
   @Test
   void nodeJudgesASessionOnlyWhenItKnowsItsCluster() {
+    beforeJoining(
+        Memdi::get,
+        (early, join) -> {
+          sendIncrement(early, ticket(client), 1, Duration.ofMillis(1));
+          assertThat(answer(early.read()))
+              .isEqualTo(new ClientAnswer(7, false, new Outcome.Refused(ClusterLimits.NOT_JOINED)));
+
+          sendIncrement(early, ticket(client), 1, Duration.ofSeconds(30));
+          join.run();
+          assertThat(answer(early.read())).isEqualTo(new UnknownSession(7, false));
+        });
+  }
+
+  /** A client waits only a second for the map of a named keyspace. */
+  @Test
+  void onlyTheHelloOfANewConnectionWaitsForASession() {
+    beforeJoining(
+        Memdi::get,
+        (early, _) -> {
+          long begun = System.nanoTime();
+          assertThat(ClusterMap.of(latin(early.call("MEMDI", "HELLO", "1"))).ticket()).isEmpty();
+          assertThat(Duration.ofNanos(System.nanoTime() - begun))
+              .isGreaterThan(Duration.ofMillis(900));
+
+          int refreshes = 30;
+          begun = System.nanoTime();
+          for (int i = 0; i < refreshes; i++) {
+            ClusterMap.of(latin(early.call("MEMDI", "HELLO", "1", "default")));
+          }
+          assertThat(Duration.ofNanos(System.nanoTime() - begun))
+              .isLessThan(Duration.ofSeconds(refreshes));
+        });
+  }
+
+  /** Released clients ask for a map as long as they know no leader, and take its session. */
+  @Test
+  void startingNodeNamesNoLeaderBeforeItOffersASession() {
+    beforeJoining(
+        _ -> SharedClusters.oneNode().node(0), // it knows its leaders
+        (early, join) -> {
+          Supplier<ClusterMap> map =
+              () -> ClusterMap.of(latin(early.call("MEMDI", "HELLO", "1", "default")));
+          assertThat(map.get().ticket()).isEmpty();
+          assertThat(map.get().leaders()).containsOnly("");
+
+          join.run();
+          Await.that("a session", () -> map.get().ticket().isPresent());
+          assertThat(map.get().leaders()).containsOnly("node-0");
+        });
+  }
+
+  /** Passes a client of a node that has no cluster, and what lets that node form one. */
+  private static void beforeJoining(
+      Function<ActorSystem<?>, Memdi> data, BiConsumer<RawRespClient, Runnable> test) {
     String settings =
         "memdi { node.name = a, cluster { port = 0, expect = 1, shards = 1, join = off } }";
     ActorSystem<Void> system =
@@ -217,16 +275,13 @@ class MemdiCommandsTest {
             "shop",
             Memdi.configure(
                 ConfigFactory.parseString(settings).withFallback(ConfigFactory.load())));
+    var _ = Memdi.get(system); // starts the node
     try (RawRespClient early =
-        new GuardedRespNode(Memdi.get(system)).user("shop", "read,write default/orders:")) {
+        new GuardedRespNode(system, data.apply(system))
+            .user("shop", "read,write default/orders:")) {
       assertThat(early.call("HELLO", "3")).startsWith("[server");
-      sendIncrement(early, ticket(client), 1, Duration.ofMillis(1));
-      assertThat(answer(early.read()))
-          .isEqualTo(new ClientAnswer(7, false, new Outcome.Refused(ClusterLimits.NOT_JOINED)));
-
-      sendIncrement(early, ticket(client), 1, Duration.ofSeconds(30));
-      Cluster.get(system).manager().tell(new Join(Cluster.get(system).selfMember().address()));
-      assertThat(answer(early.read())).isEqualTo(new UnknownSession(7, false));
+      Cluster cluster = Cluster.get(system);
+      test.accept(early, () -> cluster.manager().tell(new Join(cluster.selfMember().address())));
     } finally {
       system.terminate();
       system.getWhenTerminated().toCompletableFuture().join();

@@ -28,6 +28,7 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.net.SocketFactory;
+import org.apache.pekko.actor.typed.ActorSystem;
 import redis.clients.jedis.Jedis;
 
 /** Real nodes in this JVM that serve the Redis protocol. */
@@ -93,9 +94,15 @@ public final class RespNode implements AutoCloseable {
 
   /** Starts a further server of a node, with parts that the test chooses. Returns its port. */
   static int serve(Memdi node, String settings, Routers routers, Access access) {
+    return serve(node.system(), node, settings, routers, access);
+  }
+
+  /** Serves a node's data, but with the admission and the lifetime of {@code system}. */
+  static int serve(
+      ActorSystem<?> system, Memdi node, String settings, Routers routers, Access access) {
     return RespEdge.serve(
-            node.system(),
-            LoopExecutor.ownThreads(node.system()),
+            system,
+            LoopExecutor.ownThreads(system),
             LiveSettings.of(
                 ConfigFactory.parseString(settings)
                     .withFallback(

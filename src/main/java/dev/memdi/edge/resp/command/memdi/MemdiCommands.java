@@ -37,9 +37,7 @@ public final class MemdiCommands {
 
   private static final Reply NONE = _ -> {};
 
-  /**
-   * A client that gets no session asks again only after a minute. It waits two seconds for a map.
-   */
+  /** Lets a client's first writes have a session. A client that connects waits two seconds. */
   private static final long HELLO_WAIT_MILLIS = 1000;
 
   private MemdiCommands() {}
@@ -81,7 +79,9 @@ public final class MemdiCommands {
                 .slotMap(keyspace, call.client().local())
                 .thenAccept(
                     map -> whenDone.accept(Reply.bulk(map(call, keyspace, map).toBytes()))));
-    return whenSealsAreKnown(call, keyspace.isLeaderless() ? 0 : HELLO_WAIT_MILLIS, () -> answer);
+    // a client that names the keyspace is connected, and its requests would wait behind this
+    boolean waits = call.size() == 3 && !keyspace.isLeaderless();
+    return whenSealsAreKnown(call, waits ? HELLO_WAIT_MILLIS : 0, () -> answer);
   }
 
   private static Plan whenSealsAreKnown(Call call, long atMostMillis, Supplier<Plan> rest) {
@@ -95,7 +95,12 @@ public final class MemdiCommands {
                 .thenApply(_ -> rest));
   }
 
+  /**
+   * Names no leaders until this node can offer sessions. Clients of all releases then ask again,
+   * and take the session of a later map. Otherwise they would go without one for a minute.
+   */
   private static ClusterMap map(Call call, Keyspace keyspace, SlotMap map) {
+    boolean hasStarted = call.backend().sessions().seals().isKnown();
     RequestDefaults defaults = call.backend().live().requests(keyspace);
     Limits limits = call.backend().settings().limits();
     return new ClusterMap(
@@ -105,7 +110,9 @@ public final class MemdiCommands {
         limits.sessionPendingBytes(),
         map.self().name(),
         map.nodes().stream().map(MemdiCommands::node).toList(),
-        map.ranges().stream().map(range -> range.known() ? range.leader().name() : "").toList(),
+        map.ranges().stream()
+            .map(range -> hasStarted && range.known() ? range.leader().name() : "")
+            .toList(),
         ClusterMap.COMMANDS,
         call.client().node().offerSession(call.backend().sessions()),
         keyspace.isLeaderless());
