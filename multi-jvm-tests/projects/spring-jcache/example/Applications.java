@@ -23,6 +23,7 @@ import org.springframework.core.io.DefaultResourceLoader;
 /** Starts one application after another, and prints which cache each gets. */
 public class Applications {
   private static final String NAMES = "--spring.cache.cache-names=prices";
+  private static final String CONFIG = "--spring.cache.jcache.config=";
   private static String node;
 
   enum Caffeine {
@@ -52,6 +53,21 @@ public class Applications {
     }
   }
 
+  static class Idle extends Plain {
+    @Bean
+    JCacheManagerCustomizer nothing() {
+      return _ -> {};
+    }
+  }
+
+  static class ByReference extends Plain {
+    @Bean
+    JCacheManagerCustomizer prices() {
+      return caches ->
+          caches.createCache("prices", new MutableConfiguration<>().setStoreByValue(false));
+    }
+  }
+
   static class Own extends Customized {
     @Bean
     CacheManager cacheManager() {
@@ -72,9 +88,15 @@ public class Applications {
     run("list", Plain.class, Caffeine.ABSENT, "--spring.cache.cacheNames[0]=prices");
     run("names and library", Plain.class, Caffeine.LIBRARY, NAMES);
     run("nothing", Plain.class, Caffeine.ABSENT);
+    run("idle customizer", Idle.class, Caffeine.ABSENT);
+    run("unfit customizer", ByReference.class, Caffeine.LIBRARY);
+    run("missing file", Customized.class, Caffeine.ABSENT, CONFIG + "classpath:gone.properties");
+    Files.writeString(Path.of("ehcache.xml"), "<config/>");
+    run("other file", Plain.class, Caffeine.ABSENT, NAMES, CONFIG + "file:ehcache.xml");
     node = urls[1];
+    run("customizer and no node", Customized.class, Caffeine.ABSENT);
     run("no node", Plain.class, Caffeine.ABSENT, NAMES);
-    String file = "--spring.cache.jcache.config=file:" + Path.of("memdi.properties").toRealPath();
+    String file = CONFIG + "file:" + Path.of("memdi.properties").toRealPath();
     run("file", Plain.class, Caffeine.LIBRARY, NAMES, file);
   }
 

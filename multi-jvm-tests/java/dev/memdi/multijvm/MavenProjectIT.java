@@ -101,17 +101,26 @@ class MavenProjectIT {
       assertThat(folder.resolve("said"))
           .content()
           .containsSubsequence(
+              "are in memdi: it has a JCacheManagerCustomizer",
               "[customizer] dev.memdi.",
               "[customizer and library] dev.memdi.",
               "[customizer and provider] com.github.benmanes.caffeine.jcache.",
               "[customizer and type] java.util.",
               "[own manager] org.springframework.cache.support.NoOpCache",
+              "are in memdi: it has spring.cache.cache-names",
               "[names] dev.memdi.",
               "[list] dev.memdi.",
               "not in memdi: Spring Boot has found another cache",
               "[names and library] com.github.benmanes.caffeine.cache.",
               "[nothing] java.util.",
-              "not in memdi: no node has answered",
+              "not in memdi: it creates no cache",
+              "[idle customizer] java.util.",
+              "not in memdi: memdi stores by value only",
+              "[unfit customizer] com.github.benmanes.caffeine.cache.",
+              "[missing file] java.util.",
+              "[other file] java.util.",
+              "[customizer and no node] java.util.",
+              "not in memdi: cannot connect",
               "[no node] java.util.",
               "[file] dev.memdi.");
       var entry = client.keyValues().get(Key.utf8("jcache/prices/customizer"));

@@ -69,6 +69,16 @@ public final class MemdiCaches implements CacheManager {
     this.store = store;
   }
 
+  /** Connects now, and not only for the first cache. */
+  void connect() {
+    var _ = store();
+  }
+
+  /** Whether the URI names a file with settings of memdi, and not one of another provider. */
+  boolean hasFileOfMemdi() {
+    return ofFile.stringPropertyNames().stream().anyMatch(name -> name.startsWith("memdi.jcache."));
+  }
+
   private synchronized KeyValues store() {
     if (store == null) {
       String nodes = nodes();

@@ -1,14 +1,19 @@
 package dev.memdi.jcache;
 
-import dev.memdi.MemdiClient;
-import dev.memdi.RefusedException;
+import java.io.IOException;
+import java.net.URI;
 import java.util.List;
 import java.util.Map;
 import java.util.ServiceLoader;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import javax.cache.CacheManager;
 import javax.cache.Caching;
 import javax.cache.spi.CachingProvider;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.BeanCreationException;
+import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.config.InstantiationAwareBeanPostProcessor;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.beans.factory.support.RootBeanDefinition;
 import org.springframework.context.ApplicationContextInitializer;
@@ -28,7 +33,10 @@ public final class SpringBootCacheType
   private static final String TYPE = "spring.cache.type";
   private static final String NAMES = "spring.cache.cache-names";
   private static final String PROVIDER = "spring.cache.jcache.provider";
+  private static final String CONFIG = "spring.cache.jcache.config";
   private static final String BEAN = "cacheManager";
+  private static final String JCACHE_BEAN = "jCacheCacheManager";
+  private static final String GUESSED_BEAN = "guessedCacheManager";
 
   /** The caches that Boot tries after JCache. Their package differs between Boot 3 and 4. */
   private static final Pattern LATER_CHOICE =
@@ -63,36 +71,64 @@ public final class SpringBootCacheType
         || !isOnlyProvider(settings)) {
       return;
     }
+    Class<?> jcache;
     try {
+      jcache = ClassUtils.forName(guess.group(1) + "JCacheCacheConfiguration", loader);
       Class<?> customizer = ClassUtils.forName(guess.group(1) + "JCacheManagerCustomizer", loader);
-      if (beans.getBeanNamesForType(customizer, true, false).length > 0
-          || settings.containsProperty("spring.cache.jcache.config")
-          || namesCachesInMemdi(settings, guess.group(2))) {
-        useJCache(
-            context,
-            beans,
-            ClassUtils.forName(guess.group(1) + "JCacheCacheConfiguration", loader));
+      boolean isCustomized = beans.getBeanNamesForType(customizer, true, false).length > 0;
+      String file = settings.getProperty(CONFIG, "").strip();
+      if (!isCustomized && file.isEmpty() && !hasNames(settings)) {
+        return;
+      }
+      URI uri = file.isEmpty() ? null : context.getResource(file).getURI();
+      try (MemdiCaches probe = new MemdiCachingProvider().getCacheManager(uri, loader)) {
+        boolean isCertain = probe.hasFileOfMemdi();
+        if (!isCertain && !isCustomized && !guess.group(2).equals("Simple")) {
+          warn("not in memdi: Spring Boot has found another cache, " + guess.group(2));
+          return;
+        }
+        probe.connect();
+        if (!isCertain) {
+          String sign =
+              isCustomized ? "a JCacheManagerCustomizer" : file.isEmpty() ? NAMES : CONFIG;
+          beans.addBeanPostProcessor(new Trial(beans, beans.getBeanDefinition(BEAN), sign));
+        }
       }
     } catch (ClassNotFoundException e) {
-      warn("this version of Spring Boot has no " + e.getMessage());
+      warn("not in memdi: this version of Spring Boot has no " + e.getMessage());
+      return;
+    } catch (IOException | RuntimeException e) { // naming CacheException would need cache-api
+      String source = settings.containsProperty(CONFIG) ? " (see " + CONFIG + ")" : "";
+      warn("not in memdi: " + e.getMessage() + source);
+      return;
     }
+    useJCache(context, beans, jcache);
   }
 
-  /** Names fit every cache. They mean memdi in place of Boot's plain map, if a node is there. */
-  private static boolean namesCachesInMemdi(ConfigurableEnvironment settings, String guess) {
-    if (settings.getProperty(NAMES, "").isBlank() && !settings.containsProperty(NAMES + "[0]")) {
-      return false;
-    }
-    if (!guess.equals("Simple")) {
-      warn("Spring Boot has found another cache, " + guess);
-      return false;
-    }
-    try {
-      MemdiClient.connect(new MemdiCachingProvider().getDefaultURI().toString()).close();
-      return true;
-    } catch (RefusedException e) {
-      warn(e.refusal().message());
-      return false;
+  private static boolean hasNames(ConfigurableEnvironment settings) {
+    return !settings.getProperty(NAMES, "").isBlank() || settings.containsProperty(NAMES + "[0]");
+  }
+
+  /** Goes back to Boot's guess unless the application's caches can be created in memdi. */
+  private record Trial(DefaultListableBeanFactory beans, BeanDefinition guess, String sign)
+      implements InstantiationAwareBeanPostProcessor {
+    @Override
+    public @Nullable Object postProcessBeforeInstantiation(Class<?> type, String name) {
+      if (!name.equals(BEAN)) {
+        return null;
+      }
+      try {
+        if (beans.getBean(JCACHE_BEAN, CacheManager.class).getCacheNames().iterator().hasNext()) {
+          warn("in memdi: it has " + sign + ", and a node answers");
+          return null;
+        }
+        warn("not in memdi: it creates no cache at its start");
+      } catch (BeanCreationException e) {
+        warn("not in memdi: " + e.getMostSpecificCause().getMessage());
+      }
+      guess.setAutowireCandidate(false);
+      beans.registerBeanDefinition(GUESSED_BEAN, guess);
+      return beans.getBean(GUESSED_BEAN);
     }
   }
 
@@ -113,6 +149,7 @@ public final class SpringBootCacheType
       }
       beans.registerBeanDefinition(name, defined.getBeanDefinition(name));
     }
+    beans.getBeanDefinition(JCACHE_BEAN).setLazyInit(true); // the trial must see it fail
   }
 
   private static void nameProvider(ConfigurableEnvironment settings) {
@@ -136,12 +173,12 @@ public final class SpringBootCacheType
     }
   }
 
-  private static void warn(String why) {
+  private static void warn(String where) {
     System.getLogger(SpringBootCacheType.class.getName())
         .log(
             System.Logger.Level.WARNING,
-            "the caches of this application are not in memdi: {0}. Set spring.cache.type=jcache"
-                + " to use memdi, or another type to end this warning",
-            why);
+            "the caches of this application are {0}. To end this warning, set spring.cache.type:"
+                + " jcache for memdi, or another type",
+            where);
   }
 }
