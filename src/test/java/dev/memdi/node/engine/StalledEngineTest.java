@@ -3,7 +3,6 @@ package dev.memdi.node.engine;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
@@ -22,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node whose engine, named by its class, stalls every flush. */
+/** A node whose engine, named by its class, stalls every flush or never closes. */
 @Timeout(120)
 @Tag("cluster")
 @Tag("long")
@@ -32,14 +31,9 @@ class StalledEngineTest {
   private static final AtomicInteger STORES = new AtomicInteger();
   private static final AtomicInteger ENGINES = new AtomicInteger();
 
-  public static final class Stalling implements Engine {
-    public Stalling(EngineOptions options) {
-      ENGINES.incrementAndGet();
-    }
-
+  private abstract static class EmptyEngine implements Engine {
     @Override
     public EngineStore open(String name) {
-      STORES.incrementAndGet();
       return new EmptyStore();
     }
 
@@ -50,6 +44,18 @@ class StalledEngineTest {
 
     @Override
     public void delete(String name) {}
+  }
+
+  public static final class Stalling extends EmptyEngine {
+    public Stalling(EngineOptions options) {
+      ENGINES.incrementAndGet();
+    }
+
+    @Override
+    public EngineStore open(String name) {
+      STORES.incrementAndGet();
+      return super.open(name);
+    }
 
     @Override
     public void close() {
@@ -92,18 +98,21 @@ class StalledEngineTest {
     public void close() {}
   }
 
+  private static MemdiTestKit start(Path data, int shards, Class<? extends Engine> engine) {
+    String settings =
+        """
+        memdi.node.data = "%s"
+        memdi.cluster { shards = %d, durability = async, engine = "%s" }
+        memdi.raft.snapshot.log-entries = 4
+        memdi.requests.timeout = 60s
+        """
+            .formatted(data, shards, engine.getName());
+    return MemdiTestKit.start(1, ConfigFactory.parseString(settings));
+  }
+
   @Test
   void readsGoOnWhileTheFlushesOfAllShardsStall(@TempDir Path data) throws Exception {
-    Config config =
-        ConfigFactory.parseString(
-            """
-            memdi.node.data = "%s"
-            memdi.cluster { shards = %d, durability = async, engine = "%s" }
-            memdi.raft.snapshot.log-entries = 4
-            memdi.requests.timeout = 60s
-            """
-                .formatted(data, SHARDS, Stalling.class.getName()));
-    try (MemdiTestKit node = MemdiTestKit.start(1, config)) {
+    try (MemdiTestKit node = start(data, SHARDS, Stalling.class)) {
       try {
         AtomicInteger keys = new AtomicInteger();
         Await.that(
@@ -130,23 +139,10 @@ class StalledEngineTest {
     assertThat(ENGINES).as("the engine closes with its node").hasValue(0);
   }
 
-  public static final class NeverClosing implements Engine {
+  public static final class NeverClosing extends EmptyEngine {
     static final CompletableFuture<Void> RELEASED = new CompletableFuture<>();
 
     public NeverClosing(EngineOptions options) {}
-
-    @Override
-    public EngineStore open(String name) {
-      return new EmptyStore();
-    }
-
-    @Override
-    public List<String> names() {
-      return List.of();
-    }
-
-    @Override
-    public void delete(String name) {}
 
     @Override
     public void close() {
@@ -156,10 +152,7 @@ class StalledEngineTest {
 
   @Test
   void nodeStopsAlthoughItsEngineNeverCloses(@TempDir Path data) {
-    String config =
-        "memdi { node.data = \"%s\", cluster { durability = async, engine = \"%s\" } }"
-            .formatted(data, NeverClosing.class.getName());
-    MemdiTestKit node = MemdiTestKit.start(1, ConfigFactory.parseString(config));
+    MemdiTestKit node = start(data, 1, NeverClosing.class);
     try {
       assertThat(CompletableFuture.runAsync(node::close)).succeedsWithin(60, SECONDS);
     } finally {
