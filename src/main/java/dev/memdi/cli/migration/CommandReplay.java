@@ -34,9 +34,11 @@ final class CommandReplay implements RdbListener {
   private static final Set<String> WITHOUT_DATABASE =
       Set.of("FLUSHALL", "SWAPDB", "FUNCTION", "SCRIPT");
 
-  /** Redis also replicates these without a writer: for expiry, eviction and its own caches. */
-  private static final Set<String> HOUSEKEEPING =
-      Set.of("DEL", "UNLINK", "HDEL", "PFCOUNT", "SCRIPT");
+  /** Redis also replicates these without a writer, for expiry and eviction. */
+  private static final Set<String> DELETIONS = Set.of("DEL", "UNLINK", "HDEL");
+
+  /** These change only the caches of Redis. */
+  private static final Set<String> CACHING = Set.of("PFCOUNT", "SCRIPT");
 
   /** {@code HSET} that keeps the TTLs of its fields. */
   private static final String KEEPING_HSET =
@@ -57,6 +59,7 @@ final class CommandReplay implements RdbListener {
   private long keys;
   private long writes;
   private long clientWrites;
+  private long deletions; // since the last call of explainDeletions
 
   // the key that is being read
   private RdbKey key = new RdbKey(0, Bytes.EMPTY, "", RdbKey.NEVER);
@@ -84,6 +87,12 @@ final class CommandReplay implements RdbListener {
   /** How many of {@link #writes} prove that a client writes. */
   long clientWrites() {
     return clientWrites;
+  }
+
+  /** Takes that many of the deletions since the last call for Redis' own, and others for writes. */
+  void explainDeletions(long own) {
+    clientWrites += Math.max(0, deletions - own);
+    deletions = 0;
   }
 
   /** Forgets the commands after a {@code MULTI} without {@code EXEC}; returns if there is one. */
@@ -120,6 +129,11 @@ final class CommandReplay implements RdbListener {
 
   @Override
   public void key(RdbKey next) {
+    if (!scope.has(stored(next.database(), next.name()))) { // it could replace the owner's value
+      throw new ImportException(
+          "%s is on a primary that does not own its slot: run redis-cli --cluster fix"
+              .formatted(ImportProblems.key(next.database(), next.name())));
+    }
     keys++;
     key = next;
     isNew = true;
@@ -198,7 +212,11 @@ final class CommandReplay implements RdbListener {
       return;
     }
     writes++;
-    clientWrites += HOUSEKEEPING.contains(name) ? 0 : 1;
+    if (DELETIONS.contains(name)) {
+      deletions++;
+    } else if (!CACHING.contains(name)) {
+      clientWrites++;
+    }
     switch (name) {
       case "FLUSHALL" -> target.clear(scope);
       case "FLUSHDB" -> target.clear(scope.in(selected));

@@ -13,9 +13,11 @@ import dev.memdi.json.ImportLimitsJson;
 import dev.memdi.rdb.Piece;
 import dev.memdi.rdb.RdbKey;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SequencedMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -29,7 +31,7 @@ final class LimitCheck implements ImportTarget {
   private final ImportLimitsJson limits;
   private final List<Room> rooms;
   private final long begun = System.currentTimeMillis();
-  private final Map<Key, Long> lengths = new HashMap<>(); // at least, of strings that grow
+  private final SequencedMap<Key, Long> lengths = new LinkedHashMap<>(); // at least, of strings
   private final Map<Key, Long> refused = new HashMap<>(); // with their largest values
 
   private long keys;
@@ -55,7 +57,7 @@ final class LimitCheck implements ImportTarget {
       long before = Objects.requireNonNullElse(lengths.remove(key), 0L);
       long size =
           switch (step) {
-            case Step.Make(Operation.Set set) -> set.value().length();
+            case Step.Make(Operation.Set set) -> track(key, set.value().length());
             case Step.Call(CommandCall call, _) -> largestValue(key, call.words(), before);
             default -> 0;
           };
@@ -102,6 +104,7 @@ final class LimitCheck implements ImportTarget {
     return switch (CommandReplay.upper(words.getFirst())) {
       case "SET" -> track(key, words.get(2).length());
       case "APPEND" -> track(key, before + words.get(2).length());
+      case "PEXPIREAT" -> track(key, before);
       case "SETBIT" -> CommandReplay.number(words.get(2)) / Byte.SIZE + 1;
       case "SETRANGE" -> CommandReplay.number(words.get(2)) + words.get(3).length();
       default -> words.stream().mapToLong(Bytes::length).max().orElseThrow();
@@ -110,7 +113,7 @@ final class LimitCheck implements ImportTarget {
 
   private long track(Key key, long length) {
     if (lengths.size() == MOST_TRACKED) {
-      lengths.clear();
+      var _ = lengths.pollFirstEntry(); // the one that was written longest ago
     }
     lengths.put(key, length);
     return length;

@@ -37,6 +37,7 @@ final class RedisFollower implements Closeable {
   private int copies;
   private boolean hasCopy;
   private boolean hasSentinel;
+  private long ownDeletions; // of the server, up to the last whole round
   private long lastRound = System.nanoTime();
   private volatile long committed; // like offset
   private long offset; // in the server's history, after the last replayed command
@@ -168,7 +169,8 @@ final class RedisFollower implements Closeable {
     } else if ("down".equals(info.get("master_link_status"))) {
       throw new IOException(RedisConnection.NO_PRIMARY);
     }
-    long goal = Math.min(upTo, Long.parseLong(info.getOrDefault("master_repl_offset", "")));
+    long end = Long.parseLong(info.getOrDefault("master_repl_offset", ""));
+    long goal = Math.min(upTo, end);
     for (int count = 1; offset < goal; count++) {
       long start = in.position();
       List<Bytes> words = in.command();
@@ -181,6 +183,12 @@ final class RedisFollower implements Closeable {
             "catching up: lag %d ms, %s behind"
                 .formatted(since(begun).toMillis(), ProgressPrinter.bytes(goal - offset)));
       }
+    }
+    // The counters are from the same moment as the offset. A replica does not count expiries.
+    if (goal == end && "master".equals(info.get("role"))) {
+      long before = ownDeletions;
+      ownDeletions = RedisSource.ownDeletions(info);
+      replay.explainDeletions(Math.max(0, ownDeletions - before)); // CONFIG RESETSTAT lowers them
     }
     target.flush();
     committed = offset;

@@ -150,7 +150,7 @@ final class RedisSource {
     long lost = new RedisScan(this, redis, listener).read(!hasInfo() && !allowsEviction);
     if (lost > 0) {
       throw new ImportException(
-          "%s lost %s while it was read, and only INFO shows whether they were evicted. Allow INFO, or add --allow-eviction"
+          "%s lost %s while it was read, and only INFO shows whether it evicted them or a client deleted them. Stop the clients, allow INFO, or add --allow-eviction"
               .formatted(server, ProgressPrinter.keys(lost)));
     }
     try {
@@ -163,20 +163,19 @@ final class RedisSource {
     }
   }
 
-  /** Throws if the server would evict keys to hold that many more bytes. A replica never does. */
+  /** Throws if that many more bytes would make a primary evict keys, or begin to refuse writes. */
   void requireRoom(Map<String, String> info, long bytes, String what) {
     long limit = number(info, "maxmemory");
     long free = limit - number(info, "used_memory") + number(info, "mem_not_counted_for_evict");
     long needed = OVERHEAD + bytes + bytes / 4; // its allocator rounds sizes up
-    boolean evicts =
-        limit > 0
-            && !"noeviction".equals(info.get("maxmemory_policy"))
-            && !"slave".equals(info.get("role"));
-    if (evicts && needed > free && !allowsEviction) {
+    boolean evicts = !"noeviction".equals(info.get("maxmemory_policy"));
+    boolean isLimited = limit > 0 && !"slave".equals(info.get("role"));
+    if (isLimited && needed > free && (evicts || free > 0) && !allowsEviction) {
       throw new ImportException(
-          "%s would evict keys: it needs %s to send %s, and has %s free. Raise its maxmemory, import a replica or a file, or add --allow-eviction"
+          "%s would %s: it needs %s to send %s, and has %s free. Raise its maxmemory, import a replica or a file, or add --allow-eviction"
               .formatted(
                   server,
+                  evicts ? "evict keys" : "refuse writes",
                   ProgressPrinter.bytes(needed),
                   what,
                   ProgressPrinter.bytes(Math.max(0, free))));
@@ -250,6 +249,15 @@ final class RedisSource {
       Thread.sleep(100);
       observe(server.ask(RedisConnection::describe));
     }
+  }
+
+  /**
+   * At most how many deletions a primary has replicated by itself. An expired field may take its
+   * key along.
+   */
+  static long ownDeletions(Map<String, String> info) {
+    long fields = number(info, "expired_subkeys") + number(info, "expired_fields"); // or Valkey's
+    return number(info, "expired_keys") + number(info, "evicted_keys") + 2 * fields;
   }
 
   /** It may have restarted without its data. */

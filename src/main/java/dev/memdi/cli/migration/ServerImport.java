@@ -96,9 +96,12 @@ final class ServerImport {
   }
 
   private String readInto(ImportTarget target, String verb) {
-    CommandReplay replay = new CommandReplay(target, scope, false);
-    sources.forEach(it -> it.read(replay, verb));
-    return ImportCommand.amount(replay);
+    List<CommandReplay> replays = new ArrayList<>();
+    for (RedisSource source : sources) {
+      replays.add(new CommandReplay(target, source.scope, false));
+      var _ = source.read(replays.getLast(), verb);
+    }
+    return ImportCommand.amount(replays.toArray(CommandReplay[]::new));
   }
 
   private String follow(ImportTarget target, Optional<Duration> untilIdle) {

@@ -353,6 +353,7 @@ class ImportFilesTest {
         aof(
             """
             SET text %s%<s; HSET hash f %<s%<s; APPEND log %<s; APPEND log %<s; SETBIT bits 8192 1
+            SET grown %<s; APPEND grown %<s; APPEND renewed %<s; EXPIRE renewed 9000; APPEND renewed %<s
             APPEND fits %<s; DEL fits; APPEND fits %<s; SETBIT fits 8191 1\
             """
                 .formatted("x".repeat(600)));
@@ -361,6 +362,7 @@ class ImportFilesTest {
     for (String option : List.of("--check", "--replace")) {
       assertThat(refused("--at", url, option, file))
           .contains("'text'", "'hash'", "'log'", "'bits'", "memdi.limits.value is 1024")
+          .contains("'grown'", "'renewed'")
           .doesNotContain("'fits'");
     }
     assertThat(ServerContents.of(memdi).values()).containsOnlyKeys("0/mine");

@@ -164,6 +164,20 @@ class ImportServersTest {
   }
 
   @Test
+  void nearlyFullSourceThatNeverEvictsGoesOnTakingWrites() throws IOException {
+    try (RedisServer server = WatchedRedis.server(directory, "--repl-backlog-size", "8mb");
+        RawRespClient redis = server.raw()) {
+      leaveFree(redis, 2 << 20);
+      Ended checked = cluster.run(new ImportCommand(), "--check", url(server.port()));
+      IntStream.range(0, 40).forEach(_ -> send(redis, "SET same " + "x".repeat(100_000)));
+      assertThat(failed(checked)).contains("would refuse writes", "a snapshot");
+
+      leaveFree(redis, -200_000); // it refuses them anyway
+      assertThat(succeeded(replace(url(server.port())))).contains("1 key");
+    }
+  }
+
+  @Test
   void cacheThatEvictsAnywayIsFollowed() throws IOException {
     try (RedisServer server = WatchedRedis.server(directory, "--maxmemory-policy", "allkeys-lru");
         RawRespClient redis = server.raw()) {
@@ -176,16 +190,27 @@ class ImportServersTest {
   }
 
   @Test
-  void deletionsAndReadersDoNotDisturbTheComparison() throws IOException {
-    try (RedisServer server = WatchedRedis.server(directory)) {
-      send(server.port(), "SET evicted 1; PFADD hll a");
-      Runnable late = () -> send(server.port(), "DEL evicted; PFCOUNT hll");
-      var _ = succeeded(replace(url(server.port()), "comparing", late));
+  void expiriesAndReadersDoNotDisturbTheComparison() throws IOException {
+    try (RedisServer server = WatchedRedis.server(directory, "--enable-debug-command", "yes")) {
+      int port = server.port();
+      send(port, "DEBUG SET-ACTIVE-EXPIRE 0; PFADD hll a; SET old 1 PX 1");
+      send(port, "HSET h a 1; HPEXPIRE h 1 FIELDS 1 a");
+      Runnable late = () -> send(port, "GET old; HGET h a; PFCOUNT hll");
+      var _ = succeeded(replace(url(port), "comparing", late));
       assertThat(keys()).containsExactly("0/hll");
-      assertThat(
-              failed(
-                  replace(url(server.port()), "comparing", () -> send(server.port(), "SET a 1"))))
-          .contains("clients still write");
+    }
+  }
+
+  @Test
+  void clientsMayNotSwitchWhileTheyWriteOrDelete() throws IOException {
+    try (RedisServer server = WatchedRedis.server(directory)) {
+      int port = server.port();
+      send(port, "HSET h a 1 b 1");
+      for (String write : List.of("SET token 1", "GETDEL token", "HDEL h a")) {
+        assertThat(failed(replace(url(port), "comparing", () -> send(port, write))))
+            .as(write)
+            .contains("clients still write");
+      }
     }
   }
 
@@ -286,11 +311,7 @@ class ImportServersTest {
       String url = url(first.port());
       assertThat(failed(replace(url))).contains("no primary for slot 8192");
       send(high, "CLUSTER MEET 127.0.0.1 %d %d".formatted(first.port(), bus));
-      Await.that(
-          "the cluster",
-          () ->
-              Stream.of(low, high)
-                  .allMatch(it -> it.call("CLUSTER", "INFO").contains("cluster_state:ok")));
+      awaitCluster(low, high);
       send(low, "SET b 1");
       send(
           high,
@@ -339,6 +360,33 @@ class ImportServersTest {
       Stream.of(low, high).forEach(it -> send(it, "ACL SETUSER default -@dangerous"));
       assertThat(succeeded(replace(url))).contains("2 keys", "SCAN and DUMP");
     }
+  }
+
+  @Test
+  void keyThatAReshardingLeftBehindIsRefused() throws IOException {
+    int bus = Ports.free();
+    try (RedisServer first = clusterNode(bus, "0 8191");
+        RedisServer second = clusterNode(Ports.free(), "8192 16383");
+        RawRespClient low = first.raw();
+        RawRespClient high = second.raw()) {
+      send(high, "CLUSTER MEET 127.0.0.1 %d %d".formatted(first.port(), bus));
+      awaitCluster(low, high);
+      send(low, "SET b current"); // slot 3300
+      send(
+          high,
+          "CLUSTER SETSLOT 3300 IMPORTING %s; ASKING; SET b stale; CLUSTER SETSLOT 3300 STABLE"
+              .formatted(low.exactly(List.of("CLUSTER", "MYID")).text()));
+      assertThat(failed(replace(url(first.port())))).contains("key 'b'", "--cluster fix");
+      assertThat(keys()).containsExactly("0/mine");
+    }
+  }
+
+  private static void awaitCluster(RawRespClient... nodes) {
+    Await.that(
+        "the cluster",
+        () ->
+            Stream.of(nodes)
+                .allMatch(it -> it.call("CLUSTER", "INFO").contains("cluster_state:ok")));
   }
 
   @Test
