@@ -169,7 +169,7 @@ public final class ImportCommand implements Callable<Integer> {
         new ProgressPrinter(TerminalText.guarded(spec.commandLine().getErr()));
     try {
       if (startTtls) {
-        ImportTarget target = target("", KeyScope.ALL, progress);
+        ImportedKeyspace target = target("", KeyScope.ALL, progress);
         target.end(); // stops an import that still runs
         target.startExpiry();
         print("the keys of keyspace %s have their real TTLs".formatted(keyspace));
@@ -197,7 +197,7 @@ public final class ImportCommand implements Callable<Integer> {
     files
         .read(checked, "checking", progress)
         .ifPresent(it -> progress.print("memdi: warning: " + it));
-    limits.end();
+    limits.requireFit();
     print("%s: readable; %s".formatted(path, amount(checked)));
     if (check) {
       return;
@@ -206,7 +206,7 @@ public final class ImportCommand implements Callable<Integer> {
           "%s has commands, which would mix with existing keys: --into-existing needs an RDB file"
               .formatted(path));
     }
-    ImportTarget target = target(name, KeyScope.ALL, progress);
+    ImportedKeyspace target = target(name, KeyScope.ALL, progress);
     target.begin();
     CommandReplay replay = new CommandReplay(target, KeyScope.ALL, checked.writes() > 0);
     var _ = files.read(replay, "importing", progress);

@@ -1,6 +1,8 @@
 package dev.memdi.cli.migration;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.Database;
+import dev.memdi.api.Key;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -13,6 +15,10 @@ final class ImportProblems {
 
   static String key(long database, Bytes name) {
     return "key '%s' in database %d".formatted(name, database);
+  }
+
+  static String key(Key stored) {
+    return key(Database.of(stored), Database.name(stored));
   }
 
   void add(String line) {

@@ -24,10 +24,4 @@ interface ImportTarget {
 
   /** Deletes keys. */
   default void clear(KeyScope scope) {}
-
-  /** Ends the {@link ExpiryHold} of all keys and fields. */
-  default void startExpiry() {}
-
-  /** Notes that the import is complete, so that no later one takes its keys for leftovers. */
-  default void end() {}
 }

@@ -248,13 +248,7 @@ final class ImportWriter {
         step instanceof Step.Call(CommandCall call, _) ? call.words().getFirst() + " of " : "";
     return step.keys().isEmpty() || Database.of(step.keys().getFirst()) == Database.SCRIPTS
         ? new ImportException(why)
-        : new ImportException(
-            "%skey '%s' in database %d: %s"
-                .formatted(
-                    command,
-                    Database.name(step.keys().getFirst()),
-                    Database.of(step.keys().getFirst()),
-                    why));
+        : new ImportException(command + ImportProblems.key(step.keys().getFirst()) + ": " + why);
   }
 
   private Operation operation(Write write) {

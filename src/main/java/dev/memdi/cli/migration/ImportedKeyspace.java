@@ -170,8 +170,8 @@ final class ImportedKeyspace implements ImportTarget {
     });
   }
 
-  @Override
-  public void startExpiry() {
+  /** Ends the {@link ExpiryHold} of all keys and fields. */
+  void startExpiry() {
     keyspace.retry(() -> {
       flush();
       Map<Integer, Long> times = new HashMap<>();
@@ -231,8 +231,8 @@ final class ImportedKeyspace implements ImportTarget {
             CommandReplay.words(kind + "PEXPIREAT", name, time + left - ExpiryHold.SHIFT, field)));
   }
 
-  @Override
-  public void end() {
+  /** Notes that the import is complete, so that no later one takes its keys for leftovers. */
+  void end() {
     writer.unmark();
   }
 }

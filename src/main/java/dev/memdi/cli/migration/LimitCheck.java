@@ -119,13 +119,13 @@ final class LimitCheck implements ImportTarget {
     return length;
   }
 
-  @Override
-  public void end() {
+  /** Throws if memdi would refuse a key, or has no room for all. */
+  void requireFit() {
     ImportProblems findings = new ImportProblems();
     refused.forEach((key, size) -> {
       Bytes name = Database.name(key);
       findings.add(
-          ImportProblems.key(Database.of(key), name)
+          ImportProblems.key(key)
               + (name.length() > limits.key()
                   ? " has a name of %d bytes, and memdi.limits.key is %d"
                       .formatted(name.length(), limits.key())

@@ -50,6 +50,13 @@ final class RedisConnection implements Closeable {
       }
     }
 
+    /** Uses a new connection, for a caller that can bear a failure. */
+    Map<String, String> describe() throws IOException {
+      try (RedisConnection redis = open(this)) {
+        return redis.describe();
+      }
+    }
+
     ImportException failure(IOException e) {
       String why = String.valueOf(e.getMessage());
       if (e instanceof SSLException) {

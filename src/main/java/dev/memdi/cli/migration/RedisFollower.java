@@ -201,29 +201,24 @@ final class RedisFollower implements Closeable {
       try {
         return control.describe();
       } catch (IOException e) {
-        closeControl();
+        control.close();
       }
     }
     control = RedisConnection.open(server);
     return control.describe();
   }
 
-  private void closeControl() throws IOException {
-    if (control != null) {
-      control.close();
-      control = null;
-    }
-  }
-
   @Override
   public void close() throws IOException {
-    closeControl();
+    if (control != null) {
+      control.close();
+    }
     if (stream != null) {
       stream.close();
     }
   }
 
-  private static Duration since(long nanos) {
+  static Duration since(long nanos) {
     return Duration.ofNanos(System.nanoTime() - nanos);
   }
 }

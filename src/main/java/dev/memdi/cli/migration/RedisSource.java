@@ -66,8 +66,8 @@ final class RedisSource {
     Server named =
         server.at(
             atStart.getOrDefault("master_host", ""), atStart.getOrDefault("master_port", "0"));
-    try (RedisConnection redis = RedisConnection.open(named)) {
-      Map<String, String> info = redis.describe();
+    try {
+      Map<String, String> info = named.describe();
       // Through a tunnel, that address may lead to any server.
       if ("master".equals(info.get("role"))
           && Objects.equals(info.get("master_replid"), atStart.get("master_replid"))) {
@@ -225,11 +225,8 @@ final class RedisSource {
       primary.requireUndisturbed();
     }
     replicas.forEach((replica, isAttached) -> {
-      if (isAttached) {
-        return;
-      }
-      try (RedisConnection redis = RedisConnection.open(replica)) {
-        if ("master".equals(redis.describe().get("role"))) {
+      try {
+        if (!isAttached && "master".equals(replica.describe().get("role"))) {
           throw failover("the replica %s was promoted".formatted(replica));
         }
       } catch (IOException e) {

@@ -30,12 +30,12 @@ record RedisTopology(Map<Server, KeyScope> servers, Optional<Sentinel> sentinel)
   static RedisTopology find(Server given, Sentinel sentinel, KeyScope scope) {
     Server asked = given;
     Map<String, String> info;
-    try (RedisConnection redis = RedisConnection.open(given)) {
-      info = redis.describe();
+    try {
+      info = given.describe();
     } catch (RespInput.ErrorReply refused) {
       asked = sentinel.server;
-      try (RedisConnection redis = RedisConnection.open(asked)) {
-        info = redis.describe();
+      try {
+        info = asked.describe();
       } catch (IOException _) {
         info = Map.of();
       }

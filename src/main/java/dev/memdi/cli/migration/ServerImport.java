@@ -1,5 +1,7 @@
 package dev.memdi.cli.migration;
 
+import static dev.memdi.cli.migration.RedisFollower.since;
+
 import dev.memdi.api.Step;
 import dev.memdi.cli.terminal.ProgressPrinter;
 import java.io.IOException;
@@ -12,8 +14,13 @@ import java.util.concurrent.locks.LockSupport;
 /** The import of running servers: it checks them, copies and follows them, and compares. */
 final class ServerImport {
   private static final Duration ROUND = Duration.ofMillis(50);
-  private static final Duration PAUSE = Duration.ofMillis(250);
   private static final Duration CAUGHT_UP = Duration.ofSeconds(1);
+
+  /**
+   * No state of Redis proves that its clients have stopped. The comparison watches for their
+   * writes, but that of a few keys is too short.
+   */
+  private static final Duration LEAST_WATCH = Duration.ofMillis(250);
 
   /** A write that is delayed, as by a failover of memdi, gets a later deadline. */
   private static final Duration TTL_TOLERANCE = Duration.ofMinutes(1);
@@ -49,7 +56,7 @@ final class ServerImport {
   /** Reads all keys, and returns their amount. Throws if memdi would refuse one. */
   String check(LimitCheck check) {
     String amount = readInto(check, "checking");
-    check.end();
+    check.requireFit();
     requireUndisturbed();
     return amount;
   }
@@ -67,7 +74,7 @@ final class ServerImport {
       target.begin();
       String amount = follows() ? follow(target, untilIdle) : readInto(target, "copying");
       long writes = clientWrites();
-      Thread.sleep(PAUSE); // a client that still writes shows now
+      Thread.sleep(LEAST_WATCH);
       requireQuiet(writes);
       for (int at = 0; at < sources.size(); at++) {
         long offset =
@@ -104,7 +111,7 @@ final class ServerImport {
     return ImportCommand.amount(replays.toArray(CommandReplay[]::new));
   }
 
-  private String follow(ImportTarget target, Optional<Duration> untilIdle) {
+  private String follow(ImportedKeyspace target, Optional<Duration> untilIdle) {
     progress.print(
         "Redis counts this command as a replica, also for WAIT and min-replicas-to-write. No key expires in memdi until it ends");
     sources.forEach(it -> followers.add(new RedisFollower(it, target, this::duringCopy, progress)));
@@ -183,9 +190,5 @@ final class ServerImport {
   private String amount() {
     return ImportCommand.amount(
         followers.stream().map(RedisFollower::replay).toArray(CommandReplay[]::new));
-  }
-
-  private static Duration since(long nanos) {
-    return Duration.ofNanos(System.nanoTime() - nanos);
   }
 }
