@@ -57,7 +57,13 @@ public final class Partition extends AbstractBehavior<PartitionCommand> {
   sealed interface Local extends PartitionCommand {}
 
   /** {@code whenDone} runs on this actor's thread. */
-  public record Submit(Request request, Consumer<Outcome> whenDone) implements Local {}
+  public record Submit(Request request, Consumer<Outcome> whenDone, boolean unreserved)
+      implements Local {
+    /** A request that may read any size: see {@link Coordinator#submit}. */
+    public Submit(Request request, Consumer<Outcome> whenDone) {
+      this(request, whenDone, false);
+    }
+  }
 
   /** A read with {@code read=one} that is refused where {@link Submit} would forward it. */
   public record ReadHere(Request request, Consumer<Outcome> whenDone) implements Local {}
@@ -230,8 +236,8 @@ public final class Partition extends AbstractBehavior<PartitionCommand> {
 
   private Behavior<PartitionCommand> onLocal(Local command) {
     switch (command) {
-      case Submit(Request request, Consumer<Outcome> whenDone) ->
-          coordinator.submit(request, tracked(request, whenDone));
+      case Submit(Request request, Consumer<Outcome> whenDone, boolean unreserved) ->
+          coordinator.submit(request, tracked(request, whenDone), unreserved);
       case ReadHere(Request request, Consumer<Outcome> whenDone) ->
           coordinator.readHere(request, tracked(request, whenDone));
       case OpenSnapshot(Consumer<Optional<PartitionSnapshot>> whenDone) ->

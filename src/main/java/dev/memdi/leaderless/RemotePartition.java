@@ -62,7 +62,8 @@ public final class RemotePartition {
 
   private Behavior<PartitionCommand> on(PartitionCommand command) {
     switch (command) {
-      case Partition.Submit submit -> requests.submit(submit.request(), submit.whenDone());
+      case Partition.Submit submit ->
+          requests.submit(submit.request(), submit.whenDone(), submit.unreserved());
       case Partition.ReadHere read ->
           read.whenDone().accept(new Outcome.Refused(Refusal.Unavailable.NO_REPLICA));
       case Partition.Poll poll -> requests.poll(poll.question());

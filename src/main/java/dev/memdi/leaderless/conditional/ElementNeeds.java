@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Which elements of collections a conditional write depends on. */
-final class ElementNeeds {
+public final class ElementNeeds {
   /** An element that may not exist. */
   record ElementId(Key key, CollectionType type, Bytes name) {
     Key inTable() {
@@ -85,7 +85,7 @@ final class ElementNeeds {
   }
 
   /** The rows that a write depends on, as far as it names them. */
-  static Stream<Key> rows(Operation.Write write) {
+  public static Stream<Key> rows(Operation.Write write) {
     return Stream.concat(
         write.keys().stream().map(TableKeys::of), named(write).map(ElementId::inTable));
   }

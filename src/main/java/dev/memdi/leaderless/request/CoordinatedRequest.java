@@ -9,7 +9,11 @@ import java.util.function.Consumer;
 
 /** A classified request that no replica has executed yet. */
 record CoordinatedRequest(
-    Request request, RequestKind kind, long deadline, Consumer<Outcome> whenDone) {
+    Request request,
+    RequestKind kind,
+    long deadline,
+    Consumer<Outcome> whenDone,
+    boolean unreserved) {
   boolean isRead() {
     return request.operation() instanceof Operation.Read;
   }

@@ -3,13 +3,18 @@ package dev.memdi.leaderless.request;
 import dev.memdi.api.Ack;
 import dev.memdi.api.Assurance;
 import dev.memdi.api.Clock;
+import dev.memdi.api.Key;
+import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.SizeEstimate;
+import dev.memdi.api.codec.Allowance;
 import dev.memdi.leaderless.conditional.ConditionalWrites;
+import dev.memdi.leaderless.conditional.ElementNeeds;
 import dev.memdi.leaderless.core.replication.OtherReplicas;
+import dev.memdi.leaderless.core.version.Version;
 import dev.memdi.leaderless.data.KeyOperations;
 import dev.memdi.leaderless.log.LocalReplica;
 import dev.memdi.leaderless.message.PartitionMessage;
@@ -36,6 +41,8 @@ public final class Coordinator {
               + " the keyspace yet");
 
   private static final Refusal CONGESTED = new Refusal.Busy("the queue of the storage engine");
+
+  private static final long UNRESERVED_BYTES = 64 << 10;
 
   private final LocalReplica replica;
   private final PartitionNodes nodes;
@@ -83,14 +90,22 @@ public final class Coordinator {
         && queued.isEmpty();
   }
 
-  /** Accepts a request from a client of this node. */
-  public void submit(Request request, Consumer<Outcome> whenDone) {
+  /**
+   * Accepts a request from a client of this node.
+   *
+   * @param unreserved whether to refuse it with their size if it needs large values from other
+   *     nodes. It then has no effect.
+   */
+  public void submit(Request request, Consumer<Outcome> whenDone, boolean unreserved) {
     if (holdsBack && !replica.isCongested()) {
       review(); // earlier writes go first
     }
-    CoordinatedRequest pending = classify(request, whenDone);
+    CoordinatedRequest pending = classify(request, whenDone, unreserved);
+    if (refusesForSize(pending)) {
+      return;
+    }
     if (pending.kind() == RequestKind.MIXED_STEPS) {
-      new MixedSteps(request, clock, this::submit, whenDone).next();
+      new MixedSteps(request, clock, (part, then) -> submit(part, then, false), whenDone).next();
       return;
     }
     Optional<Refusal> refusal =
@@ -104,17 +119,50 @@ public final class Coordinator {
     }
   }
 
+  private boolean refusesForSize(CoordinatedRequest pending) {
+    long size = pending.unreserved() ? fetchedBytes(pending) : 0;
+    if (size > UNRESERVED_BYTES) {
+      pending.refuse(Allowance.refusal(size, UNRESERVED_BYTES));
+    }
+    return size > UNRESERVED_BYTES;
+  }
+
+  /** The values that a request fetches or returns. This replica most likely has the same. */
+  private long fetchedBytes(CoordinatedRequest pending) {
+    Request request = pending.request();
+    List<Key> rows;
+    if (request.operation() instanceof Operation.Write write) {
+      rows =
+          pending.kind().isSequenced()
+              ? ElementNeeds.rows(write).toList()
+              : RequestKeys.readAndTargets(request);
+    } else if (pending.kind().isSequenced() || reads.needed(request.consistency()) > 1) {
+      rows = RequestKeys.read(request.operation());
+    } else {
+      return 0;
+    }
+    long bytes = 0;
+    for (Key row : rows) {
+      for (Version version : replica.state().table().get(row)) {
+        bytes += version.value().length();
+      }
+    }
+    return bytes;
+  }
+
   /** Executes a read of one replica on this node, or refuses it. */
   public void readHere(Request request, Consumer<Outcome> whenDone) {
     if (others.isComplete()) {
-      submit(request, whenDone);
+      submit(request, whenDone, false);
     } else {
       whenDone.accept(new Outcome.Refused(Refusal.Unavailable.NO_REPLICA));
     }
   }
 
-  private CoordinatedRequest classify(Request request, Consumer<Outcome> whenDone) {
-    return new CoordinatedRequest(request, RequestKind.of(request), deadline(request), whenDone);
+  private CoordinatedRequest classify(
+      Request request, Consumer<Outcome> whenDone, boolean unreserved) {
+    return new CoordinatedRequest(
+        request, RequestKind.of(request), deadline(request), whenDone, unreserved);
   }
 
   private long deadline(Request request) {
@@ -172,19 +220,32 @@ public final class Coordinator {
       return;
     }
     Request request = message.request();
+    boolean unreserved = ForwardedRequests.isUnreserved(message.number());
+    boolean mayDrop = unreserved && request.operation() instanceof Operation.Read;
     Consumer<Outcome> whenDone =
-        outcome ->
-            nodes.send(
-                message.from(),
-                new PartitionMessage.Answered(replica.name(), message.number(), outcome));
+        outcome -> {
+          long size = mayDrop ? SizeEstimate.of(outcome) : 0;
+          Outcome sent =
+              size > UNRESERVED_BYTES
+                  ? new Outcome.Refused(Allowance.refusal(size, UNRESERVED_BYTES))
+                  : outcome;
+          nodes.send(
+              message.from(),
+              new PartitionMessage.Answered(replica.name(), message.number(), sent));
+        };
     if (nodes.isWithoutData(message.from())) {
-      submit(request, whenDone); // this node coordinates for it
+      submit(request, whenDone, unreserved); // this node coordinates for it
     } else if (others.isAssigned() || others.firstComplete().isEmpty()) {
-      execute(classify(request, whenDone));
+      CoordinatedRequest pending = classify(request, whenDone, unreserved);
+      if (!refusesForSize(pending)) {
+        execute(pending);
+      }
     } else {
       Duration left = request.timeout().dividedBy(2);
       submit(
-          new Request(request.operation(), request.ack(), request.consistency(), left), whenDone);
+          new Request(request.operation(), request.ack(), request.consistency(), left),
+          whenDone,
+          unreserved);
     }
   }
 

@@ -16,6 +16,11 @@ final class ForwardedRequests {
   /** A duplicate message arrives soon, if at all. */
   private static final int REMEMBERED = 1_000;
 
+  /** Earlier releases know no further field. They return a number as it is, so it has the mark. */
+  private static final long UNRESERVED = 0x5A11C3L << 40;
+
+  private static final long MARK_BITS = -1L << 40;
+
   private record Sent(String to, CoordinatedRequest request) {}
 
   private record Received(String from, long number) {}
@@ -45,9 +50,16 @@ final class ForwardedRequests {
 
   /** Notes a request that is sent to a node, and returns its number. */
   long add(String to, CoordinatedRequest request) {
-    waiting.put(++last, new Sent(to, request));
+    last++;
+    long number = request.unreserved() ? UNRESERVED | (last & ~MARK_BITS) : last;
+    waiting.put(number, new Sent(to, request));
     bytes += request.bytes();
-    return last;
+    return number;
+  }
+
+  /** Whether the sender of the request with this number has no room for large values. */
+  static boolean isUnreserved(long number) {
+    return (number & MARK_BITS) == UNRESERVED;
   }
 
   /** The approximate size of the unanswered requests. */

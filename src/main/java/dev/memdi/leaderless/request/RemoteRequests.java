@@ -55,10 +55,10 @@ public final class RemoteRequests {
     this.lastPoll = self.incarnation();
   }
 
-  public void submit(Request request, Consumer<Outcome> whenDone) {
+  public void submit(Request request, Consumer<Outcome> whenDone, boolean unreserved) {
     long deadline = clock.nanos() + request.timeout().toNanos();
     CoordinatedRequest pending =
-        new CoordinatedRequest(request, RequestKind.of(request), deadline, whenDone);
+        new CoordinatedRequest(request, RequestKind.of(request), deadline, whenDone, unreserved);
     if (queuedBytes + forwarded.bytes() > mostBytes) {
       pending.refuse(new Refusal.Busy("the queue for nodes that have not answered"));
     } else {

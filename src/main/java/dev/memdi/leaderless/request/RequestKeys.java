@@ -65,6 +65,15 @@ final class RequestKeys {
     };
   }
 
+  /** The rows of {@link #read} and {@link #targets}, each once. */
+  static List<Key> readAndTargets(Request write) {
+    List<Key> read = read(write.operation());
+    List<Key> targets = targets(write);
+    return read.isEmpty()
+        ? targets
+        : Stream.concat(read.stream(), targets.stream()).distinct().toList();
+  }
+
   private static void addTargets(Step step, List<Key> rows) {
     switch (step) {
       case Step.OnStrings(Step inner) -> addTargets(inner, rows);

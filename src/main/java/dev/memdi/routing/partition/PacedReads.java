@@ -1,7 +1,9 @@
 package dev.memdi.routing.partition;
 
 import dev.memdi.api.Operation;
+import dev.memdi.api.OperationSize;
 import dev.memdi.api.Outcome;
+import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.SizeEstimate;
 import dev.memdi.api.codec.Allowance;
@@ -10,11 +12,13 @@ import dev.memdi.routing.ForwardingRouter;
 import dev.memdi.routing.PacedCallback;
 import dev.memdi.routing.Router;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
- * Makes the large reads of a leaderless keyspace wait for {@link ClientMemory}. Partitions know no
- * allowance, so an answer without room is dropped here, and read again when it has room.
+ * Makes the requests of a leaderless keyspace that read large values wait for {@link ClientMemory}.
+ * A partition refuses such a request before it asks other replicas. A large answer that it has not
+ * foreseen is dropped here. Both are sent again when they have room.
  */
 public final class PacedReads extends ForwardingRouter {
   private static final int ANY_SHARD = -1;
@@ -22,6 +26,10 @@ public final class PacedReads extends ForwardingRouter {
   /** Stands for the number of unanswered reads, which nothing counts here. */
   private static final int USUAL_READS = 8;
 
+  private static final Refusal TOO_MANY_WAIT =
+      new Refusal.Busy("the memory for all clients (memdi.node.client-memory)");
+
+  private final AtomicLong waitingBytes = new AtomicLong();
   private final Router router;
   private final ClientMemory memory;
   private final Executor executor;
@@ -44,8 +52,11 @@ public final class PacedReads extends ForwardingRouter {
 
   @Override
   public void submit(int shard, Request request, Consumer<Outcome> whenDone) {
-    boolean reads = request.operation() instanceof Operation.Read;
-    send(shard, request, reads ? outcome -> answer(shard, request, outcome, whenDone) : whenDone);
+    if (request.operation() instanceof Operation.Read || whenDone instanceof PacedCallback) {
+      send(shard, request, new PacedCallback(true, it -> answer(shard, request, it, whenDone)));
+    } else {
+      send(shard, request, whenDone); // later writes of its client must not overtake it
+    }
   }
 
   private void send(int shard, Request request, Consumer<Outcome> whenDone) {
@@ -57,25 +68,39 @@ public final class PacedReads extends ForwardingRouter {
   }
 
   private void answer(int shard, Request request, Outcome outcome, Consumer<Outcome> whenDone) {
-    long size = SizeEstimate.of(outcome);
+    Refusal.TooLarge excess = Allowance.excess(outcome);
+    boolean reads = request.operation() instanceof Operation.Read;
+    long size = excess != null ? excess.size() : reads ? SizeEstimate.of(outcome) : 0;
     long allowed = memory.allowance(USUAL_READS);
-    if (size <= allowed) {
+    if (excess == null && size <= allowed) {
       whenDone.accept(outcome);
-    } else if (PacedCallback.isDivisible(whenDone)) {
+    } else if (size > allowed && PacedCallback.isDivisible(whenDone)) {
       whenDone.accept(new Outcome.Refused(Allowance.refusal(size, allowed)));
     } else {
-      var _ =
-          memory.reserve(
-              size,
-              room ->
-                  executor.execute(() ->
-                      send(
-                          shard,
-                          request,
-                          again -> {
-                            room.release();
-                            whenDone.accept(again);
-                          })));
+      sendWithRoom(shard, request, size, whenDone);
     }
+  }
+
+  /** A write keeps its values while it waits, so only some large ones may. */
+  private void sendWithRoom(int shard, Request request, long size, Consumer<Outcome> whenDone) {
+    long own = OperationSize.of(request.operation());
+    if (waitingBytes.getAndAdd(own) > memory.limit() && own > ClientMemory.SMALL) {
+      waitingBytes.addAndGet(-own);
+      whenDone.accept(new Outcome.Refused(TOO_MANY_WAIT));
+      return;
+    }
+    var _ =
+        memory.reserve(
+            size,
+            room ->
+                executor.execute(() ->
+                    send(
+                        shard,
+                        request,
+                        again -> {
+                          waitingBytes.addAndGet(-own);
+                          room.release();
+                          whenDone.accept(again);
+                        })));
   }
 }

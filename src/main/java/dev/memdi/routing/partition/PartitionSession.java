@@ -10,6 +10,7 @@ import dev.memdi.leaderless.data.PartitionHistory;
 import dev.memdi.leaderless.data.PartitionSnapshot;
 import dev.memdi.leaderless.log.PartitionLogMessage;
 import dev.memdi.leaderless.message.PartitionCommand;
+import dev.memdi.routing.PacedCallback;
 import dev.memdi.routing.ShardCopy;
 import dev.memdi.routing.ShardSession;
 import java.time.Duration;
@@ -56,7 +57,9 @@ public final class PartitionSession {
   private Behavior<ShardSession.Command> on(ShardSession.Command command) {
     switch (command) {
       case ShardSession.Submit submit ->
-          partition.tell(new Partition.Submit(submit.request(), submit.whenDone()));
+          partition.tell(
+              new Partition.Submit(
+                  submit.request(), submit.whenDone(), PacedCallback.isDivisible(submit.whenDone())));
       case ShardSession.ReadOwnReplica(var read, Duration timeout, var whenDone) ->
           partition.tell(
               new Partition.ReadHere(
