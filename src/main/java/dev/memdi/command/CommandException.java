@@ -35,6 +35,11 @@ public final class CommandException extends RuntimeException {
     this.refusal = refusal;
   }
 
+  /** An {@code ERR} where Redis may run the command: one of {@link OwnRefusals}. */
+  public static CommandException own(String message) {
+    return new CommandException(new Refusal.Invalid(message));
+  }
+
   public static CommandException syntax() {
     return new CommandException("ERR syntax error");
   }

@@ -25,13 +25,19 @@ public final class AclUsers {
   /** Applies all rules, or throws {@link IllegalArgumentException} and changes nothing. */
   public synchronized void set(String name, List<Bytes> rules, CommandTable table) {
     Account before = accounts.get(name);
-    if (before == null && accounts.size() == MOST) {
-      throw new IllegalArgumentException("this node has " + MOST + " users: delete one first");
-    }
-    AclUser changed = (before == null ? new AclUser(table) : before.rules()).with(rules);
+    AclUser changed = changed(name, rules, table);
     var current = before == null ? new AtomicReference<User>() : before.current();
     current.set(changed.toUser(name));
     accounts.put(name, new Account(changed, current));
+  }
+
+  /** The user that {@link #set} would store. It throws the same exceptions. */
+  public synchronized AclUser changed(String name, List<Bytes> rules, CommandTable table) {
+    Account before = accounts.get(name);
+    if (before == null && accounts.size() == MOST) {
+      throw new IllegalArgumentException("this node has " + MOST + " users: delete one first");
+    }
+    return (before == null ? new AclUser(table) : before.rules()).with(rules);
   }
 
   /** Returns whether there was such a user. Its connections lose all rights. */

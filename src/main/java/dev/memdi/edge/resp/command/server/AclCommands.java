@@ -14,6 +14,7 @@ import dev.memdi.edge.resp.client.Client;
 import dev.memdi.edge.resp.client.ClientStats;
 import dev.memdi.edge.resp.client.PushedAnswers;
 import dev.memdi.edge.resp.command.CommandRow;
+import dev.memdi.edge.resp.dispatch.AclUsers;
 import dev.memdi.edge.resp.dispatch.Call;
 import dev.memdi.edge.resp.dispatch.Category;
 import dev.memdi.edge.resp.dispatch.Command;
@@ -79,15 +80,18 @@ public final class AclCommands {
       return unsupported(call);
     }
     String name = changeableUser(call, 2);
-    return Plan.ok(() -> {
-      try {
-        call.backend()
-            .aclUsers()
-            .set(name, call.words().subList(3, call.size()), call.backend().commands());
-      } catch (IllegalArgumentException e) {
-        throw new CommandException("ERR Error in ACL SETUSER: " + e.getMessage());
-      }
-    });
+    AclUsers users = call.backend().aclUsers();
+    List<Bytes> rules = call.words().subList(3, call.size());
+    checked(() -> users.changed(name, rules, call.backend().commands())); // before EXEC writes
+    return Plan.ok(() -> checked(() -> users.set(name, rules, call.backend().commands())));
+  }
+
+  private static void checked(Runnable change) {
+    try {
+      change.run();
+    } catch (IllegalArgumentException e) {
+      throw CommandException.own("Error in ACL SETUSER: " + e.getMessage());
+    }
   }
 
   private static Plan deleteUsers(Call call) {
@@ -104,23 +108,22 @@ public final class AclCommands {
   private static String changeableUser(Call call, int at) {
     String name = call.text(at);
     if (name.equals(SignInCommands.DEFAULT)) {
-      throw new CommandException(
-          "ERR the user 'default' can't be changed: to make clients sign in, name a file of users"
+      throw CommandException.own(
+          "the user 'default' can't be changed: to make clients sign in, name a file of users"
               + " in memdi.access.file");
     }
     if (!name.matches("[^\\s\\p{Cntrl}\\uFFFD]{1,128}")) {
-      throw new CommandException(
-          "ERR a user's name has 1 to 128 characters of UTF-8, without spaces");
+      throw CommandException.own("a user's name has 1 to 128 characters of UTF-8, without spaces");
     }
     return name;
   }
 
   private static Plan unsupported(Call call) {
     String file = call.backend().settings().access().file();
-    throw new CommandException(
+    throw CommandException.own(
         file.isEmpty()
-            ? "ERR this node has no file of users: name one in memdi.access.file"
-            : "ERR users are in %s: change them there".formatted(file));
+            ? "this node has no file of users: name one in memdi.access.file"
+            : "users are in %s: change them there".formatted(file));
   }
 
   /** All users by name, and the anonymous user unless there is one named {@code default}. */

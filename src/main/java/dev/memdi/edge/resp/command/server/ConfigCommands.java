@@ -132,9 +132,8 @@ public final class ConfigCommands {
     for (int at = 2; at < call.size(); at += 2) {
       String name = WireRequest.lower(call.word(at));
       if (!known.containsKey(name)) {
-        throw new CommandException(
-            "ERR Unknown option or number of arguments for CONFIG SET - '%s'"
-                .formatted(call.text(at)));
+        throw CommandException.own(
+            "Unknown option or number of arguments for CONFIG SET - '%s'".formatted(call.text(at)));
       }
       if (wanted.put(name, call.text(at + 1)) != null) {
         throw failed(name, "duplicate parameter");
@@ -191,7 +190,7 @@ public final class ConfigCommands {
       return Optional.empty();
     }
     if (!call.backend().topology().allHave(ClusterView.Node.CONNECTION_TIMES)) {
-      throw failed(name, "a node of an earlier version would ignore it: upgrade all nodes first");
+      throw refused(name, "a node of an earlier version would ignore it: upgrade all nodes first");
     }
     String key = Objects.requireNonNull(TIMES.get(name));
     AdminCommand command = new AdminCommand.ChangeSetting(key, Optional.of(seconds + "s"));
@@ -234,7 +233,7 @@ public final class ConfigCommands {
       if (name.equals(MIN_REPLICAS)) {
         long replicas = Long.parseLong(TuningParameters.integer(text, 0, Integer.MAX_VALUE));
         if (replicas > 0 && call.client().router().keyspace().isLeaderless()) {
-          throw failed(name, "it needs a keyspace with leaders; choose an ack instead");
+          throw refused(name, "it needs a keyspace with leaders; choose an ack instead");
         }
         return () -> backend.minReplicas().require(replicas);
       }
@@ -248,7 +247,7 @@ public final class ConfigCommands {
     } catch (IllegalArgumentException e) {
       throw failed(name, String.valueOf(e.getMessage()));
     }
-    throw failed(name, "can't set immutable config");
+    throw refused(name, "can't set immutable config");
   }
 
   private static EventClasses classes(String text) {
@@ -257,8 +256,13 @@ public final class ConfigCommands {
   }
 
   private static CommandException failed(String name, String why) {
-    return new CommandException(
-        "ERR CONFIG SET failed (possibly related to argument '%s') - %s".formatted(name, why));
+    return new CommandException(refused(name, why).line());
+  }
+
+  /** Like {@link #failed}, where Redis may accept the value. */
+  private static CommandException refused(String name, String why) {
+    return CommandException.own(
+        "CONFIG SET failed (possibly related to argument '%s') - %s".formatted(name, why));
   }
 
   private static Plan resetStat(Call call) {
