@@ -14,4 +14,9 @@ public interface Scripts {
    * incomplete data, and keeps only the last run.
    */
   Outcome run(Step.Script script, ScriptKeys keys);
+
+  /** Whether scripts must pause, since they publish faster than other nodes receive. */
+  default boolean publishTooFast() {
+    return false;
+  }
 }

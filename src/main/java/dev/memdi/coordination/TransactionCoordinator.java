@@ -62,6 +62,7 @@ final class TransactionCoordinator {
   private boolean pausing;
   private boolean suspectsLock; // a shard may have a lock of an earlier batch
   private boolean contended; // the last batch has met other writes
+  private int mostRequests = CoordinatorLimits.MOST_REQUESTS; // of a batch
   private int batchesOffLoop; // that are still to come
   private List<BatchAnswer> amended = List.of();
   private Optional<BatchId> lockedBy = Optional.empty(); // at the last check
@@ -119,7 +120,9 @@ final class TransactionCoordinator {
       new Backup(new BatchId(context.home(), epoch, ++count), requests.getFirst()).run();
     } else if (!requests.isEmpty()) {
       busy = true;
-      new Attempt(new BatchId(context.home(), epoch, ++count), requests.subList(0, others))
+      new Attempt(
+              new BatchId(context.home(), epoch, ++count),
+              requests.subList(0, Math.min(others, mostRequests)))
           .preparation.start(batchesOffLoop == 0);
     } else if (!queue.isEmpty() && !pausing) { // they need a shard that does not answer
       pausing = true;
@@ -234,6 +237,15 @@ final class TransactionCoordinator {
     proceed();
   }
 
+  /** Waits until other nodes have received enough of what scripts have published. */
+  private void nextWhenSent() {
+    if (context.scripts().publishTooFast()) {
+      messenger.later(CoordinatorLimits.PAUSE, this::nextWhenSent);
+    } else {
+      next();
+    }
+  }
+
   /** The batch of a request for snapshots of all shards. It writes nothing but its answer. */
   private final class Backup {
     private final BatchId id;
@@ -343,7 +355,7 @@ final class TransactionCoordinator {
                       () -> {
                         afterCommit.forEach(Runnable::run);
                         counts.forEach(Runnable::run);
-                        committed(commit, index);
+                        committed(commit, index, !afterCommit.isEmpty());
                       });
               case CommitReply.Rejected(List<BatchAnswer> settled) -> {
                 contended |= settled.isEmpty();
@@ -368,7 +380,11 @@ final class TransactionCoordinator {
       return 0;
     }
 
-    private void committed(CommitMessage.Commit commit, long index) {
+    private void committed(CommitMessage.Commit commit, long index, boolean mayHavePublished) {
+      // A batch holds its messages until its commit, and its size does not count them.
+      boolean tooFast = mayHavePublished && context.scripts().publishTooFast();
+      int size = commit.answers().size();
+      mostRequests = tooFast ? Math.max(1, size / 2) : Math.max(mostRequests, 2 * size);
       context.host().count(CoordinatorEvent.BATCH, 1);
       Map<WaitingExec, Outcome> outcomes = queue.remove(commit.answers(/* provisional= */ false));
       context.host().count(CoordinatorEvent.REQUEST, outcomes.size());
@@ -382,7 +398,9 @@ final class TransactionCoordinator {
             .removeIf(request -> request.id.incarnation() == commit.edge() && !request.repeated);
       }
       context.host().answer(outcomes);
-      release(commit.decisionAt(index), TransactionCoordinator.this::next);
+      release(
+          commit.decisionAt(index),
+          tooFast ? TransactionCoordinator.this::nextWhenSent : TransactionCoordinator.this::next);
     }
 
     private void abort() {

@@ -51,6 +51,11 @@ public final class KeyspaceScripts implements Scripts {
     }
   }
 
+  @Override
+  public boolean publishTooFast() {
+    return lua.host.publishesTooFast();
+  }
+
   /** Whether a command compiles no text but its own, and does little besides its Lua steps. */
   private boolean isBoundedBySteps(ScriptCommand command, Step.Script step) {
     return switch (command) {

@@ -4,12 +4,14 @@ import dev.memdi.access.Verb;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.CollectionType;
 import dev.memdi.api.CommandCall;
+import dev.memdi.api.Refusal;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Step;
 import dev.memdi.command.CommandContext;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.KeySpec;
+import dev.memdi.command.OwnRefusals;
 import dev.memdi.command.Words;
 import dev.memdi.command.registry.DataCommands;
 import dev.memdi.script.ScriptRights.Denial;
@@ -40,6 +42,13 @@ final class ScriptCommands {
   private record Row(int arity, Need need, Action action) {}
 
   private static final int LONGEST_NAME = 32;
+
+  /**
+   * Messages stay in memory until the commit. So they use up the steps that the scripts of one
+   * request share, and a pipeline is split after 25 MB of them.
+   */
+  private static final int STEPS_PER_PUBLISHED_BYTE = 8;
+
   private static final Map<String, Row> ROWS = new HashMap<>();
 
   /** The commands of Redis and memdi that concern a connection or a server. */
@@ -50,6 +59,19 @@ final class ScriptCommands {
                   + " latency module monitor multi psubscribe psync punsubscribe quit readonly"
                   + " readwrite replconf replicaof reset role save script shutdown slaveof slowlog"
                   + " ssubscribe subscribe sunsubscribe swapdb sync unsubscribe unwatch waitaof watch")
+              .split(" "));
+
+  /** Redis 7.4 runs these in scripts, and the {@code HELP} of {@link #WITH_HELP}. */
+  private static final Set<String> ONLY_IN_REDIS =
+      Set.of(
+          ("asking cluster command lastsave lolwut memory|doctor memory|malloc-stats memory|purge"
+                  + " memory|stats migrate pfdebug pfselftest readonly readwrite restore-asking"
+                  + " slowlog swapdb waitaof")
+              .split(" "));
+
+  private static final Set<String> WITH_HELP =
+      Set.of(
+          "acl client config function latency memory module object pubsub script xgroup xinfo"
               .split(" "));
 
   static {
@@ -124,7 +146,7 @@ final class ScriptCommands {
           && run.request.rights().commands().allow(name)
           && refuse(run.request.rights(), row.need(), words).isEmpty();
     }
-    DataCommand command = find(words, "ERR Invalid command passed to redis.acl_check_cmd()");
+    DataCommand command = find(words);
     if (!run.request.rights().commands().allow(command.name())) {
       return false;
     }
@@ -138,10 +160,12 @@ final class ScriptCommands {
   }
 
   private static ReplyValue onKeys(ScriptRun run, String name, List<Bytes> words) {
-    if (FORBIDDEN.contains(name)) {
-      throw new CommandException("ERR This Redis command is not allowed from script");
+    DataCommand command;
+    try {
+      command = DataCommands.of(words);
+    } catch (CommandException unknown) {
+      throw notInScripts(name, words);
     }
-    DataCommand command = find(words, "ERR Unknown Redis command called from script");
     ScriptTally.Calls calls = run.tally.tried(command.name());
     checkArity(command.arity(), words);
     checkCommand(run, command.name());
@@ -169,6 +193,24 @@ final class ScriptCommands {
     return reply;
   }
 
+  /** A script expects no error from a command that Redis runs, so it is undone. */
+  private static RuntimeException notInScripts(String name, List<Bytes> words) {
+    String first = name(words.subList(0, 1));
+    String second = words.size() > 1 ? name(words.subList(1, 2)) : "";
+    if (ONLY_IN_REDIS.contains(first)
+        || ONLY_IN_REDIS.contains(first + "|" + second)
+        || (WITH_HELP.contains(first) && second.equals("help"))) {
+      return new ScriptAbort(
+          Refusal.Invalid.ofCommand(
+              "ERR the script calls '%s', which memdi does not run in scripts%s"
+                  .formatted(name, OwnRefusals.SCRIPT_LIMIT)));
+    }
+    return new CommandException(
+        FORBIDDEN.contains(name)
+            ? "ERR This Redis command is not allowed from script"
+            : "ERR Unknown Redis command called from script");
+  }
+
   private static String name(List<Bytes> words) {
     String name =
         words.getFirst().length() > LONGEST_NAME
@@ -179,11 +221,11 @@ final class ScriptCommands {
         : name.replace('|', ' ');
   }
 
-  private static DataCommand find(List<Bytes> words, String unknown) {
+  private static DataCommand find(List<Bytes> words) {
     try {
       return DataCommands.of(words);
     } catch (CommandException e) {
-      throw new CommandException(unknown);
+      throw new CommandException("ERR Invalid command passed to redis.acl_check_cmd()");
     }
   }
 
@@ -290,6 +332,7 @@ final class ScriptCommands {
 
   private static ReplyValue publish(ScriptRun run, Words in, boolean sharded) {
     ScriptHost host = run.scripts.host;
+    run.keys.countSteps((long) STEPS_PER_PUBLISHED_BYTE * in.word(2).length());
     run.keys.afterCommit(() -> host.publish(sharded, in.word(1), in.word(2)));
     return ReplyValue.integer(run.charged(() -> host.subscribers(sharded, in.word(1))));
   }

@@ -30,6 +30,11 @@ public interface ScriptHost {
   /** Sends a message, after the script's writes are committed. */
   void publish(boolean sharded, Bytes channel, Bytes message);
 
+  /** Whether scripts have published large messages, and too many still wait to be sent. */
+  default boolean publishesTooFast() {
+    return false;
+  }
+
   /** Counts a command of a committed script. Rejected calls are not among {@code calls}. */
   default void countCalls(String command, int calls, int rejected, int failed) {}
 

@@ -1,6 +1,7 @@
 package dev.memdi.node.shard;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.Clock;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Step;
 import dev.memdi.config.LiveSettings;
@@ -13,8 +14,20 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Gives scripts the limits, the channels and the statistics of this node. */
-record NodeScriptHost(LiveSettings live, Channels channels, NodeStatistics statistics)
-    implements ScriptHost {
+final class NodeScriptHost implements ScriptHost {
+  private final LiveSettings live;
+  private final Channels channels;
+  private final NodeStatistics statistics;
+  private final Clock clock;
+  private volatile boolean hasPublished; // a large message, since the channels were last free
+
+  NodeScriptHost(LiveSettings live, Channels channels, NodeStatistics statistics, Clock clock) {
+    this.live = live;
+    this.channels = channels;
+    this.statistics = statistics;
+    this.clock = clock;
+  }
+
   @Override
   public Optional<Refusal> refuse(Step step) {
     return SizeCheck.refuse(step, live.get().limits());
@@ -37,6 +50,17 @@ record NodeScriptHost(LiveSettings live, Channels channels, NodeStatistics stati
   @Override
   public void publish(boolean sharded, Bytes channel, Bytes message) {
     var _ = channels.publish(sharded, channel, message);
+    if (message.length() > Channels.SMALL) {
+      hasPublished = true;
+    }
+  }
+
+  @Override
+  public boolean publishesTooFast() {
+    if (hasPublished && !channels.isCongested(clock.epochMillis())) {
+      hasPublished = false;
+    }
+    return hasPublished;
   }
 
   @Override

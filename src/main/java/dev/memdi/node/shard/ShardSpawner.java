@@ -81,7 +81,8 @@ public final class ShardSpawner {
             CoordinatorThreads.limits(context.getSystem().settings().config())
                 .withSteps(parts.settings().scripts().maxSteps()),
             parts.settings().limits().sessionPendingBytes(),
-            new NodeScriptHost(parts.live(), channels, NodeStatistics.of(context.getSystem())));
+            new NodeScriptHost(
+                parts.live(), channels, NodeStatistics.of(context.getSystem()), parts.clock()));
     this.revisions = new RevisionClock(parts.clock());
     this.pace =
         new MovePace(

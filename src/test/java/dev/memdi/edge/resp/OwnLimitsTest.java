@@ -67,6 +67,10 @@ class OwnLimitsTest {
         "HSCAN {n}h 123456",
         "SET LONG 1",
         "SWAPDB 0 1",
+        "CONFIG SET hz 20",
+        "CONFIG SET appendonly yes",
+        "ACL SETUSER reader on nopass (~a* +get)",
+        "EVAL \"return redis.pcall('swapdb', 0, 1)\" 0",
         "EVAL \"return string.rep('x', 1e9)\" 0",
         "EVAL \"return redis.pcall('setbit', 'b', 1e8, 1)\" 0"
       })
@@ -95,9 +99,57 @@ class OwnLimitsTest {
     assertThat(client.call("DBSIZE")).isEqualTo(":500");
   }
 
+  @Test
+  void nothingIsWrittenIfTheListingBehindTheWritesFails() {
+    assertThat(pipeline(numbered(500, "SET " + "k".repeat(1000) + "# 1"))).containsOnly("+OK");
+    List<String> commands = new ArrayList<>(numbered(10, "KEYS *"));
+    commands.addFirst("INCR n");
+
+    assertThat(exec(commands.toArray(String[]::new)).substring(0, 20)).startsWith("-EXECABORT ");
+    assertThat(client.call("GET", "n")).isEqualTo("nil");
+  }
+
+  @Test
+  void nothingIsWrittenIfItsOwnKeysMakeTheListingFail() {
+    List<String> commands = new ArrayList<>(numbered(500, "SET " + "k".repeat(1000) + "# 1"));
+    commands.addAll(numbered(10, "KEYS *"));
+
+    assertThat(exec(commands.toArray(String[]::new)).substring(0, 20)).startsWith("-EXECABORT ");
+    assertThat(client.call("DBSIZE")).isEqualTo(":0");
+  }
+
   @ParameterizedTest
   @ValueSource(
       strings = {
+        "'swapdb', 0, 1",
+        "'command', 'count'",
+        "'cluster', 'keyslot', 'k'",
+        "'lastsave'",
+        "'slowlog', 'len'",
+        "'memory', 'stats'",
+        "'waitaof', 0, 0, 1",
+        "'lolwut'",
+        "'object', 'help'",
+        "'config', 'help'"
+      })
+  void scriptIsUndoneByACommandThatOnlyRedisRuns(String call) {
+    assertThat(client.call("EVAL", "redis.call('incr', 'n') redis.pcall(" + call + ")", "0"))
+        .matches("-ERR .* It changed nothing");
+    assertThat(client.call("GET", "n")).isEqualTo("nil");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"'multi'", "'config', 'get', 'x'", "'nonsense'", "'memory', 'nonsense'"})
+  void scriptKeepsItsWritesAfterACommandThatRedisRefusesToo(String call) {
+    assertThat(client.call("EVAL", "redis.call('incr', 'n') redis.call(" + call + ")", "0"))
+        .startsWith("-ERR ");
+    assertThat(client.call("GET", "n")).isEqualTo("1");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "CONFIG SET maxmemory nonsense",
         "INCR {n}s",
         "INCRBYFLOAT {n}s 1",
         "HINCRBYFLOAT {n}h f 1",
