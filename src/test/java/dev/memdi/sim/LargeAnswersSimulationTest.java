@@ -6,11 +6,13 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.store.StoreRules;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** A write that waits for the memory of clients is done once, under all faults. */
+@Tag("long")
 class LargeAnswersSimulationTest {
   private static final Scenario SCENARIO = Scenario.threeNodes().withoutClients();
   private static final Config SETTINGS =

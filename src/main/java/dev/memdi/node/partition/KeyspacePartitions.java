@@ -41,7 +41,7 @@ import dev.memdi.routing.Router;
 import dev.memdi.routing.ShardRouter;
 import dev.memdi.routing.ShardSession;
 import dev.memdi.routing.partition.LeaderlessRouter;
-import dev.memdi.routing.partition.PacedReads;
+import dev.memdi.routing.partition.PacedRouter;
 import dev.memdi.routing.partition.PartitionSession;
 import dev.memdi.table.layered.ReplicaStores;
 import java.util.ArrayList;
@@ -200,7 +200,7 @@ public final class KeyspacePartitions {
     Router router =
         new LeaderlessRouter(
             now, router(now.view(), sessions, parts), report.sizes::sum, reads, digestReads);
-    return new PacedReads(router, memory, dataPath);
+    return new PacedRouter(router, memory, dataPath);
   }
 
   private void move(int partition, PartitionAssignment now, PartitionAssignment next) {

@@ -59,7 +59,9 @@ public final class PartitionSession {
       case ShardSession.Submit submit ->
           partition.tell(
               new Partition.Submit(
-                  submit.request(), submit.whenDone(), PacedCallback.isDivisible(submit.whenDone())));
+                  submit.request(),
+                  submit.whenDone(),
+                  PacedCallback.isDivisible(submit.whenDone())));
       case ShardSession.ReadOwnReplica(var read, Duration timeout, var whenDone) ->
           partition.tell(
               new Partition.ReadHere(

@@ -20,7 +20,7 @@ import java.util.function.Consumer;
  * A partition refuses such a request before it asks other replicas. A large answer that it has not
  * foreseen is dropped here. Both are sent again when they have room.
  */
-public final class PacedReads extends ForwardingRouter {
+public final class PacedRouter extends ForwardingRouter {
   private static final int ANY_SHARD = -1;
 
   /** Stands for the number of unanswered reads, which nothing counts here. */
@@ -34,7 +34,7 @@ public final class PacedReads extends ForwardingRouter {
   private final ClientMemory memory;
   private final Executor executor;
 
-  public PacedReads(Router router, ClientMemory memory, Executor executor) {
+  public PacedRouter(Router router, ClientMemory memory, Executor executor) {
     this.router = router;
     this.memory = memory;
     this.executor = executor;
