@@ -3,6 +3,7 @@ package dev.memdi.admin;
 import dev.memdi.api.Clock;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
+import dev.memdi.api.feature.Feature;
 import java.time.Duration;
 import java.util.OptionalLong;
 
@@ -45,6 +46,6 @@ final class CatalogWait {
 
   /** The release without collections has no catalog either. It starts after the upgrade. */
   private static boolean hasNodeWithoutCatalog(ClusterView view) {
-    return view.nodes().stream().anyMatch(node -> node.level() < ClusterView.Node.COLLECTIONS);
+    return !Feature.COLLECTIONS.isOnAll(view);
   }
 }

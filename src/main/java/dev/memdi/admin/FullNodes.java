@@ -3,6 +3,7 @@ package dev.memdi.admin;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.Shortage;
+import dev.memdi.api.feature.Feature;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -62,7 +63,7 @@ final class FullNodes {
   private void report(Shortage own, ClusterView view) {
     reportedFullDisk = own.diskIsFull();
     view.nodes().stream()
-        .filter(node -> !node.id().equals(self) && node.level() >= ClusterView.Node.FULL_DISKS)
+        .filter(node -> !node.id().equals(self) && Feature.FULL_DISKS.isOn(node))
         .forEach(
             node -> refs.administrator(node.address()).tell(new Administrator.Full(self, own)));
   }

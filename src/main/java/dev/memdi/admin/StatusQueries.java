@@ -7,6 +7,7 @@ import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.NodeUsage;
 import dev.memdi.api.Status;
+import dev.memdi.api.feature.Feature;
 import dev.memdi.cluster.transport.MessageSender;
 import dev.memdi.routing.StoredData;
 import java.time.Duration;
@@ -92,7 +93,7 @@ final class StatusQueries {
   /** Collects the memory and disk use of all nodes that answer. memdi 0.1 can't read the query. */
   void usage(ClusterView view, Consumer<List<NodeUsage>> whenDone) {
     ask(
-        new ClusterView(view.nodes().stream().filter(node -> node.level() > 0).toList()),
+        new ClusterView(view.nodes().stream().filter(Feature.USAGE_REPORTS::isOn).toList()),
         (query, _) -> new Administrator.DescribeUsage(query, administrator),
         Administrator.UsageReport.class,
         reports ->
@@ -106,7 +107,7 @@ final class StatusQueries {
    */
   void stored(ClusterView view, String drop, Consumer<Map<String, StoredData>> whenDone) {
     List<ClusterView.Node> recent =
-        view.nodes().stream().filter(node -> node.level() >= ClusterView.Node.UNUSED_DATA).toList();
+        view.nodes().stream().filter(Feature.UNUSED_DATA::isOn).toList();
     ask(
         new ClusterView(recent),
         (query, _) -> new Administrator.DescribeStored(query, administrator, drop),
@@ -127,7 +128,7 @@ final class StatusQueries {
         parts
             .refs()
             .administrator(node.address())
-            .tell(question.of(query, node.level() >= ClusterView.Node.FINDINGS));
+            .tell(question.of(query, Feature.FINDINGS.isOn(node)));
         if (node.reachable()) {
           awaited.add(node.id());
         }

@@ -26,7 +26,7 @@ public record ClusterView(List<Node> nodes) {
    * @param memory how many bytes its data may take; empty for versions without a limit
    * @param stopping whether it is leaving because it is stopped in order; other nodes may have
    *     marked it as down instead
-   * @param level its feature level, such as {@link #COLLECTIONS}
+   * @param level its feature level, at most {@link #LATEST}
    * @param holdsData false if it serves requests, but never has a replica
    */
   public record Node(
@@ -40,74 +40,28 @@ public record ClusterView(List<Node> nodes) {
       boolean stopping,
       int level,
       boolean holdsData) {
-    /** The lowest level of a node that can hold collections. */
+    /** The feature level of this version. */
+    public static final int LATEST = 8;
+
+    // The levels of the features of memdi 0.2.0. Later features get no constant here.
     public static final int COLLECTIONS = 1;
-
-    /** The lowest level of a node that can have leaderless keyspaces created at run time. */
     public static final int CREATES_LEADERLESS = 2;
-
-    /** The lowest level of a node that reports its {@link Finding}s. */
     public static final int FINDINGS = 3;
-
-    /** The lowest level of a node that can read {@link Operation.UnchangedSince}. */
     public static final int UNCHANGED_SINCE = 3;
-
-    /** The lowest level of a node that can execute {@link Step.AsOf}. */
     public static final int EXACT_EXPIRY = 3;
-
-    /** The lowest level of a node that keeps unused data until an operator drops it. */
     public static final int UNUSED_DATA = 3;
-
-    /** The lowest level of a node that can read a log which skips indices. */
     public static final int SKIPS = 3;
-
-    /** The lowest level of a node that reads encrypted decisions of leaderless keyspaces. */
     public static final int ENCRYPTED_DECISIONS = 3;
-
-    /** The lowest level of a node that reports the identity of its data directory to others. */
     public static final int HANDSHAKES = 3;
-
-    /** The lowest level of a node that gives no replicas to nodes without data. */
     public static final int WITHOUT_DATA = 3;
-
-    /** The lowest level of a node that can read a log in which a full disk refused writes. */
     public static final int FULL_DISKS = 3;
-
-    /** The lowest level of a node that knows the storage engines of created keyspaces. */
     public static final int ENGINES = 4;
-
-    /** The lowest level of a node that can run a {@link CommandCall}, and hold all types. */
     public static final int COMMANDS = 5;
-
-    /** The lowest level of a node that runs scripts, and transactions over several shards. */
     public static final int TRANSACTIONS = 6;
-
-    /** The lowest level of a node that runs {@code DUMP} and {@code RESTORE}. */
     public static final int DUMPS = 6;
-
-    /** The lowest level of a node that can read a log which evicts keys. */
     public static final int EVICTION = 6;
-
-    /** The lowest level of a node whose followers commit and answer the writes that it forwards. */
     public static final int FOLLOWER_COMMITS = 7;
-
-    /** The lowest level of a node that can read a {@link SetRun}. */
     public static final int SET_RUNS = 7;
-
-    /** The lowest level of a node that undoes a whole transaction if memdi refuses one step. */
-    public static final int WHOLE_TRANSACTIONS = 8;
-
-    /** The lowest level of a node that reads seals of sessions which name their cluster. */
-    public static final int CLUSTER_SEALS = 8;
-
-    /** The lowest level of a node that takes the audit report out of a script's reply. */
-    public static final int SCRIPT_REPORTS = 8;
-
-    /** The lowest level of a node with settings for idle connections and TCP keepalive. */
-    public static final int CONNECTION_TIMES = 8;
-
-    /** The level of this version. */
-    public static final int LATEST = WHOLE_TRANSACTIONS;
 
     /** A node that holds data. */
     public Node(

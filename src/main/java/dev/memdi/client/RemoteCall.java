@@ -2,7 +2,6 @@ package dev.memdi.client;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Changes;
-import dev.memdi.api.ClusterView;
 import dev.memdi.api.CommandCall;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.HashSlot;
@@ -14,6 +13,7 @@ import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
+import dev.memdi.api.feature.Feature;
 import dev.memdi.client.protocol.ChangesQuestion;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -106,7 +106,7 @@ final class RemoteCall {
 
   /** The node sets the time and the seed, and runs a command that does not write as a read. */
   private Request request(List<Bytes> sent) {
-    CommandCall call = new CommandCall(sent, keyPositions, 0, 0, 0, ClusterView.Node.COMMANDS);
+    CommandCall call = new CommandCall(sent, keyPositions, 0, 0, 0, Feature.COMMANDS.level());
     return options.apply(
         reads
             ? new Operation.Call(call)

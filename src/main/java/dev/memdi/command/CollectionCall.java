@@ -8,6 +8,7 @@ import dev.memdi.api.ElementQuery;
 import dev.memdi.api.Operation;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Step;
+import dev.memdi.api.feature.Feature;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,9 +19,7 @@ import java.util.function.Function;
 public record CollectionCall(Words in, CollectionType type) {
 
   public CollectionCall {
-    if (!in.context().allowsCollections()) {
-      throw in.context().unsupported();
-    }
+    in.context().require(Feature.COLLECTIONS);
   }
 
   public StepPlan query(ElementQuery query, Function<StepAnswers, ReplyValue> reply) {

@@ -4,6 +4,7 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Database;
 import dev.memdi.api.Key;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.feature.Feature;
 import java.util.List;
 
 /**
@@ -38,14 +39,13 @@ public interface CommandContext {
     return 0;
   }
 
-  default boolean allowsCollections() {
+  /** Whether the keyspace has that feature, by its mode and by the releases of the nodes. */
+  default boolean has(Feature feature) {
     return true;
   }
 
-  /** Whether the keyspace has leaders, and all nodes have that feature level. */
-  default boolean leadersHave(int level) {
-    return true;
-  }
+  /** Throws the command's error unless the keyspace has that feature. */
+  default void require(Feature feature) {}
 
   /** Whether the keyspace records the use of keys. A shard can't tell: its replicas must agree. */
   default boolean recordsAccesses() {
@@ -59,11 +59,6 @@ public interface CommandContext {
 
   /** Throws if the command may add data, and a shard of its keys is known to be full. */
   default void requireRoom() {}
-
-  /** The error for a command that the keyspace or one of the nodes can't run. */
-  default CommandException unsupported() {
-    return new CommandException(Refusal.Invalid.needsLeader("this command"));
-  }
 
   /** Whether a command can use keys of any shards atomically. */
   default boolean allowsAnyKeys() {

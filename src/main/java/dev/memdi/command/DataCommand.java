@@ -1,10 +1,10 @@
 package dev.memdi.command;
 
 import dev.memdi.api.Bytes;
-import dev.memdi.api.ClusterView;
 import dev.memdi.api.CommandCall;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Step;
+import dev.memdi.api.feature.Feature;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -18,7 +18,7 @@ import java.util.Set;
  * @param arity the number of words including the name; if negative, the minimum
  * @param summary a sentence for {@code COMMAND DOCS} and the manual, without a full stop
  * @param waits counts only with {@link Trait#BLOCKING}
- * @param level the feature level that all nodes need
+ * @param feature what all nodes need
  */
 public record DataCommand(
     String name,
@@ -28,7 +28,7 @@ public record DataCommand(
     KeySpec keys,
     Set<Trait> traits,
     WaitRule waits,
-    int level) {
+    Feature feature) {
   /** What a command does. */
   public interface Action {
     /** Throws {@link CommandException}. */
@@ -68,7 +68,7 @@ public record DataCommand(
         KeySpec.at(1, KeySpec.Access.READ),
         EnumSet.noneOf(Trait.class),
         WaitRule.ALONE,
-        ClusterView.Node.COMMANDS);
+        Feature.COMMANDS);
   }
 
   /** A command that changes the key in its first argument, and returns none of its data. */
@@ -81,7 +81,7 @@ public record DataCommand(
         KeySpec.at(1, KeySpec.Access.WRITE),
         EnumSet.of(Trait.WRITE),
         WaitRule.ALONE,
-        ClusterView.Node.COMMANDS);
+        Feature.COMMANDS);
   }
 
   /** A command that changes the key in its first argument, and returns data of it. */
@@ -90,13 +90,13 @@ public record DataCommand(
   }
 
   public DataCommand keys(KeySpec other) {
-    return new DataCommand(name, arity, action, summary, other, traits, waits, level);
+    return new DataCommand(name, arity, action, summary, other, traits, waits, feature);
   }
 
   public DataCommand with(Trait trait) {
     Set<Trait> more = EnumSet.of(trait);
     more.addAll(traits);
-    return new DataCommand(name, arity, action, summary, keys, more, waits, level);
+    return new DataCommand(name, arity, action, summary, keys, more, waits, feature);
   }
 
   public DataCommand fast() {
@@ -108,11 +108,11 @@ public record DataCommand(
   }
 
   public DataCommand blocking(WaitRule rule) {
-    return new DataCommand(name, arity, action, summary, keys, traits, rule, level)
+    return new DataCommand(name, arity, action, summary, keys, traits, rule, feature)
         .with(Trait.BLOCKING);
   }
 
-  public DataCommand since(int other) {
+  public DataCommand since(Feature other) {
     return new DataCommand(name, arity, action, summary, keys, traits, waits, other);
   }
 
@@ -134,7 +134,8 @@ public record DataCommand(
             ? List.of(uses.getFirst().position())
             : uses.stream().map(KeySpec.Use::position).toList();
     return new Step.Call(
-        new CommandCall(words, positions, database, epochMillis, seed, level), has(Trait.WRITE));
+        new CommandCall(words, positions, database, epochMillis, seed, feature.level()),
+        has(Trait.WRITE));
   }
 
   public ReplyValue run(CommandCall call, Keys data) {

@@ -1,10 +1,10 @@
 package dev.memdi.command;
 
 import dev.memdi.api.Bytes;
-import dev.memdi.api.ClusterView;
 import dev.memdi.api.Database;
 import dev.memdi.api.Key;
 import dev.memdi.api.Step;
+import dev.memdi.api.feature.Feature;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -87,7 +87,7 @@ public final class Words {
 
   /** A step that is refused if its key holds a collection. */
   public Step onString(Step step) {
-    return context.allowsCollections() ? new Step.OnStrings(step) : step;
+    return context.has(Feature.COLLECTIONS) ? new Step.OnStrings(step) : step;
   }
 
   public long integer(int at) {
@@ -119,8 +119,8 @@ public final class Words {
     if (number < 0 || number >= Database.COUNT) {
       throw new CommandException("ERR DB index is out of range");
     }
-    if (number != 0 && !context.leadersHave(ClusterView.Node.COMMANDS)) {
-      throw context.unsupported();
+    if (number != 0) {
+      context.require(Feature.COMMANDS);
     }
     return (int) number;
   }

@@ -1,6 +1,7 @@
 package dev.memdi.node;
 
 import dev.memdi.api.ClusterView;
+import dev.memdi.api.feature.Feature;
 import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.catalog.entry.NodeEntries;
 import java.util.function.Consumer;
@@ -23,7 +24,7 @@ final class WithoutDataCheck {
   /** This node yields to an earlier release that joins later, since that one holds data. */
   void viewChanged(ClusterView view) {
     for (ClusterView.Node node : view.nodes()) {
-      if (!isOver && node.level() < ClusterView.Node.WITHOUT_DATA && view.reaches(node.id())) {
+      if (!isOver && !Feature.WITHOUT_DATA.isOn(node) && view.reaches(node.id())) {
         stop(
             "%s runs an earlier release, which would give it replicas. Upgrade all nodes first"
                 .formatted(node.id().name()));

@@ -3,6 +3,7 @@ package dev.memdi.routing;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.WriteBounds.Room;
+import dev.memdi.api.feature.Feature;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
@@ -67,13 +68,8 @@ public final class ClusterLimits {
     return level;
   }
 
-  /** Whether all nodes know collections. */
-  public boolean allowsCollections() {
-    return level >= ClusterView.Node.COLLECTIONS;
-  }
-
-  /** Whether all nodes can read a log that skips indices. */
-  boolean allowsSkips() {
-    return level >= ClusterView.Node.SKIPS;
+  /** Whether this node knows that all nodes have that feature. */
+  public boolean has(Feature feature) {
+    return feature.isIn(level);
   }
 }

@@ -12,8 +12,10 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.SetRun;
 import dev.memdi.api.Step;
+import dev.memdi.api.feature.Feature;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Refuses requests that need a feature that their keyspace or an older node does not have. */
 public final class FeatureCheck {
@@ -21,8 +23,8 @@ public final class FeatureCheck {
   public static final Refusal CANNOT_MERGE =
       Refusal.Invalid.needsLeader("replicas can't merge concurrent runs of this command, so it");
 
-  private static final Refusal LACKS_COLLECTIONS = lackedByANode("hashes and sets");
-  private static final Refusal LACKS_OPERATIONS = lackedByANode("these operations");
+  private static final List<Refusal> OF_LEVELS =
+      Stream.of(Feature.values()).<Refusal>map(Feature::refusal).toList();
 
   private FeatureCheck() {}
 
@@ -36,27 +38,18 @@ public final class FeatureCheck {
   }
 
   static Optional<Refusal> ofLevel(int level, Operation operation) {
-    int needed = level >= ClusterView.Node.LATEST ? 0 : level(operation);
-    if (level >= needed) {
-      return Optional.empty();
-    }
-    return Optional.of(
-        needed == ClusterView.Node.COLLECTIONS ? LACKS_COLLECTIONS : LACKS_OPERATIONS);
-  }
-
-  private static Refusal lackedByANode(String what) {
-    return new Refusal.Unavailable(
-        what + " need all nodes of the cluster to know them: one has an earlier version");
+    Feature needed = level >= ClusterView.Node.LATEST ? Feature.STRINGS : needed(operation);
+    return needed.isIn(level) ? Optional.empty() : Optional.of(needed.refusal());
   }
 
   /** Whether {@link #ofCluster} has given this refusal. */
   public static boolean isOfLevel(Refusal refusal) {
-    return refusal.equals(LACKS_COLLECTIONS) || refusal.equals(LACKS_OPERATIONS);
+    return OF_LEVELS.contains(refusal);
   }
 
   /** Whether a leaderless keyspace refuses an operation with {@link #CANNOT_MERGE}. */
   public static boolean needsLeader(Operation operation) {
-    return level(operation) >= ClusterView.Node.COMMANDS;
+    return Feature.COMMANDS.isIn(needed(operation).level());
   }
 
   /** Whether a shard may refuse one step for a limit, and the fate of others depends on that. */
@@ -72,41 +65,40 @@ public final class FeatureCheck {
     return false;
   }
 
-  static int level(Operation operation) {
+  /** The feature with the highest level that an operation needs. */
+  static Feature needed(Operation operation) {
     return switch (operation) {
-      case Operation.Names _ -> ClusterView.Node.COLLECTIONS;
-      case Operation.Steps steps when steps.isAllOrNothing() -> ClusterView.Node.TRANSACTIONS;
-      case Operation.Elements read -> level(read.type());
-      case Operation.Call call -> Math.max(ClusterView.Node.COMMANDS, call.call().level());
-      case Operation.Exec _, Operation.Coordination _, Operation.Fetch _ ->
-          ClusterView.Node.TRANSACTIONS;
-      case SetRun _ -> ClusterView.Node.SET_RUNS;
-      case Operation.UnchangedSince _ -> ClusterView.Node.UNCHANGED_SINCE;
+      case Operation.Names _ -> Feature.COLLECTIONS;
+      case Operation.Steps steps when steps.isAllOrNothing() -> Feature.TRANSACTIONS;
+      case Operation.Elements read -> needed(read.type());
+      case Operation.Call call -> Feature.ofCommand(call.call().level());
+      case Operation.Exec _, Operation.Coordination _, Operation.Fetch _ -> Feature.TRANSACTIONS;
+      case SetRun _ -> Feature.SET_RUNS;
+      case Operation.UnchangedSince _ -> Feature.UNCHANGED_SINCE;
       case Operation.ReadEach(List<Operation.Read> reads) ->
-          reads.stream()
-              .mapToInt(FeatureCheck::level)
-              .reduce(ClusterView.Node.COLLECTIONS, Math::max);
+          reads.stream().map(FeatureCheck::needed).reduce(Feature.COLLECTIONS, Feature::and);
       case Operation.Steps steps ->
-          steps.steps().stream().mapToInt(FeatureCheck::level).max().orElse(0);
-      default -> 0;
+          steps.steps().stream().map(FeatureCheck::needed).reduce(Feature.STRINGS, Feature::and);
+      default -> Feature.STRINGS;
     };
   }
 
-  private static int level(Step step) {
+  private static Feature needed(Step step) {
     return switch (step) {
-      case Step.Inspect inspect -> level(inspect.read());
-      case Step.Alter(_, _, ElementEdit.Restore _) -> ClusterView.Node.COMMANDS;
-      case Step.Alter alter -> level(alter.type());
-      case Step.OnStrings(Step inner) -> Math.max(ClusterView.Node.COLLECTIONS, level(inner));
-      case Step.Call call -> Math.max(ClusterView.Node.COMMANDS, call.call().level());
-      case Step.Script _ -> ClusterView.Node.TRANSACTIONS;
-      case Step.AsOf timed -> Math.max(ClusterView.Node.EXACT_EXPIRY, level(timed.step()));
-      default -> 0;
+      case Step.Inspect inspect -> needed(inspect.read());
+      case Step.Alter(_, _, ElementEdit.Restore _) -> Feature.COMMANDS;
+      case Step.Alter alter -> needed(alter.type());
+      case Step.OnStrings(Step inner) -> Feature.COLLECTIONS.and(needed(inner));
+      case Step.Call call -> Feature.ofCommand(call.call().level());
+      case Step.Script _ -> Feature.TRANSACTIONS;
+      case Step.AsOf timed -> Feature.EXACT_EXPIRY.and(needed(timed.step()));
+      default -> Feature.STRINGS;
     };
   }
 
-  private static int level(CollectionType type) {
-    return type.needsCommands() ? ClusterView.Node.COMMANDS : ClusterView.Node.COLLECTIONS;
+  /** The feature that collections of this type need. */
+  public static Feature needed(CollectionType type) {
+    return type.needsCommands() ? Feature.COMMANDS : Feature.COLLECTIONS;
   }
 
   /** Refuses an ack, a consistency or a causal context that the keyspace does not support. */

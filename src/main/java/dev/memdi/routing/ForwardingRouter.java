@@ -97,11 +97,6 @@ public abstract class ForwardingRouter implements Router {
   }
 
   @Override
-  public boolean allowsCollections() {
-    return delegate().allowsCollections();
-  }
-
-  @Override
   public Optional<KeyspaceSize> size() {
     return delegate().size();
   }

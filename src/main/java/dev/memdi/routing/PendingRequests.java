@@ -12,6 +12,7 @@ import dev.memdi.api.Request;
 import dev.memdi.api.WriteBounds;
 import dev.memdi.api.codec.Allowance;
 import dev.memdi.api.codec.BurstEncoder;
+import dev.memdi.api.feature.Feature;
 import dev.memdi.config.Limits;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -131,11 +132,12 @@ final class PendingRequests {
       return Optional.empty(); // it works for nodes that have checked the level
     }
     boolean mayMeetLimit = FeatureCheck.mayMeetLimit(operation);
-    boolean version2 = level >= ClusterView.Node.WHOLE_TRANSACTIONS;
+    boolean version2 = Feature.WHOLE_TRANSACTIONS.isIn(level);
     pending.paced = pending.mayWait() && (version2 || operation instanceof Operation.Read);
     pending.whole = version2 && (mayMeetLimit || pending.paced);
     pending.needsView =
-        level == ClusterLimits.UNKNOWN && (mayMeetLimit || FeatureCheck.level(operation) > 0);
+        level == ClusterLimits.UNKNOWN
+            && (mayMeetLimit || FeatureCheck.needed(operation) != Feature.STRINGS);
     return level == ClusterLimits.UNKNOWN
         ? Optional.empty()
         : FeatureCheck.ofLevel(level, operation);

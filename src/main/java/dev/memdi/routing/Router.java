@@ -15,6 +15,7 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.Revision;
 import dev.memdi.api.WriteBounds.Room;
+import dev.memdi.api.feature.Feature;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -93,6 +94,11 @@ public interface Router {
     return ClusterView.Node.LATEST;
   }
 
+  /** Whether the keyspace has that feature, by its mode and by {@link #level}. */
+  default boolean has(Feature feature) {
+    return feature.isIn(keyspace(), level());
+  }
+
   /** Whether this node has joined its cluster, so that {@link #level} is certain. */
   default boolean knowsCluster() {
     return true;
@@ -114,7 +120,7 @@ public interface Router {
 
   /** Whether keys may hold collections: all nodes know them. */
   default boolean allowsCollections() {
-    return level() >= ClusterView.Node.COLLECTIONS;
+    return has(Feature.COLLECTIONS);
   }
 
   /** Number of shards of the keyspace. */

@@ -20,6 +20,7 @@ import dev.memdi.api.Revision;
 import dev.memdi.api.SetRun;
 import dev.memdi.api.Step;
 import dev.memdi.api.WriteBounds.Room;
+import dev.memdi.api.feature.Feature;
 import dev.memdi.command.registry.DataCommands;
 import dev.memdi.raft.DirectReads;
 import dev.memdi.routing.BlockingCall.KeyShards;
@@ -198,7 +199,7 @@ public final class ShardRouter implements Router {
   }
 
   private boolean hasCoordinators() {
-    return !keyspace.isLeaderless() && level() >= ClusterView.Node.TRANSACTIONS;
+    return has(Feature.TRANSACTIONS);
   }
 
   private Optional<Refusal> refuseAcrossShards(Operation operation) {
@@ -298,15 +299,12 @@ public final class ShardRouter implements Router {
   @Override
   public void raise(
       int shard, Revision floor, Duration timeout, Consumer<Optional<Refusal>> whenDone) {
-    if (limits.allowsSkips()) {
+    if (limits.has(Feature.SKIPS)) {
       sessions.get(shard).tell(new ShardSession.Raise(floor, timeout, whenDone));
     } else if (!knowsCluster()) {
       whenDone.accept(Optional.of(ClusterLimits.NOT_JOINED));
     } else {
-      whenDone.accept(
-          Optional.of(
-              new Refusal.Invalid(
-                  "revisions can't be raised while a node of an earlier version is in the cluster")));
+      whenDone.accept(Optional.of(new Refusal.Invalid(Feature.SKIPS.refusal().message())));
     }
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.WriteBounds.Room;
+import dev.memdi.api.feature.Feature;
 import java.util.Arrays;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -14,7 +15,7 @@ class ClusterLimitsTest {
 
   @Test
   void collectionsNeedAllNodesToKnowThem() {
-    assertThat(limits.allowsCollections()).isFalse();
+    assertThat(limits.has(Feature.COLLECTIONS)).isFalse();
     assertThat(allowed(1, 1)).isTrue();
     assertThat(allowed(1, 0)).isFalse();
     assertThat(allowed(2, 1)).isTrue();
@@ -32,7 +33,7 @@ class ClusterLimitsTest {
   private boolean allowed(int... levels) {
     limits.viewChanged(
         new ClusterView(Arrays.stream(levels).mapToObj(ClusterLimitsTest::node).toList()));
-    return limits.allowsCollections();
+    return limits.has(Feature.COLLECTIONS);
   }
 
   static ClusterView.Node node(int level) {

@@ -9,7 +9,6 @@ import dev.memdi.api.Clock;
 import dev.memdi.api.ClusterOperation;
 import dev.memdi.api.ClusterPlacement;
 import dev.memdi.api.ClusterSetting;
-import dev.memdi.api.ClusterView;
 import dev.memdi.api.EngineUsage;
 import dev.memdi.api.EvictionPolicy;
 import dev.memdi.api.Key;
@@ -22,6 +21,7 @@ import dev.memdi.api.ReplicaMove;
 import dev.memdi.api.Result;
 import dev.memdi.api.Status;
 import dev.memdi.api.admin.AdminCommand;
+import dev.memdi.api.feature.Feature;
 import dev.memdi.catalog.CatalogWriter;
 import dev.memdi.catalog.command.CatalogClient.Plan;
 import dev.memdi.catalog.entry.CachedCatalog;
@@ -56,8 +56,6 @@ import org.apache.pekko.actor.typed.ActorRef;
 public final class CatalogAdministration implements CommandExecutor {
   /** The default timeout of the command line. */
   private static final Duration USUAL_TIMEOUT = Duration.ofSeconds(15);
-
-  private static final String CANNOT_EVICT = "can't evict keys";
 
   /**
    * This node's part in the catalog.
@@ -157,8 +155,8 @@ public final class CatalogAdministration implements CommandExecutor {
   /** It never changes the policy of a keyspace that exists. */
   private CompletionStage<Verdict> createEvicting(
       Keyspace wanted, String engine, EvictionPolicy policy) {
-    if (policy.evicts() && parts.level().getAsInt() < ClusterView.Node.EVICTION) {
-      return KeyspaceChanges.needsUpgrade(parts.level(), CANNOT_EVICT);
+    if (policy.evicts() && !Feature.EVICTION.isIn(parts.level().getAsInt())) {
+      return KeyspaceChanges.needsUpgrade(parts.level(), Feature.EVICTION);
     }
     ClusterCatalog cached = parts.cache().get();
     String set = SettingEntries.values(cached).get(LiveSettings.evictionKey(wanted.name()));
@@ -181,8 +179,8 @@ public final class CatalogAdministration implements CommandExecutor {
       return impossible(problem.get());
     }
     boolean evicts = value.flatMap(EvictionPolicy::of).filter(EvictionPolicy::evicts).isPresent();
-    if (evicts && parts.level().getAsInt() < ClusterView.Node.EVICTION) {
-      return KeyspaceChanges.needsUpgrade(parts.level(), CANNOT_EVICT);
+    if (evicts && !Feature.EVICTION.isIn(parts.level().getAsInt())) {
+      return KeyspaceChanges.needsUpgrade(parts.level(), Feature.EVICTION);
     }
     Key entry = SettingEntries.keyOf(key);
     Verdict done =

@@ -4,7 +4,6 @@ import static dev.memdi.catalog.command.CatalogClient.answer;
 import static dev.memdi.catalog.command.CatalogClient.impossible;
 
 import dev.memdi.api.CatalogState;
-import dev.memdi.api.ClusterView;
 import dev.memdi.api.EngineNames;
 import dev.memdi.api.EvictionPolicy;
 import dev.memdi.api.Keyspace;
@@ -13,6 +12,7 @@ import dev.memdi.api.Quota;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Status;
 import dev.memdi.api.admin.AdminCommand;
+import dev.memdi.api.feature.Feature;
 import dev.memdi.catalog.command.CatalogClient.Plan;
 import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.catalog.entry.CreatedKeyspace;
@@ -87,20 +87,19 @@ record KeyspaceChanges(
   }
 
   /** Refuses a command because the cluster's level is too low, or not known yet. */
-  static CompletionStage<Verdict> needsUpgrade(IntSupplier level, String lack) {
+  static CompletionStage<Verdict> needsUpgrade(IntSupplier level, Feature feature) {
     return impossible(
         level.getAsInt() == ClusterLimits.UNKNOWN
             ? ClusterLimits.NOT_JOINED.message()
-            : "an earlier release runs on some nodes, which %s: upgrade all nodes first"
-                .formatted(lack));
+            : feature.refusal().message());
   }
 
   /** See {@link Administration#createKeyspace}. */
   CompletionStage<Verdict> create(LeaderlessKeyspace wanted, String engine) {
-    return level.getAsInt() >= ClusterView.Node.CREATES_LEADERLESS
+    return Feature.CREATES_LEADERLESS.isIn(level.getAsInt())
         ? create(
             wanted.from(0).view(), engine, (plan, cluster) -> plan.create(wanted, engine, cluster))
-        : needsUpgrade(level, "can't create keyspaces without leaders");
+        : needsUpgrade(level, Feature.CREATES_LEADERLESS);
   }
 
   private CompletionStage<Verdict> create(
@@ -145,8 +144,8 @@ record KeyspaceChanges(
     if (!EngineNames.isName(engine)) {
       return impossible("the engine '%s' %s".formatted(engine, EngineNames.RULE));
     }
-    if (level.getAsInt() < ClusterView.Node.ENGINES) {
-      return needsUpgrade(level, "has no storage engines");
+    if (!Feature.ENGINES.isIn(level.getAsInt())) {
+      return needsUpgrade(level, Feature.ENGINES);
     }
     if (!settings.keyspaces().areOnDisk()) {
       return impossible(

@@ -2,6 +2,7 @@ package dev.memdi.cluster.admission;
 
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
+import dev.memdi.api.feature.Feature;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -73,7 +74,7 @@ final class KnownPeers {
 
   /** Nodes of earlier releases send no handshakes. */
   static boolean sendsHandshakes(ClusterView.Node node) {
-    return node.level() >= ClusterView.Node.HANDSHAKES;
+    return Feature.HANDSHAKES.isOn(node);
   }
 
   /** The members that can be expected to answer, and have not. */

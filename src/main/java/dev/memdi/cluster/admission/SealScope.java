@@ -2,6 +2,7 @@ package dev.memdi.cluster.admission;
 
 import dev.memdi.api.ClientSession;
 import dev.memdi.api.ClusterView;
+import dev.memdi.api.feature.Feature;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
@@ -32,7 +33,7 @@ public final class SealScope {
     cluster = own.cluster();
     // a cluster of a release without handshakes gets its ID only after the upgrade
     isUpgrading =
-        view.nodes().stream().anyMatch(node -> node.level() < ClusterView.Node.CLUSTER_SEALS)
+        !Feature.CLUSTER_SEALS.isOnAll(view)
             || (!own.hasCluster() && (own.inherited() || graceEnd > 0));
     if (wasUpgrading || isUpgrading) {
       graceEnd = now + GRACE_MILLIS;

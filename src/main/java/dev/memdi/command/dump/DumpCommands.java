@@ -1,12 +1,12 @@
 package dev.memdi.command.dump;
 
 import dev.memdi.api.Bytes;
-import dev.memdi.api.ClusterView;
 import dev.memdi.api.CollectionType;
 import dev.memdi.api.Element;
 import dev.memdi.api.Key;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Step;
+import dev.memdi.api.feature.Feature;
 import dev.memdi.command.CollectionView;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
@@ -33,7 +33,7 @@ public final class DumpCommands {
   public static List<DataCommand> rows() {
     return List.of(
         DataCommand.read("dump", 2, DumpCommands::dump, "Returns a value in Redis' RDB format")
-            .since(ClusterView.Node.DUMPS),
+            .since(Feature.DUMPS),
         DataCommand.write(
                 "restore",
                 -4,
@@ -41,7 +41,7 @@ public final class DumpCommands {
                 "Creates a key from a DUMP; REPLACE, ABSTTL, IDLETIME, FREQ")
             .denyOom()
             .with(DataCommand.Trait.DANGEROUS)
-            .since(ClusterView.Node.DUMPS));
+            .since(Feature.DUMPS));
   }
 
   private static ReplyValue dump(Words in, Keys keys) {

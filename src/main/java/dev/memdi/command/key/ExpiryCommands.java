@@ -3,10 +3,10 @@ package dev.memdi.command.key;
 import static dev.memdi.command.Planner.read;
 import static dev.memdi.command.Planner.write;
 
-import dev.memdi.api.ClusterView;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
+import dev.memdi.api.feature.Feature;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.StepAnswers;
@@ -119,9 +119,7 @@ public final class ExpiryCommands {
     long asked = in.epochMillis();
     // The exact answer comes through the log, which a client that reads locally does not want.
     boolean exact =
-        absolute
-            && in.context().leadersHave(ClusterView.Node.EXACT_EXPIRY)
-            && in.context().readsAtLeaders();
+        absolute && in.context().has(Feature.EXACT_EXPIRY) && in.context().readsAtLeaders();
     return StepPlan.one(
         exact ? new Step.AsOf(asked, peek) : peek,
         answers -> {

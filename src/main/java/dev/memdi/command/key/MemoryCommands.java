@@ -2,7 +2,6 @@ package dev.memdi.command.key;
 
 import static dev.memdi.command.Planner.read;
 
-import dev.memdi.api.ClusterView;
 import dev.memdi.api.CollectionType;
 import dev.memdi.api.ElementQuery;
 import dev.memdi.api.Footprint;
@@ -11,6 +10,7 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
+import dev.memdi.api.feature.Feature;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.KeySpec;
@@ -44,9 +44,9 @@ public final class MemoryCommands {
     Key key = in.key(2);
     List<Step> steps = new ArrayList<>();
     steps.add(new Step.Look(key));
-    if (in.context().allowsCollections()) {
+    if (in.context().has(Feature.COLLECTIONS)) {
       for (CollectionType type : CollectionType.values()) {
-        if (!type.needsCommands() || in.context().leadersHave(ClusterView.Node.COMMANDS)) {
+        if (!type.needsCommands() || in.context().has(Feature.COMMANDS)) {
           steps.add(new Step.Inspect(new Operation.Elements(key, type, new ElementQuery.Memory())));
         }
       }

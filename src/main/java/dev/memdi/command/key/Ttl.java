@@ -1,7 +1,7 @@
 package dev.memdi.command.key;
 
-import dev.memdi.api.ClusterView;
 import dev.memdi.api.Step;
+import dev.memdi.api.feature.Feature;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.Words;
 import java.time.Duration;
@@ -26,7 +26,7 @@ public record Ttl(Duration left, OptionalLong from) {
 
   /** Lets the TTL in {@code step} end exactly at the named time, if the keyspace can do that. */
   public Step exactly(Step step, Words in) {
-    return from.isPresent() && in.context().leadersHave(ClusterView.Node.EXACT_EXPIRY)
+    return from.isPresent() && in.context().has(Feature.EXACT_EXPIRY)
         ? new Step.AsOf(from.getAsLong(), step)
         : step;
   }

@@ -1,9 +1,9 @@
 package dev.memdi.command.set;
 
-import dev.memdi.api.ClusterView;
 import dev.memdi.api.CollectionType;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Step;
+import dev.memdi.api.feature.Feature;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.Keys;
 import dev.memdi.command.Planner;
@@ -28,13 +28,13 @@ record SamplingPlanner(DataCommand usual) implements Planner {
         row.keys(),
         row.traits(),
         row.waits(),
-        row.level());
+        row.feature());
   }
 
   @Override
   public StepPlan plan(Words in) {
     StepPlan plan = ((Planner) usual.action()).plan(in);
-    if (!isLarge(in) || !in.context().leadersHave(ClusterView.Node.COMMANDS)) {
+    if (!isLarge(in) || !in.context().has(Feature.COMMANDS)) {
       return plan;
     }
     Step call = usual.step(in.all(), in.context().database(), in.epochMillis(), in.seed());

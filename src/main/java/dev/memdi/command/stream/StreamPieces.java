@@ -2,10 +2,10 @@ package dev.memdi.command.stream;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Cause;
-import dev.memdi.api.ClusterView;
 import dev.memdi.api.CollectionType;
 import dev.memdi.api.Key;
 import dev.memdi.api.ReplyValue;
+import dev.memdi.api.feature.Feature;
 import dev.memdi.command.CollectionView;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
@@ -46,7 +46,7 @@ public final class StreamPieces {
             StreamPieces::restore,
             "Restores the COUNTERS, PENDING entries or a CONSUMER of a stream, for memdi import")
         .denyOom()
-        .since(ClusterView.Node.DUMPS);
+        .since(Feature.DUMPS);
   }
 
   public List<Piece> all() {

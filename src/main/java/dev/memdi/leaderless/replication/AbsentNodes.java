@@ -1,6 +1,7 @@
 package dev.memdi.leaderless.replication;
 
 import dev.memdi.api.ClusterView;
+import dev.memdi.api.feature.Feature;
 import dev.memdi.leaderless.core.LeaderlessRules;
 import dev.memdi.leaderless.core.replication.CatalogMembers;
 import java.util.Optional;
@@ -29,7 +30,7 @@ public final class AbsentNodes {
     present.clear();
     for (ClusterView.Node node : view.nodes()) {
       present.add(node.id().name());
-      if (node.level() < ClusterView.Node.ENCRYPTED_DECISIONS) {
+      if (!Feature.ENCRYPTED_DECISIONS.isOn(node)) {
         notUpgraded.add(node.id().name());
       } else {
         notUpgraded.remove(node.id().name());

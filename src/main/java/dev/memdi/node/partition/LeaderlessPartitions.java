@@ -2,6 +2,7 @@ package dev.memdi.node.partition;
 
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.LeaderlessKeyspace;
+import dev.memdi.api.feature.Feature;
 import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.catalog.entry.NodeEntries;
 import dev.memdi.cluster.transport.MessageSender;
@@ -46,7 +47,7 @@ public final class LeaderlessPartitions {
         new SequencerKeyspace(
             context.getSystem(),
             parts.settings().cluster().keyspaces(),
-            parts.limits()::allowsCollections);
+            () -> parts.limits().has(Feature.COLLECTIONS));
     this.configured =
         parts.settings().cluster().leaderless().stream()
             .map(keyspace -> start(keyspace, false).router(keyspace))

@@ -2,6 +2,7 @@ package dev.memdi.raft.maintenance;
 
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.Revision;
+import dev.memdi.api.feature.Feature;
 import dev.memdi.config.ClusterSettings;
 import dev.memdi.raft.core.log.Log;
 import dev.memdi.raft.environment.RevisionClock;
@@ -30,8 +31,7 @@ public final class IndexSkips {
 
   public void viewChanged(ClusterView changed) {
     view = changed;
-    seesEarlierRelease =
-        view.nodes().stream().anyMatch(node -> node.level() < ClusterView.Node.SKIPS);
+    seesEarlierRelease = !Feature.SKIPS.isOnAll(view);
     unreadableTo = seesEarlierRelease ? unreadableTo : 0;
   }
 

@@ -6,6 +6,7 @@ import dev.memdi.api.Durability;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.Seats;
 import dev.memdi.api.codec.BurstEncoder;
+import dev.memdi.api.feature.Feature;
 import dev.memdi.config.ClusterSettings;
 import dev.memdi.raft.core.Input;
 import dev.memdi.raft.core.MembershipPlan;
@@ -295,8 +296,7 @@ public final class MaintenancePlan {
    */
   public boolean isUnderstood(Burst burst) {
     if (BurstEncoder.isEvict(burst)) {
-      return view.nodes().stream().mapToInt(ClusterView.Node::level).min().orElse(0)
-          >= ClusterView.Node.EVICTION;
+      return !view.nodes().isEmpty() && Feature.EVICTION.isOnAll(view);
     }
     return !BurstEncoder.isForget(burst)
         || (!view.nodes().isEmpty()

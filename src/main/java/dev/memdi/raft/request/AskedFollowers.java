@@ -7,6 +7,7 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.codec.BurstContent;
 import dev.memdi.api.codec.BurstDecoder;
 import dev.memdi.api.codec.LoggedCommand;
+import dev.memdi.api.feature.Feature;
 import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.core.log.Member;
 import dev.memdi.store.transaction.TransactionCodec;
@@ -25,7 +26,7 @@ public final class AskedFollowers {
   public void viewChanged(ClusterView view) {
     names.clear();
     for (ClusterView.Node node : view.nodes()) {
-      if (node.level() >= ClusterView.Node.FOLLOWER_COMMITS) {
+      if (Feature.FOLLOWER_COMMITS.isOn(node)) {
         names.put(node.id().incarnation(), node.id().name());
       }
     }

@@ -1,10 +1,10 @@
 package dev.memdi.routing.guard;
 
 import dev.memdi.access.ScriptTerms;
-import dev.memdi.api.ClusterView;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Request;
 import dev.memdi.api.Step;
+import dev.memdi.api.feature.Feature;
 import java.util.List;
 import java.util.Objects;
 
@@ -23,7 +23,7 @@ final class ScriptGuard {
    */
   static Request withRights(Request request, KeyRights rights, int level) {
     Step.Script.Allowed allowed =
-        request.number().isPresent() && level < ClusterView.Node.SCRIPT_REPORTS
+        request.number().isPresent() && !Feature.SCRIPT_REPORTS.isIn(level)
             ? ScriptTerms.withoutReport(rights.allowed())
             : rights.allowed();
     return switch (request.operation()) {

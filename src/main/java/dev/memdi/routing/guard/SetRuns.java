@@ -3,7 +3,6 @@ package dev.memdi.routing.guard;
 import dev.memdi.api.Ack;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Clock;
-import dev.memdi.api.ClusterView;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Database;
 import dev.memdi.api.HashSlot;
@@ -12,6 +11,7 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.SetRun;
+import dev.memdi.api.feature.Feature;
 import dev.memdi.routing.Router;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -79,9 +79,8 @@ public final class SetRuns {
     Router router = guard.unguardedFor(sets);
     if (router == null
         || ack == Ack.LEADER // only a single set is answered before its commit
-        || router.keyspace().isLeaderless()
         || !router.knowsCluster() // plain sets need not wait for that
-        || router.level() < ClusterView.Node.SET_RUNS) {
+        || !router.has(Feature.SET_RUNS)) {
       return false;
     }
     Group group = open;

@@ -3,6 +3,7 @@ package dev.memdi.store.capacity;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.Shortage;
 import dev.memdi.api.WriteBounds.Room;
+import dev.memdi.api.feature.Feature;
 import dev.memdi.table.layered.ReplicaStores;
 import java.util.ArrayList;
 import java.util.List;
@@ -119,8 +120,7 @@ public final class DataMemory {
 
   public void viewChanged(ClusterView view) {
     boolean known = view.nodes().stream().allMatch(node -> node.memory().isPresent());
-    allKnowFullDisks =
-        view.nodes().stream().allMatch(node -> node.level() >= ClusterView.Node.FULL_DISKS);
+    allKnowFullDisks = Feature.FULL_DISKS.isOnAll(view);
     limits =
         view.holders().nodes().stream()
             .map(node -> new Limit(node.id().name(), node.memory().orElse(Long.MAX_VALUE)))

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
+import dev.memdi.api.feature.Feature;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -12,8 +13,8 @@ import org.junit.jupiter.api.Test;
 class SealScopeTest {
   private static final long MINUTE = 60_000;
   private static final Identity OWN = Identity.NONE.inCluster("own");
-  private static final ClusterView MIXED = view(ClusterView.Node.CLUSTER_SEALS - 1);
-  private static final ClusterView UPGRADED = view(ClusterView.Node.CLUSTER_SEALS);
+  private static final ClusterView MIXED = view(Feature.CLUSTER_SEALS.level() - 1);
+  private static final ClusterView UPGRADED = view(Feature.CLUSTER_SEALS.level());
 
   private final SealScope scope = new SealScope();
 

@@ -98,9 +98,8 @@ class CollectionRoutesTest extends HttpEdgeFixture {
   void clusterWithANodeOfAnEarlierVersionIsLeftAlone() {
     router.collections.allowed = false;
     post("/kv/k/members", "{\"add\":[\"a\"]}")
-        .isProblem(503, "unavailable", "refused", "need all nodes of the cluster to know them");
-    get("/kv/k/fields")
-        .isProblem(503, "unavailable", "refused", "know them: one has an earlier version");
+        .isProblem(503, "unavailable", "refused", "an earlier version without hashes and sets");
+    get("/kv/k/fields").isProblem(503, "unavailable", "refused", "an earlier version without");
     assertThat(router.requests).isEmpty();
   }
 

@@ -15,6 +15,7 @@ import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.CollectionPart;
 import dev.memdi.api.codec.CopyStream;
 import dev.memdi.api.codec.MalformedBytesException;
+import dev.memdi.api.feature.Feature;
 import dev.memdi.edge.http.route.GuardedServices;
 import dev.memdi.edge.http.route.Problem;
 import dev.memdi.edge.http.route.ProblemType;
@@ -192,11 +193,9 @@ public final class BackupRoutes {
 
   /** One write for each shard. */
   private static List<Operation> writes(RequestContext context, Sending sending, Bytes body) {
-    if (!body.isEmpty() && !sending.router().allowsCollections()) {
+    if (!body.isEmpty() && !sending.router().has(Feature.COLLECTIONS)) {
       throw new Rejection(
-          Problem.of(
-              ProblemType.IMPOSSIBLE,
-              "the cluster can't hold hashes and sets: a node of an earlier version is in it"));
+          Problem.of(ProblemType.IMPOSSIBLE, Feature.COLLECTIONS.refusal().message()));
     }
     Condition replaced = replaced(sending);
     Map<Integer, List<Step>> shards = new TreeMap<>();

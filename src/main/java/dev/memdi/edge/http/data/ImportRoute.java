@@ -2,7 +2,6 @@ package dev.memdi.edge.http.data;
 
 import dev.memdi.access.Need;
 import dev.memdi.api.Bytes;
-import dev.memdi.api.ClusterView;
 import dev.memdi.api.CommandCall;
 import dev.memdi.api.Database;
 import dev.memdi.api.Operation;
@@ -13,6 +12,7 @@ import dev.memdi.api.codec.ByteWriter;
 import dev.memdi.api.codec.MalformedBytesException;
 import dev.memdi.api.codec.OperationCodec;
 import dev.memdi.api.codec.OutcomeCodec;
+import dev.memdi.api.feature.Feature;
 import dev.memdi.command.CommandContext;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.registry.DataCommands;
@@ -61,8 +61,7 @@ public final class ImportRoute {
 
   private static CompletionStage<HttpResponse> answer(RequestContext context) {
     RequestContext.Sending sending = context.sending();
-    if (sending.router().keyspace().isLeaderless()
-        || sending.router().level() < ClusterView.Node.TRANSACTIONS) {
+    if (!sending.router().has(Feature.TRANSACTIONS)) {
       throw new Rejection(
           Problem.of(
               ProblemType.IMPOSSIBLE,

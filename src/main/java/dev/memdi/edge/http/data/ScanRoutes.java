@@ -7,6 +7,7 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Result;
+import dev.memdi.api.feature.Feature;
 import dev.memdi.command.scan.Glob;
 import dev.memdi.edge.http.route.Json;
 import dev.memdi.edge.http.route.PercentCoding;
@@ -119,7 +120,7 @@ public final class ScanRoutes {
     RequestContext.Sending sending = context.sending();
     Executor executor = context.backend().executor();
     Operation values = new Operation.Scan(prefix, after, limit);
-    if (show == Show.VALUES || !sending.router().allowsCollections()) {
+    if (show == Show.VALUES || !sending.router().has(Feature.COLLECTIONS)) {
       return sending
           .submit(values)
           .thenApplyAsync(

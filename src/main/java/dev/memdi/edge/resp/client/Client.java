@@ -196,11 +196,6 @@ public final class Client {
     database = chosen;
   }
 
-  /** Whether the keyspace has leaders, and all nodes have at least this feature level. */
-  public boolean leadersHave(int level) {
-    return !router.keyspace().isLeaderless() && router.level() >= level;
-  }
-
   private RequestDefaults defaults() {
     return settings.requests(router.keyspace());
   }

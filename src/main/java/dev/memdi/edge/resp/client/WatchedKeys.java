@@ -1,6 +1,5 @@
 package dev.memdi.edge.resp.client;
 
-import dev.memdi.api.ClusterView;
 import dev.memdi.api.CollectionRevision;
 import dev.memdi.api.CollectionType;
 import dev.memdi.api.Condition;
@@ -14,6 +13,7 @@ import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
 import dev.memdi.api.Step;
+import dev.memdi.api.feature.Feature;
 import dev.memdi.command.StepAnswers;
 import dev.memdi.edge.resp.plan.CommandBatch;
 import dev.memdi.edge.resp.plan.Plan;
@@ -85,7 +85,7 @@ public final class WatchedKeys {
   }
 
   private static Iterable<List<Key>> absentByShard(Map<Key, Revision> found, Client client) {
-    if (!client.leadersHave(ClusterView.Node.UNCHANGED_SINCE)) {
+    if (!client.router().has(Feature.UNCHANGED_SINCE)) {
       return List.of();
     }
     return found.keySet().stream()

@@ -5,6 +5,7 @@ import dev.memdi.api.Copies;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.Status;
+import dev.memdi.api.feature.Feature;
 import dev.memdi.routing.Administration;
 import dev.memdi.routing.LeaderDirectory;
 import dev.memdi.routing.QuorumRead;
@@ -32,9 +33,9 @@ public final class Topology {
     this.leaders = leaders;
   }
 
-  /** Whether all known nodes have at least this feature level. */
-  public boolean allHave(int level) {
-    return leaders.view().nodes().stream().allMatch(node -> node.level() >= level);
+  /** Whether all known nodes have this feature. */
+  public boolean allHave(Feature feature) {
+    return feature.isOnAll(leaders.view());
   }
 
   /** The slots of a keyspace, for a client that has connected to this node at {@code local}. */

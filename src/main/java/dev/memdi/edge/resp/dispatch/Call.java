@@ -4,6 +4,7 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Database;
 import dev.memdi.api.Key;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.feature.Feature;
 import dev.memdi.command.CommandContext;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.Numbers;
@@ -53,13 +54,19 @@ public record Call(
   }
 
   @Override
-  public boolean allowsCollections() {
-    return client.router().allowsCollections();
+  public boolean has(Feature feature) {
+    return client.router().has(feature);
   }
 
+  /** An earlier release is no passing trouble, so clients get no code on which they retry. */
   @Override
-  public boolean leadersHave(int level) {
-    return client.leadersHave(level);
+  public void require(Feature feature) {
+    if (!has(feature)) {
+      throw new CommandException(
+          client.router().keyspace().isLeaderless()
+              ? Refusal.Invalid.needsLeader("this command")
+              : new Refusal.Invalid(feature.refusal().message()));
+    }
   }
 
   /** Clients of Redis Cluster expect that a command stays in its slot. */
@@ -76,17 +83,6 @@ public record Call(
   @Override
   public boolean readsAtLeaders() {
     return client.readsAtLeaders();
-  }
-
-  @Override
-  public CommandException unsupported() {
-    if (client.router().keyspace().isLeaderless()) {
-      return CommandContext.super.unsupported();
-    }
-    return Errors.of(
-        new Refusal.Invalid(
-            "this command needs all nodes of the cluster to know it: a node of an earlier"
-                + " version is among them"));
   }
 
   public int size() {

@@ -3,8 +3,8 @@ package dev.memdi.edge.resp.dispatch;
 import dev.memdi.access.Access;
 import dev.memdi.access.User;
 import dev.memdi.api.Clock;
-import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
+import dev.memdi.api.feature.Feature;
 import dev.memdi.config.LiveSettings;
 import dev.memdi.config.Settings;
 import dev.memdi.edge.resp.client.Client;
@@ -63,6 +63,6 @@ public record RespBackend(
 
   /** Whether work over several shards goes to a coordinator. */
   public boolean usesCoordinators(Client client) {
-    return client.leadersHave(ClusterView.Node.TRANSACTIONS);
+    return client.router().has(Feature.TRANSACTIONS);
   }
 }

@@ -2,7 +2,6 @@ package dev.memdi.edge.resp.plan;
 
 import dev.memdi.api.Ack;
 import dev.memdi.api.Assurance;
-import dev.memdi.api.ClusterView;
 import dev.memdi.api.CommandCall;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Key;
@@ -14,6 +13,7 @@ import dev.memdi.api.Result;
 import dev.memdi.api.SizeEstimate;
 import dev.memdi.api.Step;
 import dev.memdi.api.codec.Allowance;
+import dev.memdi.api.feature.Feature;
 import dev.memdi.command.StepAnswers;
 import dev.memdi.command.registry.DataCommands;
 import dev.memdi.routing.ClientMemory;
@@ -363,7 +363,7 @@ public final class CommandBatch {
     if (group.shard == COORDINATOR) {
       List<Step> all = group.steps();
       Operation atomic =
-          arePlainReads(all) && router.level() >= ClusterView.Node.TRANSACTIONS
+          arePlainReads(all) && router.has(Feature.TRANSACTIONS)
               ? readEach(all) // mostly needs no coordinator
               : new Operation.Exec(new Operation.Steps(List.of(), all), false);
       router.submit(
@@ -389,7 +389,9 @@ public final class CommandBatch {
       keys.add(firstKey(step));
       values &= step instanceof Step.Look;
     }
-    return values || !router.allowsCollections() ? new Operation.GetMany(keys) : readEach(reads);
+    return values || !router.has(Feature.COLLECTIONS)
+        ? new Operation.GetMany(keys)
+        : readEach(reads);
   }
 
   private static Operation readEach(List<Step> reads) {

@@ -78,11 +78,10 @@ public final class DataCommandRows {
 
   private static Plan plan(DataCommand command, Call call) {
     Step.Call step = command.step(call.words(), call.database(), call.epochMillis(), call.seed());
-    if (!call.client().leadersHave(command.level())) {
-      throw call.client().router().keyspace().isLeaderless()
-          ? new CommandException(FeatureCheck.CANNOT_MERGE)
-          : call.unsupported();
+    if (call.client().router().keyspace().isLeaderless()) {
+      throw new CommandException(FeatureCheck.CANNOT_MERGE);
     }
+    call.require(command.feature());
     if (!call.allowsAnyKeys()) {
       call.requireTogether(step.keys());
       DataCommands.refusePatterns(step.call(), call.client().router().shards())

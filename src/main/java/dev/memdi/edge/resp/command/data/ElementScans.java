@@ -3,7 +3,6 @@ package dev.memdi.edge.resp.command.data;
 import static dev.memdi.edge.resp.command.CommandRow.read;
 
 import dev.memdi.api.Bytes;
-import dev.memdi.api.ClusterView;
 import dev.memdi.api.CollectionType;
 import dev.memdi.command.scan.ScanOptions;
 import dev.memdi.edge.resp.command.CommandRow;
@@ -11,6 +10,7 @@ import dev.memdi.edge.resp.dispatch.Call;
 import dev.memdi.edge.resp.dispatch.Category;
 import dev.memdi.edge.resp.dispatch.Cursors;
 import dev.memdi.edge.resp.plan.Plan;
+import dev.memdi.routing.FeatureCheck;
 import java.util.List;
 import java.util.Optional;
 
@@ -28,10 +28,7 @@ public final class ElementScans {
 
   /** Replies with a page of elements and a cursor for the next one. */
   private static Plan scan(Call call, CollectionType type) {
-    if (!call.allowsCollections()
-        || (type.needsCommands() && !call.leadersHave(ClusterView.Node.COMMANDS))) {
-      throw call.unsupported();
-    }
+    call.require(FeatureCheck.needed(type));
     Cursors cursors = call.backend().cursors();
     Optional<Bytes> after = cursors.resolve(call.word(2));
     ScanOptions options = ScanOptions.parse(call.in(), 3);

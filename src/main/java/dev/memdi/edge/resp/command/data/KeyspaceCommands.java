@@ -15,6 +15,7 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
+import dev.memdi.api.feature.Feature;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.KeySpec;
 import dev.memdi.command.StepAnswers;
@@ -118,7 +119,7 @@ public final class KeyspaceCommands {
 
   /** A page of keys of all types. See {@link #type} for their entries. */
   private static Operation names(Call call, Bytes prefix, Optional<Key> after, int limit) {
-    return call.client().router().allowsCollections()
+    return call.client().router().has(Feature.COLLECTIONS)
         ? new Operation.Names(prefix, after, limit)
         : new Operation.Scan(prefix, after, limit);
   }

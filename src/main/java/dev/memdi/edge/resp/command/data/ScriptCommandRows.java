@@ -2,6 +2,7 @@ package dev.memdi.edge.resp.command.data;
 
 import dev.memdi.access.Need;
 import dev.memdi.api.Step;
+import dev.memdi.api.feature.Feature;
 import dev.memdi.command.registry.ScriptCommand;
 import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.dispatch.Call;
@@ -50,17 +51,15 @@ public final class ScriptCommandRows {
   }
 
   private static Plan plan(ScriptCommand command, Call call) {
-    if (call.backend().usesCoordinators(call.client())) {
-      Step.Script script = command.step(call.words(), call);
-      boolean lacksReplicas = call.backend().minReplicas().refusesWrites(call.client().router());
-      return Plan.one(
-          lacksReplicas ? script.lackingReplicas() : script, answers -> answers.replied(0));
-    }
     // Test suites send it to empty a server, and these keyspaces can have no functions.
-    if (command == ScriptCommand.FUNCTION_FLUSH) {
+    if (command == ScriptCommand.FUNCTION_FLUSH && !call.has(Feature.TRANSACTIONS)) {
       command.checkFlush(call.in());
       return Plan.now(Reply.OK);
     }
-    throw call.unsupported();
+    call.require(Feature.TRANSACTIONS);
+    Step.Script script = command.step(call.words(), call);
+    boolean lacksReplicas = call.backend().minReplicas().refusesWrites(call.client().router());
+    return Plan.one(
+        lacksReplicas ? script.lackingReplicas() : script, answers -> answers.replied(0));
   }
 }

@@ -6,9 +6,9 @@ import static dev.memdi.edge.resp.command.CommandRow.server;
 
 import dev.memdi.access.Need;
 import dev.memdi.api.Bytes;
-import dev.memdi.api.ClusterView;
 import dev.memdi.api.Database;
 import dev.memdi.api.admin.AdminCommand;
+import dev.memdi.api.feature.Feature;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.scan.Glob;
 import dev.memdi.config.NodeSettings;
@@ -189,8 +189,8 @@ public final class ConfigCommands {
     if (isInForce.getAsBoolean()) {
       return Optional.empty();
     }
-    if (!call.backend().topology().allHave(ClusterView.Node.CONNECTION_TIMES)) {
-      throw refused(name, "a node of an earlier version would ignore it: upgrade all nodes first");
+    if (!call.backend().topology().allHave(Feature.CONNECTION_TIMES)) {
+      throw refused(name, Feature.CONNECTION_TIMES.refusal().message());
     }
     String key = Objects.requireNonNull(TIMES.get(name));
     AdminCommand command = new AdminCommand.ChangeSetting(key, Optional.of(seconds + "s"));

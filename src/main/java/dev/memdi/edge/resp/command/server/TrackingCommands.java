@@ -3,7 +3,7 @@ package dev.memdi.edge.resp.command.server;
 import static dev.memdi.edge.resp.command.CommandRow.server;
 
 import dev.memdi.api.Bytes;
-import dev.memdi.api.ClusterView;
+import dev.memdi.api.feature.Feature;
 import dev.memdi.command.CommandException;
 import dev.memdi.edge.resp.client.Client;
 import dev.memdi.edge.resp.client.Tracker;
@@ -81,9 +81,7 @@ public final class TrackingCommands {
   }
 
   private static void checkOptions(Call call, Set<Option> options, List<Bytes> prefixes) {
-    if (!call.leadersHave(ClusterView.Node.UNCHANGED_SINCE)) {
-      throw call.unsupported();
-    }
+    call.require(Feature.UNCHANGED_SINCE);
     Tracker old = call.client().tracker();
     boolean broadcast = options.contains(Option.BCAST);
     boolean in = options.contains(Option.OPTIN);

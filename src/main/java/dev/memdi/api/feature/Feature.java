@@ -1,0 +1,107 @@
+package dev.memdi.api.feature;
+
+import dev.memdi.api.ClusterView;
+import dev.memdi.api.Keyspace;
+import dev.memdi.api.Refusal;
+import java.util.List;
+
+/**
+ * Something that nodes of earlier releases lack, with the lowest feature level that has it. Each
+ * node publishes its level. A feature that changes logs or messages is used once all nodes have it.
+ *
+ * <p>Levels are stored and sent, so that of a released feature never changes. All features of the
+ * next release share {@link ClusterView.Node#LATEST}.
+ */
+public enum Feature {
+  STRINGS(0, "strings"),
+  COLLECTIONS(1, "hashes and sets"),
+  USAGE_REPORTS(1, "reports of memory and disk use"),
+  CREATES_LEADERLESS(2, "leaderless keyspaces that are created at run time"),
+  FINDINGS(3, "reports of findings"),
+  UNCHANGED_SINCE(3, "checks that keys are unchanged", Mode.LEADER),
+  EXACT_EXPIRY(3, "expiry at a given time", Mode.LEADER),
+  UNUSED_DATA(3, "keeping unused data until an operator drops it"),
+  SKIPS(3, "raising revisions"),
+  ENCRYPTED_DECISIONS(3, "encrypted decisions of leaderless keyspaces"),
+  HANDSHAKES(3, "checks of data directories"),
+  WITHOUT_DATA(3, "nodes without data"),
+  FULL_DISKS(3, "refusing writes for a full disk"),
+  ENGINES(4, "storage engines"),
+  COMMANDS(5, "all of Redis' types and databases", Mode.COMMANDS),
+  TRANSACTIONS(6, "scripts, and transactions over several shards", Mode.LEADER),
+  DUMPS(6, "DUMP and RESTORE", Mode.COMMANDS),
+  EVICTION(6, "eviction"),
+  FOLLOWER_COMMITS(7, "commits by followers"),
+  SET_RUNS(7, "runs of plain sets", Mode.LEADER),
+  WHOLE_TRANSACTIONS(8, "undoing a transaction that meets a limit"),
+  CLUSTER_SEALS(8, "sessions that name their cluster"),
+  CONNECTION_TIMES(8, "settings for idle connections and TCP keepalive"),
+  SCRIPT_REPORTS(8, "audit reports of scripts");
+
+  private enum Mode {
+    /** For all keyspaces. */
+    ANY,
+    /** Only for keyspaces with leaders. */
+    LEADER,
+    /** The Redis commands that a level has added. They need leaders too. */
+    COMMANDS
+  }
+
+  private static final List<Feature> ALL = List.of(values());
+
+  private final int level;
+  private final String what;
+  private final Mode mode;
+
+  Feature(int level, String what) {
+    this(level, what, Mode.ANY);
+  }
+
+  Feature(int level, String what, Mode mode) {
+    this.level = level;
+    this.what = what;
+    this.mode = mode;
+  }
+
+  public int level() {
+    return level;
+  }
+
+  public boolean isIn(int other) {
+    return other >= level;
+  }
+
+  /** Whether a keyspace has it, if the lowest level of the nodes is {@code other}. */
+  public boolean isIn(Keyspace keyspace, int other) {
+    return isIn(other) && (mode == Mode.ANY || !keyspace.isLeaderless());
+  }
+
+  public boolean isOn(ClusterView.Node node) {
+    return isIn(node.level());
+  }
+
+  public boolean isOnAll(ClusterView view) {
+    return view.nodes().stream().allMatch(this::isOn);
+  }
+
+  /** The refusal of a request that needs this feature, while a node lacks it. */
+  public Refusal.Unavailable refusal() {
+    return new Refusal.Unavailable(
+        "a node has an earlier version without " + what + ": upgrade all nodes first");
+  }
+
+  /** The one of the two that has the higher level. */
+  public Feature and(Feature other) {
+    return other.level > level ? other : this;
+  }
+
+  /** The feature of a command that names this level. */
+  public static Feature ofCommand(int level) {
+    for (Feature feature : ALL) {
+      if (feature.mode == Mode.COMMANDS && feature.level >= level) {
+        return feature;
+      }
+    }
+    return ALL.getLast(); // a client may name any level up to the latest
+  }
+}
