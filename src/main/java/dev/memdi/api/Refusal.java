@@ -1,6 +1,7 @@
 package dev.memdi.api;
 
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The reason why an operation was certainly not executed. Each edge maps these to its own errors in
@@ -127,20 +128,12 @@ public sealed interface Refusal {
 
   /** The request itself is invalid, or the client's user may not make it. */
   record Invalid(String message) implements Refusal {
-    private static final String DENIED = "access denied: ";
-    private static final String NO_KEYSPACE = "there is no keyspace ";
-    private static final String WRONG_TYPE = "wrong type";
-    private static final String OF_COMMAND = "the command failed: ";
-    private static final String CONTEXT = " needs a context, which a read of the key returns";
-    private static final String SIBLINGS = " versions: read them all, and write with their context";
-    private static final String LEADER = " needs a leader: use a keyspace that is not leaderless";
-
     /**
      * The user may not do this. It is not a type of its own, so that programs of earlier versions
      * understand it.
      */
     public static Invalid denied(String why) {
-      return new Invalid(DENIED + why);
+      return RefusalKind.DENIED.with(why);
     }
 
     /** The operation is for other collections than the key holds, or for values. */
@@ -154,72 +147,82 @@ public sealed interface Refusal {
     }
 
     private static Invalid wrongType(Key key, String holds, String reader) {
-      return new Invalid(
-          "%s: the key '%s' holds a %s; the Redis command %s reads it"
-              .formatted(WRONG_TYPE, key, holds, reader));
+      return RefusalKind.WRONG_TYPE.with(
+          ": the key '%s' holds a %s%s".formatted(key, holds, readBy(reader)));
+    }
+
+    /** Like the start of the message, this end is fixed. */
+    private static String readBy(String reader) {
+      return "; the Redis command %s reads it".formatted(reader);
+    }
+
+    /** The collection that the key holds, if this is about a wrong type. Empty for a string. */
+    public Optional<CollectionType> heldType() {
+      return Stream.of(CollectionType.values())
+          .filter(type -> isWrongType() && message.endsWith(readBy(type.reader())))
+          .findFirst();
     }
 
     /** A Redis command has failed with this error, which starts with a code such as {@code ERR}. */
     public static Invalid ofCommand(String line) {
-      return new Invalid(OF_COMMAND + line);
+      return RefusalKind.COMMAND_ERROR.with(line);
     }
 
     /** The error of a Redis command, if this is one. */
     public Optional<String> commandError() {
-      return message.startsWith(OF_COMMAND)
-          ? Optional.of(message.substring(OF_COMMAND.length()))
+      return RefusalKind.of(this) == RefusalKind.COMMAND_ERROR
+          ? Optional.of(RefusalKind.COMMAND_ERROR.wordsOf(this))
           : Optional.empty();
     }
 
     /** There is no keyspace with that name, or not any more. */
     public static Invalid noKeyspace(String name) {
-      return new Invalid("%s'%s'".formatted(NO_KEYSPACE, name));
+      return RefusalKind.NO_KEYSPACE.with("'%s'".formatted(name));
     }
 
     /** The keyspace was dropped, and created again with another number of shards. */
     public static Invalid otherKeyspace(String name, int shards) {
-      return new Invalid(
-          "%s'%s' with %d shards any more: select the new one"
-              .formatted(NO_KEYSPACE, name, shards));
+      return RefusalKind.NO_KEYSPACE.with(
+          "'%s' with %d shards any more: select the new one".formatted(name, shards));
     }
 
     /** The keyspace has no leaders, and can't do this. */
     public static Invalid needsLeader(String what) {
-      return new Invalid(what + LEADER);
+      return RefusalKind.NEEDS_LEADER.with(what);
     }
 
     /** The key has several versions, and one answer can't hold them. */
     public static Invalid siblings(Key key, int versions) {
-      return new Invalid("key '%s' has %d%s".formatted(key, versions, SIBLINGS));
+      return RefusalKind.SIBLINGS.with("key '%s' has %d".formatted(key, versions));
     }
 
     public boolean isAboutSiblings() {
-      return message.endsWith(SIBLINGS);
+      return RefusalKind.of(this) == RefusalKind.SIBLINGS;
     }
 
     /** The keyspace refuses writes without a causal context. */
     public static Invalid needsContext(Key key) {
-      return new Invalid("a write of key '%s'%s".formatted(key, CONTEXT));
+      return RefusalKind.NEEDS_CONTEXT.with("a write of key '%s'".formatted(key));
     }
 
     public boolean isLackOfContext() {
-      return message.endsWith(CONTEXT);
+      return RefusalKind.of(this) == RefusalKind.NEEDS_CONTEXT;
     }
 
     public boolean isLackOfLeaders() {
-      return message.endsWith(LEADER);
+      return RefusalKind.of(this) == RefusalKind.NEEDS_LEADER;
     }
 
     public boolean isWrongType() {
-      return message.startsWith(WRONG_TYPE);
+      return RefusalKind.of(this) == RefusalKind.WRONG_TYPE;
     }
 
     public boolean isAboutKeyspace() {
-      return message.startsWith(NO_KEYSPACE);
+      return RefusalKind.of(this) == RefusalKind.NO_KEYSPACE;
     }
 
     public boolean isDenied() {
-      return message.startsWith(DENIED);
+      return RefusalKind.of(this) == RefusalKind.DENIED;
     }
   }
 }

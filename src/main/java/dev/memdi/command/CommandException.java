@@ -2,6 +2,7 @@ package dev.memdi.command;
 
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.RefusalKind;
 import org.jspecify.annotations.Nullable;
 
 /** An error reply to a command. A command that throws it has changed nothing. */
@@ -88,22 +89,21 @@ public final class CommandException extends RuntimeException {
       case Refusal.Busy busy when busy.isLackOfRoom() -> "OOM " + busy.message();
       case Refusal.Busy busy -> "BUSY " + busy.message();
       case Refusal.Unavailable unavailable -> "CLUSTERDOWN " + unavailable.message();
-      case Refusal.Invalid invalid when invalid.commandError().isPresent() ->
-          invalid.commandError().get();
-      case Refusal.Invalid invalid when invalid.isWrongType() ->
-          "WRONGTYPE Operation against a key holding the wrong kind of value";
-      case Refusal.Invalid invalid when invalid.isDenied() -> "NOPERM " + invalid.message();
-      case Refusal.Invalid invalid when invalid.isLackOfLeaders() ->
-          "NEEDLEADER " + invalid.message();
-      case Refusal.Invalid invalid when invalid.isAboutSiblings() ->
-          "SIBLINGS " + invalid.message();
-      case Refusal.Invalid invalid when invalid.isLackOfContext() ->
-          "NEEDCONTEXT " + invalid.message();
-      case Refusal.ConditionFailed _,
-          Refusal.TooLarge _,
-          Refusal.AckUnavailable _,
-          Refusal.Invalid _ ->
+      case Refusal.Invalid invalid -> lineOfKind(invalid);
+      case Refusal.ConditionFailed _, Refusal.TooLarge _, Refusal.AckUnavailable _ ->
           "ERR " + refusal.message();
+    };
+  }
+
+  private static String lineOfKind(Refusal.Invalid invalid) {
+    return switch (RefusalKind.of(invalid)) {
+      case COMMAND_ERROR -> invalid.commandError().orElseThrow();
+      case WRONG_TYPE -> "WRONGTYPE Operation against a key holding the wrong kind of value";
+      case DENIED -> "NOPERM " + invalid.message();
+      case NEEDS_LEADER -> "NEEDLEADER " + invalid.message();
+      case SIBLINGS -> "SIBLINGS " + invalid.message();
+      case NEEDS_CONTEXT -> "NEEDCONTEXT " + invalid.message();
+      case NO_KEYSPACE, NOT_A_DECIMAL, LARGE_VALUE, OTHER -> "ERR " + invalid.message();
     };
   }
 }

@@ -1,7 +1,7 @@
 package dev.memdi.command;
 
-import dev.memdi.api.Key;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.RefusalKind;
 import java.util.List;
 
 /**
@@ -9,7 +9,8 @@ import java.util.List;
  * in the middle of a transaction or a script, so the former undo it.
  *
  * <p>Replicas decide by these methods when they replay a log. Their answers must never change for a
- * refusal that a shard can give.
+ * refusal that a shard can give. The constants are fixed parts of the errors, as in {@link
+ * RefusalKind}.
  */
 public final class OwnRefusals {
   public static final String TOO_MANY_COLLECTIONS = "one write creates too many collections";
@@ -42,8 +43,6 @@ public final class OwnRefusals {
       "CROSSSLOT Keys of a pattern may be in different shards, and redirects are on or"
           + " a node has an earlier version: put the key's {hash tag} before the *";
 
-  private static final String NO_DECIMAL = "' is not a decimal number";
-
   private static final List<String> ENDINGS =
       List.of(
           CommandException.TOO_MUCH_WORK,
@@ -62,14 +61,20 @@ public final class OwnRefusals {
   public static boolean contains(Refusal refusal) {
     return switch (refusal) {
       case Refusal.Busy busy -> !busy.isLackOfRoom();
-      case Refusal.Invalid error when error.commandError().isPresent() ->
-          error.message().contains(CommandException.INTERNAL)
-              || error.commandError().get().startsWith(UNREADABLE_DUMP)
-              || ENDINGS.stream().anyMatch(error.message()::endsWith);
-      case Refusal.Invalid other ->
-          !(other.isWrongType() || other.isDenied() || other.message().endsWith(NO_DECIMAL));
+      case Refusal.Invalid invalid ->
+          switch (RefusalKind.of(invalid)) {
+            case COMMAND_ERROR -> isOwnError(invalid.commandError().orElseThrow());
+            case WRONG_TYPE, DENIED, NOT_A_DECIMAL -> false;
+            case NO_KEYSPACE, NEEDS_LEADER, SIBLINGS, NEEDS_CONTEXT, LARGE_VALUE, OTHER -> true;
+          };
       default -> !refusal.isOfTheData();
     };
+  }
+
+  private static boolean isOwnError(String line) {
+    return line.contains(CommandException.INTERNAL)
+        || line.startsWith(UNREADABLE_DUMP)
+        || ENDINGS.stream().anyMatch(line::endsWith);
   }
 
   /** Whether the steps of a write may share the limit, so that this one may succeed alone. */
@@ -77,10 +82,5 @@ public final class OwnRefusals {
     return refusal instanceof Refusal.TooLarge
         || (refusal instanceof Refusal.Invalid(String message)
             && (message.endsWith(TOO_MANY_COLLECTIONS) || message.endsWith(NO_STEPS_LEFT)));
-  }
-
-  /** The one error of Redis that has no type of its own, and is no command's error either. */
-  public static Refusal notADecimal(Key key) {
-    return new Refusal.Invalid("the value of key '" + key + NO_DECIMAL);
   }
 }

@@ -3,8 +3,8 @@ package dev.memdi.store;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.RefusalKind;
 import dev.memdi.api.Step;
-import dev.memdi.command.OwnRefusals;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.nio.charset.StandardCharsets;
@@ -35,7 +35,7 @@ public sealed interface Sums {
   static Sums add(Key key, @Nullable Bytes text, BigDecimal delta) {
     BigDecimal number = text == null ? BigDecimal.ZERO : decimal(text);
     if (number == null) {
-      return new None(OwnRefusals.notADecimal(key));
+      return new None(RefusalKind.NOT_A_DECIMAL.with(key.toString()));
     }
     BigDecimal sum =
         number

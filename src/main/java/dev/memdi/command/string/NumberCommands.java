@@ -5,6 +5,7 @@ import static dev.memdi.command.Planner.update;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.RefusalKind;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Step;
 import dev.memdi.command.CommandException;
@@ -80,10 +81,7 @@ public final class NumberCommands {
   /** The sum of decimal numbers, or the error of Redis if there is none. */
   public static Bytes decimalSum(StepAnswers answers, Supplier<CommandException> notAFloat) {
     Optional<Refusal> refusal = answers.refusal(0);
-    if (refusal.isPresent()
-        && refusal.get() instanceof Refusal.Invalid invalid
-        && !invalid.isWrongType()
-        && !invalid.isLackOfLeaders()) {
+    if (refusal.isPresent() && RefusalKind.of(refusal.get()) == RefusalKind.NOT_A_DECIMAL) {
       throw notAFloat.get();
     }
     if (refusal.filter(Refusal.Overflow.class::isInstance).isPresent()) {

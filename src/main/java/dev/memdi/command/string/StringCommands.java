@@ -10,6 +10,7 @@ import dev.memdi.api.Expiry;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.RefusalKind;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
@@ -202,7 +203,7 @@ public final class StringCommands {
 
   private static ReplyValue splicedLength(StepAnswers answers) {
     if (answers.refusal(0).orElse(null) instanceof Refusal.TooLarge large
-        && large.what().startsWith("the value")) {
+        && RefusalKind.of(large) == RefusalKind.LARGE_VALUE) {
       throw new CommandException(
           "ERR string exceeds maximum allowed size (proto-max-bulk-len): %d bytes are over the limit of %d"
               .formatted(large.size(), large.limit()));

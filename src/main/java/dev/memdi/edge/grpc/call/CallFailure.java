@@ -2,6 +2,7 @@ package dev.memdi.edge.grpc.call;
 
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.RefusalKind;
 import dev.memdi.routing.Administration.Verdict;
 import io.grpc.Metadata;
 import io.grpc.Status;
@@ -75,15 +76,14 @@ public final class CallFailure extends RuntimeException {
 
   private static Code code(Refusal refusal) {
     return switch (refusal) {
-      case Refusal.Invalid r when r.isDenied() -> Code.PERMISSION_DENIED;
-      case Refusal.Invalid r when r.isAboutKeyspace() -> Code.NOT_FOUND;
-      case Refusal.Invalid r
-          when r.isWrongType()
-              || r.isLackOfLeaders()
-              || r.isAboutSiblings()
-              || r.isLackOfContext() ->
-          Code.FAILED_PRECONDITION;
-      case Refusal.Invalid _, Refusal.CrossShard _, Refusal.TooLarge _ -> Code.INVALID_ARGUMENT;
+      case Refusal.Invalid _ ->
+          switch (RefusalKind.of(refusal)) {
+            case DENIED -> Code.PERMISSION_DENIED;
+            case NO_KEYSPACE -> Code.NOT_FOUND;
+            case WRONG_TYPE, NEEDS_LEADER, SIBLINGS, NEEDS_CONTEXT -> Code.FAILED_PRECONDITION;
+            case COMMAND_ERROR, NOT_A_DECIMAL, LARGE_VALUE, OTHER -> Code.INVALID_ARGUMENT;
+          };
+      case Refusal.CrossShard _, Refusal.TooLarge _ -> Code.INVALID_ARGUMENT;
       case Refusal.ConditionFailed _, Refusal.NotAnInteger _, Refusal.AckUnavailable _ ->
           Code.FAILED_PRECONDITION;
       case Refusal.Overflow _ -> Code.OUT_OF_RANGE;

@@ -3,12 +3,12 @@ package dev.memdi.edge.http.route;
 import dev.memdi.api.CollectionType;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.RefusalKind;
 import dev.memdi.api.Revision;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
-import java.util.stream.Stream;
 import org.apache.pekko.http.javadsl.model.ContentType;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpCharsets;
@@ -75,16 +75,17 @@ public record Problem(
   /** Maps each refusal to its problem. */
   public static Problem of(Refusal refusal) {
     return switch (refusal) {
-      case Refusal.Invalid r when r.isAboutKeyspace() ->
-          of(ProblemType.NO_SUCH_KEYSPACE, r.message());
-      case Refusal.Invalid r when r.isWrongType() ->
-          of(ProblemType.WRONG_TYPE, withRoute(r.message()));
-      case Refusal.Invalid r when r.isLackOfLeaders() -> of(ProblemType.NEEDS_LEADER, r.message());
-      case Refusal.Invalid r when r.isAboutSiblings() -> of(ProblemType.SIBLINGS, r.message());
-      case Refusal.Invalid r when r.isLackOfContext() ->
-          of(ProblemType.CONTEXT_MISSING, r.message());
       case Refusal.Invalid r ->
-          of(r.isDenied() ? ProblemType.DENIED : ProblemType.INVALID, r.message());
+          switch (RefusalKind.of(r)) {
+            case NO_KEYSPACE -> of(ProblemType.NO_SUCH_KEYSPACE, r.message());
+            case WRONG_TYPE -> of(ProblemType.WRONG_TYPE, withRoute(r));
+            case NEEDS_LEADER -> of(ProblemType.NEEDS_LEADER, r.message());
+            case SIBLINGS -> of(ProblemType.SIBLINGS, r.message());
+            case NEEDS_CONTEXT -> of(ProblemType.CONTEXT_MISSING, r.message());
+            case DENIED -> of(ProblemType.DENIED, r.message());
+            case COMMAND_ERROR, NOT_A_DECIMAL, LARGE_VALUE, OTHER ->
+                of(ProblemType.INVALID, r.message());
+          };
       case Refusal.CrossShard r -> of(ProblemType.CROSS_SHARD, r.message());
       case Refusal.ConditionFailed r ->
           of(ProblemType.CONDITION_FAILED, r.message()).at(r.revision());
@@ -106,19 +107,13 @@ public record Problem(
   }
 
   /** Adds the route that reads the key to a message that names the Redis command for it. */
-  private static String withRoute(String wrongType) {
-    if (Stream.of(CollectionType.values())
-        .anyMatch(
-            type -> type.needsCommands() && wrongType.endsWith(type.reader() + " reads it"))) {
-      return wrongType + ": send it to POST /command";
+  private static String withRoute(Refusal.Invalid wrongType) {
+    CollectionType held = wrongType.heldType().orElse(null);
+    if (held != null && held.needsCommands()) {
+      return wrongType.message() + ": send it to POST /command";
     }
-    String route =
-        wrongType.endsWith(" %s reads it".formatted(CollectionType.HASH.reader()))
-            ? "/fields"
-            : wrongType.endsWith(" %s reads it".formatted(CollectionType.SET.reader()))
-                ? "/members"
-                : "";
-    return wrongType + ", and so does GET /kv/{key}" + route;
+    String route = held == null ? "" : held == CollectionType.HASH ? "/fields" : "/members";
+    return wrongType.message() + ", and so does GET /kv/{key}" + route;
   }
 
   /** A copy with another status than its type's, such as the one that the HTTP parser chose. */

@@ -11,11 +11,11 @@ import java.util.Locale;
 import org.junit.jupiter.api.Test;
 
 /**
- * docs/redis.md lists the commands that there are. With {@code -Ddocs.rewrite=true} they are
- * written there instead.
+ * docs/redis-commands.md lists the commands that there are. With {@code -Ddocs.rewrite=true} they
+ * are written there instead.
  */
 class RedisPageTest {
-  private static final Path PAGE = Path.of("docs", "redis.md");
+  private static final Path PAGE = Path.of("docs", "redis-commands.md");
   private static final String GENERATED =
       "<!-- generated: from here on from the table of commands -->\n";
 

@@ -1,0 +1,61 @@
+package dev.memdi.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.memdi.command.OwnRefusals;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** These texts are those of earlier releases, whose nodes and clients send and recognise them. */
+class RefusalKindTest {
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+          COMMAND_ERROR | the command failed: …
+          DENIED        | access denied: …
+          NO_KEYSPACE   | there is no keyspace …
+          WRONG_TYPE    | wrong type…
+          NEEDS_LEADER  | … needs a leader: use a keyspace that is not leaderless
+          SIBLINGS      | … versions: read them all, and write with their context
+          NEEDS_CONTEXT | … needs a context, which a read of the key returns
+          NOT_A_DECIMAL | the value of key '…' is not a decimal number
+          OTHER         | …
+          """)
+  void kindHasItsReleasedText(RefusalKind kind, String text) {
+    assertThat(kind.with("…").message()).isEqualTo(text);
+    assertThat(RefusalKind.of(new Refusal.Invalid(text))).isEqualTo(kind);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "ERR this command needs too much work at once, and changed nothing: use smaller ranges or"
+            + " counts, of at most 50000 elements",
+        "ERR one write creates too many collections",
+        "ERR this key has too many elements to be copied at once: copy it in ranges",
+        "ERR the use of keys can't be read in a script or with a write",
+        "ERR this list has no position left at this end: move its elements to a new list",
+        "ERR Bad data format: …",
+        "ERR … failed with an internal error …",
+        "ERR … libraries: delete or merge some",
+        "ERR …: start again with 0",
+        "ERR …. It changed nothing"
+      })
+  void releasedErrorOfMemdiUndoesATransaction(String line) {
+    assertThat(OwnRefusals.contains(Refusal.Invalid.ofCommand(line))).isTrue();
+    assertThat(OwnRefusals.contains(Refusal.Invalid.ofCommand("ERR syntax error"))).isFalse();
+  }
+
+  @Test
+  void usersTextAtTheEndDoesNotChangeTheKind() {
+    String key = Refusal.Invalid.needsLeader("a key that").message();
+
+    assertThat(Refusal.Invalid.denied("ann may not read " + key).isLackOfLeaders()).isFalse();
+    assertThat(Refusal.Invalid.ofCommand("ERR " + key).isLackOfLeaders()).isFalse();
+  }
+}
