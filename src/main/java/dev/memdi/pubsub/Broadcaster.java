@@ -95,6 +95,11 @@ public final class Broadcaster extends AbstractBehavior<Broadcaster.Command> {
       }
 
       @Override
+      public boolean isCongestedForScripts(long nowMillis) {
+        return backlog.isTwiceFull(nowMillis);
+      }
+
+      @Override
       public long publish(boolean sharded, Bytes channel, Bytes message) {
         List<Audience> here =
             listeners.stream().map(listener -> listener.audience(sharded, channel)).toList();

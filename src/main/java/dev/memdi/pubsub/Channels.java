@@ -20,6 +20,11 @@ public interface Channels {
     return false;
   }
 
+  /** Scripts pause only at twice that backlog, so that other publishers can't starve them. */
+  default boolean isCongestedForScripts(long nowMillis) {
+    return false;
+  }
+
   /**
    * Publishes to the listeners of shard channels if {@code sharded}, else to those of other
    * channels. Returns the number of receivers at this node. They are those that listen at the

@@ -25,6 +25,10 @@ final class SendBacklog {
     return () -> counter.addAndGet(-size);
   }
 
+  boolean isTwiceFull(long nowMillis) {
+    return isFull(nowMillis) && bytes.get() > 2 * LIMIT;
+  }
+
   synchronized boolean isFull(long nowMillis) {
     long now = bytes.get();
     if (now <= LIMIT) {

@@ -13,6 +13,9 @@ import java.util.function.Consumer;
 public record PacedCallback(boolean divisible, Consumer<Outcome> whenDone)
     implements Consumer<Outcome> {
 
+  /** The callback of a read that serves a request with a reservation, and must not wait for it. */
+  public interface Exempt extends Consumer<Outcome> {}
+
   public static PacedCallback of(Consumer<Outcome> whenDone) {
     return new PacedCallback(false, whenDone);
   }

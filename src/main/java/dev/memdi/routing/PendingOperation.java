@@ -2,6 +2,7 @@ package dev.memdi.routing;
 
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
+import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.codec.Allowance;
 import java.util.ArrayList;
@@ -30,6 +31,7 @@ final class PendingOperation {
   long burst;
   long sentAt;
   ClientMemory.@Nullable Reservation room; // for the answer, if that has proved large
+  @Nullable Refusal withdrawn; // the reason, if it is repeated without its steps
   boolean needsRoom; // the reservation is not granted yet
 
   PendingOperation(Request request, Consumer<Outcome> whenDone, long deadline, int bytes) {
@@ -73,7 +75,8 @@ final class PendingOperation {
   boolean mayWait() {
     return switch (request.operation()) {
       case Operation.Fetch _ -> false;
-      case Operation.Read _, Operation.Exec _ -> true;
+      case Operation.Read _ -> !(whenDone instanceof PacedCallback.Exempt);
+      case Operation.Exec _ -> true;
       case Operation.Steps _ -> whenDone instanceof PacedCallback;
       default -> false;
     };

@@ -182,6 +182,7 @@ final class PendingRequests {
   void withdraw(PendingOperation pending, Refusal refusal) {
     if (writes.containsKey(pending.sequence) && pending.unresolved > 0) {
       pending.request = pending.request.of(NO_STEPS);
+      pending.withdrawn = refusal;
       pending.waiting = true; // the original may still wait for a coordinator or a lock
     } else if (writes.remove(pending.sequence, pending)
         || refusedWrites.remove(pending.sequence, pending)
@@ -279,6 +280,10 @@ final class PendingRequests {
     long sequence = pending.sequence;
     if (pending.session() == PendingOperation.OWN && writes.remove(sequence, pending)) {
       pending.unresolved = 0;
+      if (pending.withdrawn != null) {
+        conclude(pending, new Outcome.Refused(pending.withdrawn));
+        return;
+      }
       refusedWrites.put(sequence, pending);
     }
     pending.releaseRoom();

@@ -17,6 +17,14 @@ class SendBacklogTest {
   }
 
   @Test
+  void scriptsGoOnWhileOtherPublishersKeepItFull() {
+    backlog.add(9 << 20);
+    assertThat(backlog.isTwiceFull(0)).isFalse();
+    backlog.add(8 << 20);
+    assertThat(backlog.isTwiceFull(0)).isTrue();
+  }
+
+  @Test
   void backlogIsFullUntilItsMessagesAreSentOrLost() {
     Runnable sent = backlog.add(9 << 20);
     assertThat(backlog.isFull(0)).isTrue();

@@ -125,6 +125,29 @@ class PendingRequestsTest {
   }
 
   @Test
+  void withdrawnPopDoesNotWaitForRoom() {
+    seeCluster(ClusterView.Node.LATEST);
+    List<Outcome> outcomes = new ArrayList<>();
+    assertThat(pending.add(pop(), 0, PacedCallback.of(outcomes::add))).isEmpty();
+    long allowance = onlySentWrite().allowance();
+    pending.withdraw(pending.last(), BlockingCall.CANCELLED);
+
+    answer(1, new Outcome.Refused(Allowance.refusal(100_000, allowance)));
+
+    assertThat(outcomes).containsExactly(new Outcome.Refused(BlockingCall.CANCELLED));
+    assertThat(memory.used()).isZero();
+  }
+
+  @Test
+  void readForARequestThatHasItsRoomHasNoAllowance() {
+    PacedCallback.Exempt ofSequencer = _ -> {};
+    assertThat(pending.add(pop().of(new Operation.Get(Key.utf8("k"))), 0, ofSequencer)).isEmpty();
+
+    long number = pending.reads(0).orElseThrow().reads().getFirst().sequence();
+    assertThat(Allowance.of(number)).isEqualTo(Allowance.ANY);
+  }
+
+  @Test
   void writeOfTheJavaApiKeepsItsPlaceInTheOrder() {
     seeCluster(ClusterView.Node.LATEST);
     assertThat(pending.add(pop(), 0, _ -> {})).isEmpty();

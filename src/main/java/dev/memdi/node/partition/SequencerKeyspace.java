@@ -13,6 +13,7 @@ import dev.memdi.api.Request;
 import dev.memdi.config.RequestDefaults;
 import dev.memdi.leaderless.conditional.Sequencer;
 import dev.memdi.routing.Administration;
+import dev.memdi.routing.PacedCallback;
 import dev.memdi.routing.Router;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -64,7 +65,9 @@ final class SequencerKeyspace implements Sequencer {
     if (present.isPresent()) {
       present
           .get()
-          .submit(new Request(operation, Ack.QUORUM, Consistency.LINEARIZABLE, timeout), whenDone);
+          .submit(
+              new Request(operation, Ack.QUORUM, Consistency.LINEARIZABLE, timeout),
+              (PacedCallback.Exempt) whenDone::accept);
     } else if (timeout.compareTo(PAUSE) < 0) {
       whenDone.accept(
           new Outcome.Refused(

@@ -14,20 +14,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Gives scripts the limits, the channels and the statistics of this node. */
-final class NodeScriptHost implements ScriptHost {
-  private final LiveSettings live;
-  private final Channels channels;
-  private final NodeStatistics statistics;
-  private final Clock clock;
-  private volatile boolean hasPublished; // a large message, since the channels were last free
-
-  NodeScriptHost(LiveSettings live, Channels channels, NodeStatistics statistics, Clock clock) {
-    this.live = live;
-    this.channels = channels;
-    this.statistics = statistics;
-    this.clock = clock;
-  }
-
+record NodeScriptHost(LiveSettings live, Channels channels, NodeStatistics statistics, Clock clock)
+    implements ScriptHost {
   @Override
   public Optional<Refusal> refuse(Step step) {
     return SizeCheck.refuse(step, live.get().limits());
@@ -50,17 +38,11 @@ final class NodeScriptHost implements ScriptHost {
   @Override
   public void publish(boolean sharded, Bytes channel, Bytes message) {
     var _ = channels.publish(sharded, channel, message);
-    if (message.length() > Channels.SMALL) {
-      hasPublished = true;
-    }
   }
 
   @Override
   public boolean publishesTooFast() {
-    if (hasPublished && !channels.isCongested(clock.epochMillis())) {
-      hasPublished = false;
-    }
-    return hasPublished;
+    return channels.isCongestedForScripts(clock.epochMillis());
   }
 
   @Override
