@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The examples of docs/java-client.md and docs/frameworks.md work with the test kit, too. */
+/** The examples of the pages on the Java client and on frameworks work with the test kit, too. */
 @SharesClusters
 @Tag("cluster")
 class ClientExamplesTest {

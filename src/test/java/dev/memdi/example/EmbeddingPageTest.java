@@ -31,7 +31,16 @@ class EmbeddingPageTest {
   private static final String TAGS = "(?m)^(import org.junit.jupiter.api.Tag;|@Tag\\(.*)\n";
 
   @ParameterizedTest
-  @ValueSource(strings = {"embedding.md", "engines.md", "frameworks.md", "java-client.md"})
+  @ValueSource(
+      strings = {
+        "embedding.md",
+        "engines.md",
+        "frameworks.md",
+        "java-client.md",
+        "java-collections.md",
+        "java-locks.md",
+        "java-maps.md"
+      })
   void thePageShowsTheExampleAsItIsTested(String name) throws IOException {
     Path file = Path.of("docs", name);
     String page = Files.readString(file);

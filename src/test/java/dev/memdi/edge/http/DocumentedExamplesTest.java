@@ -15,13 +15,15 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Runs the commands of docs/http.md one after the other and compares what they print; with {@code
- * -Ddocs.rewrite=true} writes it there instead.
+ * Runs the commands of the pages on HTTP one after the other and compares what they print; with
+ * {@code -Ddocs.rewrite=true} writes it there instead.
  */
 @Tag("cluster")
 @Tag("long")
 class DocumentedExamplesTest extends HttpEdgeFixture {
-  private static final Path PAGE = Path.of("docs", "http.md");
+  /** In this order, since the metrics count a request of the first page. */
+  private static final List<String> PAGES =
+      List.of("http.md", "http-cluster.md", "http-access.md", "http-errors.md");
 
   private final FixedAccess access =
       new FixedAccess().with("shop", "mdi_EXAMPLE", "read,write default/orders:");
@@ -50,7 +52,9 @@ class DocumentedExamplesTest extends HttpEdgeFixture {
   @Test
   void theExamplesAnswerAsThePageSays() throws Exception {
     assumeTrue(ShellPage.run("curl --version").startsWith("curl "), "there is no curl here");
-    ShellPage.compare(PAGE, (command, _) -> answer(command));
+    for (String page : PAGES) {
+      ShellPage.compare(Path.of("docs", page), (command, _) -> answer(command));
+    }
   }
 
   private String answer(String command) throws Exception {

@@ -11,15 +11,23 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The examples of docs/redis.md and docs/scripts.md answer as shown. With {@code
- * -Ddocs.rewrite=true} the answers are written there instead.
+ * The examples of the pages for Redis clients answer as shown. With {@code -Ddocs.rewrite=true} the
+ * answers are written there instead.
  */
 @Tag("cluster")
 @Tag("long")
 @SharesClusters
 class RedisPageExamplesTest {
   @ParameterizedTest
-  @ValueSource(strings = {"redis.md", "scripts.md"})
+  @ValueSource(
+      strings = {
+        "redis.md",
+        "redis-types.md",
+        "redis-messages.md",
+        "redis-cluster.md",
+        "scripts.md",
+        "transactions.md"
+      })
   void theExamplesAnswerAsThePageSays(String page) throws Exception {
     assumeTrue(RedisTools.isInstalled("redis-cli"), "there is no redis-cli here");
     try (RespNode open = RespNode.start(1)) {
