@@ -74,7 +74,10 @@ public final class AccessControl implements Access, AutoCloseable {
   }
 
   private static Counter signIns(MeterRegistry meters, String outcome) {
-    return Counter.builder("memdi.access.sign.ins").tag("outcome", outcome).register(meters);
+    return Counter.builder("memdi.access.sign.ins")
+        .tag("outcome", outcome)
+        .description("Sign-ins of clients: accepted, rejected or busy")
+        .register(meters);
   }
 
   /**

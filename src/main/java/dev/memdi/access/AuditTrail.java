@@ -41,7 +41,10 @@ final class AuditTrail implements AuditLog {
     this.node = node;
     this.clock = clock;
     this.writes = writes;
-    this.denied = Counter.builder("memdi.access.denials").register(meters);
+    this.denied =
+        Counter.builder("memdi.access.denials")
+            .description("Requests that were denied for lack of a right")
+            .register(meters);
   }
 
   /** The key by which entries are merged into one line. */

@@ -13,10 +13,19 @@ final class EngineMeters {
 
   EngineMeters(MeterRegistry registry, EngineUsage first) {
     usage = first;
-    disks = MultiGauge.builder("memdi.engine.disk.bytes").register(registry);
-    Gauge.builder("memdi.engine.memory.bytes", () -> usage.memory()).register(registry);
-    Gauge.builder("memdi.engine.disk.free.bytes", () -> usage.free()).register(registry);
-    Gauge.builder("memdi.engine.disk.reserve.bytes", () -> usage.reserve()).register(registry);
+    disks =
+        MultiGauge.builder("memdi.engine.disk.bytes")
+            .description("Disk space of the stores on this node, without the log")
+            .register(registry);
+    Gauge.builder("memdi.engine.memory.bytes", () -> usage.memory())
+        .description("Caches and buffers of the engines; see memdi.engine.memory")
+        .register(registry);
+    Gauge.builder("memdi.engine.disk.free.bytes", () -> usage.free())
+        .description("Free space on the disk of the engines")
+        .register(registry);
+    Gauge.builder("memdi.engine.disk.reserve.bytes", () -> usage.reserve())
+        .description("Free space below which writes that add data are refused")
+        .register(registry);
   }
 
   EngineUsage usage() {

@@ -30,8 +30,14 @@ public final class NodeMeters {
               durations(now),
               counter("memdi_keyspace_hits", "Reads that found their key", now.hits()),
               counter("memdi_keyspace_misses", "Reads that found nothing", now.misses()),
-              counter("memdi_expired_keys", "Keys whose TTL has ended", now.expired()),
-              counter("memdi_evicted_keys", "Keys that were removed to make room", now.evicted()));
+              counter(
+                  "memdi_expired_keys",
+                  "Keys whose TTL has ended; one node counts each",
+                  now.expired()),
+              counter(
+                  "memdi_evicted_keys",
+                  "Keys that were removed to make room; one node counts each",
+                  now.evicted()));
         };
     meters.getPrometheusRegistry().register(collector);
   }
@@ -57,7 +63,11 @@ public final class NodeMeters {
   }
 
   private static HistogramSnapshot durations(NodeStatistics.Snapshot now) {
-    var all = HistogramSnapshot.builder().name(DURATION).help("Requests, until their answer");
+    var all =
+        HistogramSnapshot.builder()
+            .name(DURATION)
+            .help(
+                "Requests until their answer, in buckets that double from 16 microseconds to 17 seconds");
     now.latencies()
         .forEach((protocol, counts) -> {
           var buckets = ClassicHistogramBuckets.builder();

@@ -9,13 +9,7 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 
-/**
- * The metrics of the placement of replicas. Their names in Prometheus:
- *
- * <pre>
- *   memdi_placement_moves   the moves under way of shards that this node leads
- * </pre>
- */
+/** The metrics of the placement of replicas. */
 public final class PlacementMeters {
 
   private PlacementMeters() {}
@@ -29,6 +23,7 @@ public final class PlacementMeters {
       Supplier<Map<Integer, Seats>> assignments,
       MeterRegistry registry) {
     Gauge.builder("memdi.placement.moves", () -> moves(node.get(), assignments.get()))
+        .description("Moving replicas of the shards that this node leads")
         .register(registry);
   }
 

@@ -24,44 +24,17 @@ import java.util.function.ToDoubleFunction;
 
 /**
  * The metrics of one shard's replica on this node, each with the tags {@code shard} and {@code
- * keyspace}. Their names in Prometheus:
- *
- * <pre>
- *   memdi_raft_role                        0 unborn, 1 learner, 2 follower, 3 candidate, 4 leader
- *   memdi_raft_failed                      1 if the replica has stopped for good
- *   memdi_raft_forgetful                   1 while its log is suspect: it may lack acknowledged writes
- *                                          after a crash; its vote does not count before they are back
- *   memdi_raft_set_aside                   1 while its damaged log is in quarantine
- *   memdi_raft_majority_lost               1 while so many logs are suspect that no leader can be
- *                                          elected without risking a loss
- *   memdi_raft_leader_missing              1 while it has had no leader for longer than elections take
- *   memdi_raft_term                        its term
- *   memdi_raft_commit_index                the last log index that it knows to be committed
- *   memdi_raft_applied_index               the last log index that its table includes
- *   memdi_raft_persisted_index             the last log index that its journal has written; only for
- *                                          shards on disk. With async, the fsync may still be due
- *   memdi_raft_log_bytes                   the size of its log, without snapshots
- *   memdi_store_keys                       the keys in its table
- *   memdi_store_bytes                      the bytes of its keys and values
- *   memdi_raft_elections_total             elections in which it was a candidate
- *   memdi_raft_leadership_changes_total    times that it became leader or stepped down
- *   memdi_raft_lossy_elections_total       times that it became leader although acknowledged
- *                                          writes may be missing
- *   memdi_raft_proposals_total             operations that it has appended as leader
- *   memdi_raft_snapshots_installed_total   leader's snapshots that replaced its table
- *   memdi_raft_lost_writes_total           writes removed from its log that are in no other log
- *   memdi_raft_reads_total                 groups of linearizable reads that it confirmed as leader:
- *                                          by="lease" at once, by="index" after asking a majority
- *   memdi_coordinator_requests_total       scripts and transactions that its coordinator answered
- *   memdi_coordinator_batches_total        batches of them that it committed
- *   memdi_coordinator_reruns_total         runs that it repeated after it had taken locks
- *   memdi_coordinator_aborts_total         batches that it gave up
- *   memdi_store_lock_seconds               how long the present batch has held its lock; else 0
- * </pre>
+ * keyspace}.
  */
 final class ShardMeters {
+  private static final String READS =
+      "Groups of linearizable reads, confirmed by lease (at once) or by index (a round trip)";
+
   private final MeterRegistry registry;
-  private final Tags tags;
+
+  /** An Iterable, since the Micrometer of Spring Boot 3 has no methods for {@link Tags}. */
+  private final Iterable<Tag> tags;
+
   private final ReplicaBoard replica;
   private final Counter elections;
   private final Counter leadershipChanges;
@@ -76,51 +49,117 @@ final class ShardMeters {
     this.registry = registry;
     this.replica = replica;
     this.tags = Tags.of("shard", Integer.toString(shard), "keyspace", keyspace.name());
-    gauge("memdi.raft.role", r -> number(r.role()));
-    flag("memdi.raft.failed", r -> r.faults().failure().isPresent());
-    flag("memdi.raft.forgetful", r -> r.isForgetful());
-    flag("memdi.raft.set.aside", r -> r.faults().hasSetAside());
-    flag("memdi.raft.majority.lost", r -> r.faults().hasLostMajority());
-    flag("memdi.raft.leader.missing", r -> r.faults().leaderMissing().isPresent());
-    gauge("memdi.raft.term", ReplicaBoard::term);
-    gauge("memdi.raft.commit.index", ReplicaBoard::commitIndex);
-    gauge("memdi.raft.applied.index", ReplicaBoard::appliedIndex);
-    if (keyspace.isOnDisk()) {
-      gauge("memdi.raft.persisted.index", ReplicaBoard::persistedIndex);
-    }
-    gauge("memdi.raft.log.bytes", ReplicaBoard::logBytes);
-    gauge("memdi.store.keys", ReplicaBoard::keys);
-    gauge("memdi.store.bytes", ReplicaBoard::bytes);
+    registerGauges(keyspace);
     FunctionCounter.builder("memdi.raft.lost.writes", replica, r -> r.losses().lost())
+        .description("Writes that were lost in a change of leader")
         .tags(tags)
         .register(registry);
-    elections = counter(registry, "memdi.raft.elections", tags);
-    leadershipChanges = counter(registry, "memdi.raft.leadership.changes", tags);
-    lossyElections = counter(registry, "memdi.raft.lossy.elections", tags);
-    proposals = counter(registry, "memdi.raft.proposals", tags);
-    snapshotsInstalled = counter(registry, "memdi.raft.snapshots.installed", tags);
-    readsByLease = counter(registry, "memdi.raft.reads", tags.and("by", "lease"));
-    readsByIndex = counter(registry, "memdi.raft.reads", tags.and("by", "index"));
-    gauge("memdi.store.lock.seconds", r -> r.lockAge().toMillis() / 1000.0);
+    elections = counter("memdi.raft.elections", "Elections in which the replica was a candidate");
+    leadershipChanges =
+        counter(
+            "memdi.raft.leadership.changes",
+            "Times that the replica became leader or stepped down");
+    lossyElections =
+        counter(
+            "memdi.raft.lossy.elections",
+            "Elections won although acknowledged writes may be missing");
+    proposals =
+        counter("memdi.raft.proposals", "Operations that the replica has appended as leader");
+    snapshotsInstalled =
+        counter(
+            "memdi.raft.snapshots.installed",
+            "Snapshots of a leader that replaced the data of the replica");
+    readsByLease = counter("memdi.raft.reads", READS, "by", "lease");
+    readsByIndex = counter("memdi.raft.reads", READS, "by", "index");
     for (CoordinatorEvent event : CoordinatorEvent.values()) {
-      String name =
+      Counter counter =
           switch (event) {
-            case REQUEST -> "memdi.coordinator.requests";
-            case BATCH -> "memdi.coordinator.batches";
-            case RERUN -> "memdi.coordinator.reruns";
-            case ABORT -> "memdi.coordinator.aborts";
+            case REQUEST ->
+                counter(
+                    "memdi.coordinator.requests",
+                    "Scripts and transactions that the coordinator answered");
+            case BATCH ->
+                counter(
+                    "memdi.coordinator.batches",
+                    "Batches of scripts and transactions that were committed");
+            case RERUN ->
+                counter(
+                    "memdi.coordinator.reruns",
+                    "Batches that ran again because other writes changed their keys");
+            case ABORT ->
+                counter(
+                    "memdi.coordinator.aborts",
+                    "Batches that were given up, as when a shard did not answer");
           };
-      coordinator.put(event, counter(registry, name, tags));
+      coordinator.put(event, counter);
     }
+  }
+
+  private void registerGauges(Keyspace keyspace) {
+    gauge(
+        "memdi.raft.role",
+        "0 not initialised, 1 learner, 2 follower, 3 candidate, 4 leader",
+        r -> number(r.role()));
+    flag(
+        "memdi.raft.failed",
+        "1 if the replica has stopped permanently",
+        r -> r.faults().failure().isPresent());
+    flag(
+        "memdi.raft.forgetful",
+        "1 while the replica may lack acknowledged writes after a crash",
+        r -> r.isForgetful());
+    flag(
+        "memdi.raft.set.aside",
+        "1 until the replica has recovered from a damaged log",
+        r -> r.faults().hasSetAside());
+    flag(
+        "memdi.raft.majority.lost",
+        "1 while electing a leader could lose acknowledged writes",
+        r -> r.faults().hasLostMajority());
+    flag(
+        "memdi.raft.leader.missing",
+        "1 while the shard has had no leader for longer than elections take",
+        r -> r.faults().leaderMissing().isPresent());
+    gauge("memdi.raft.term", "Raft term of the replica", ReplicaBoard::term);
+    gauge(
+        "memdi.raft.commit.index",
+        "Last log index known to be committed",
+        ReplicaBoard::commitIndex);
+    gauge(
+        "memdi.raft.applied.index",
+        "Last log index that the replica has applied",
+        ReplicaBoard::appliedIndex);
+    if (keyspace.isOnDisk()) {
+      gauge(
+          "memdi.raft.persisted.index",
+          "Last log index written to disk; with async, its fsync may still be due",
+          ReplicaBoard::persistedIndex);
+    }
+    gauge(
+        "memdi.raft.log.bytes",
+        "Size of the log in memory, without snapshots",
+        ReplicaBoard::logBytes);
+    gauge("memdi.store.keys", "Keys of the replica", ReplicaBoard::keys);
+    gauge(
+        "memdi.store.bytes",
+        "Size of the keys and values of the replica, before compression",
+        ReplicaBoard::bytes);
+    gauge(
+        "memdi.store.lock.seconds",
+        "Time for which a batch of transactions has locked keys, or 0",
+        r -> r.lockAge().toMillis() / 1000.0);
   }
 
   void coordinated(CoordinatorEvent event, int times) {
     Objects.requireNonNull(coordinator.get(event)).increment(times);
   }
 
-  /** Takes an Iterable, since the Micrometer of Spring Boot 3 has no method for {@link Tags}. */
-  private static Counter counter(MeterRegistry registry, String name, Iterable<Tag> tags) {
-    return registry.counter(name, tags);
+  private Counter counter(String name, String description, String... moreTags) {
+    return Counter.builder(name)
+        .description(description)
+        .tags(tags)
+        .tags(moreTags)
+        .register(registry);
   }
 
   /** Removes all metrics of a shard that was dropped. */
@@ -181,11 +220,15 @@ final class ShardMeters {
     };
   }
 
-  private void flag(String name, Predicate<ReplicaBoard> isSet) {
-    gauge(name, board -> isSet.test(board) ? 1 : 0);
+  private void flag(String name, String description, Predicate<ReplicaBoard> isSet) {
+    gauge(name, description, board -> isSet.test(board) ? 1 : 0);
   }
 
-  private void gauge(String name, ToDoubleFunction<ReplicaBoard> value) {
-    Gauge.builder(name, replica, value).tags(tags).strongReference(true).register(registry);
+  private void gauge(String name, String description, ToDoubleFunction<ReplicaBoard> value) {
+    Gauge.builder(name, replica, value)
+        .description(description)
+        .tags(tags)
+        .strongReference(true)
+        .register(registry);
   }
 }

@@ -97,12 +97,20 @@ public final class StatusBoard implements ReplicaListener, NodeReport, NodeStati
     this.registry = registry;
     settings.keyspaces().inOrder().forEach(this::created);
     catalog = shard(Keyspaces.SYSTEM_SHARD, settings.keyspaces().system());
-    Gauge.builder("memdi.memory.used.bytes", memory::used).register(registry);
-    Gauge.builder("memdi.memory.limit.bytes", memory::limit).register(registry);
-    Gauge.builder("memdi.blocked.clients", blockedClients::sum).register(registry);
+    Gauge.builder("memdi.memory.used.bytes", memory::used)
+        .description("Heap that data takes; with an engine, only the recent changes")
+        .register(registry);
+    Gauge.builder("memdi.memory.limit.bytes", memory::limit)
+        .description("The setting memdi.limits.memory")
+        .register(registry);
+    Gauge.builder("memdi.blocked.clients", blockedClients::sum)
+        .description("Clients that wait in a blocking command")
+        .register(registry);
     findings.watch(this::ofReplicas);
     for (Finding.Kind kind : Finding.Kind.values()) {
       Gauge.builder(kind.isProblem() ? "memdi.problems" : "memdi.warnings", () -> count(kind))
+          .description(
+              kind.isProblem() ? "Present problems of this node" : "Present warnings of this node")
           .tag("kind", kind.label())
           .register(registry);
     }

@@ -13,27 +13,54 @@ final class StorageMeters {
   private volatile List<EngineStatistics> engines = List.of();
 
   StorageMeters(MeterRegistry meters) {
-    count("memdi.engine.cache.hits", EngineStatistics::cacheHits, meters);
-    count("memdi.engine.cache.misses", EngineStatistics::cacheMisses, meters);
-    count("memdi.engine.stall.seconds", engine -> engine.stallMicros() / 1e6, meters);
-    count("memdi.engine.errors", EngineStatistics::errors, meters);
+    count(
+        "memdi.engine.cache.hits",
+        "Blocks that were read from the cache",
+        EngineStatistics::cacheHits,
+        meters);
+    count(
+        "memdi.engine.cache.misses",
+        "Blocks that were not in the cache",
+        EngineStatistics::cacheMisses,
+        meters);
+    count(
+        "memdi.engine.stall.seconds",
+        "Time for which writes to stores were held up; a flush counts after 2 s",
+        engine -> engine.stallMicros() / 1e6,
+        meters);
+    count(
+        "memdi.engine.errors",
+        "Errors of the engines, such as failed compactions",
+        EngineStatistics::errors,
+        meters);
     Gauge.builder(
             "memdi.engine.pending.compaction.bytes",
             () -> sum(EngineStatistics::pendingCompactionBytes))
+        .description("Bytes that compactions still have to rewrite")
         .register(meters);
   }
 
   static void registerDisk(File data, MeterRegistry meters) {
-    Gauge.builder("memdi.disk.free.bytes", data::getUsableSpace).register(meters);
-    Gauge.builder("memdi.disk.size.bytes", data::getTotalSpace).register(meters);
+    Gauge.builder("memdi.disk.free.bytes", data::getUsableSpace)
+        .description("Free space on the disk of memdi.node.data")
+        .register(meters);
+    Gauge.builder("memdi.disk.size.bytes", data::getTotalSpace)
+        .description("Size of the disk of memdi.node.data")
+        .register(meters);
   }
 
   void show(List<EngineStatistics> now) {
     engines = now;
   }
 
-  private void count(String name, ToDoubleFunction<EngineStatistics> figure, MeterRegistry meters) {
-    FunctionCounter.builder(name, this, all -> all.sum(figure)).register(meters);
+  private void count(
+      String name,
+      String description,
+      ToDoubleFunction<EngineStatistics> figure,
+      MeterRegistry meters) {
+    FunctionCounter.builder(name, this, all -> all.sum(figure))
+        .description(description)
+        .register(meters);
   }
 
   private double sum(ToDoubleFunction<EngineStatistics> figure) {

@@ -10,15 +10,7 @@ import java.time.Duration;
 import java.util.function.ToLongFunction;
 import org.apache.pekko.actor.typed.ActorSystem;
 
-/**
- * The sizes of the keyspaces without leaders, as far as this node knows. Their names in Prometheus,
- * with the tag {@code keyspace}:
- *
- * <pre>
- *   memdi_leaderless_keys    the number of keys
- *   memdi_leaderless_bytes   the size of all keys and values
- * </pre>
- */
+/** The sizes of the keyspaces without leaders, as far as this node knows. */
 public final class LeaderlessMeters {
   /** How often it looks for keyspaces that were created or dropped. */
   private static final Duration PERIOD = Duration.ofSeconds(5);
@@ -29,8 +21,14 @@ public final class LeaderlessMeters {
 
   LeaderlessMeters(Routers routers, MeterRegistry meters) {
     this.routers = routers;
-    this.keys = MultiGauge.builder("memdi.leaderless.keys").register(meters);
-    this.bytes = MultiGauge.builder("memdi.leaderless.bytes").register(meters);
+    this.keys =
+        MultiGauge.builder("memdi.leaderless.keys")
+            .description("Keys of a leaderless keyspace, as this node sees it")
+            .register(meters);
+    this.bytes =
+        MultiGauge.builder("memdi.leaderless.bytes")
+            .description("Size of a leaderless keyspace, as this node sees it")
+            .register(meters);
   }
 
   /** Shows them until the actor system stops. */

@@ -40,6 +40,7 @@ public final class ReadinessMonitor {
     ReadinessMonitor monitor = new ReadinessMonitor();
     Gauge.builder("memdi.ready", monitor, each -> each.ready ? 1 : 0)
         .strongReference(true)
+        .description("1 if the node is ready, as in /health/ready")
         .register(meters);
     monitor.poll(system, administration, findings);
   }
