@@ -9,7 +9,7 @@
 # Clients in the cluster use http://memdi-client:3001, memdi-client:6379 for the Redis protocol, or
 # memdi-client:50051 for gRPC. They sign in as the user admin with that secret. A secret of this form also works
 # without the user's name. Pods start when the secret is there. Only a pod with a new volume reads it:
-# docs/running.md says how to change it.
+# docs/containers.md says how to change it.
 
 # Gives each pod a host name (memdi-0.memdi and so on), so that the nodes find each other.
 apiVersion: v1
