@@ -15,11 +15,10 @@ import matplotlib.pyplot as plot
 
 TITLES = {"disk": "writes, on the disks of a majority", "reads": "linearizable reads",
           "etcd": "writes, in memory of a majority", "wait": "writes, in memory of two nodes (Redis: WAIT 1)",
-          "hazelcast": "writes, in memory of two nodes", "one node, GET": "one node, GET",
-          "one node, SET": "one node, SET", "http put": "HTTP put", "http get": "HTTP get"}
+          "one node, GET": "one node, GET",
+          "one node, SET": "one node, SET"}
 COLOURS = {"memdi": "#1b6ca8", "memdi's leader": "#7fb2d9", "memdi, HTTP": "#3aa6a0", "memdi, gRPC": "#5b4fa8",
-           "etcd": "#c9772f", "etcd's gateway": "#c9772f",
-           "redis": "#b03a3a", "hazelcast": "#4f8a5b", "bare route": "#8a8a8a", "bare replication": "#8a8a8a"}
+           "etcd": "#c9772f", "redis": "#b03a3a", "bare replication": "#8a8a8a"}
 
 
 def level(name):

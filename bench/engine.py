@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
-"""Keyspaces in RocksDB beside Kvrocks and etcd, with ten times the heap, and what keyspaces in memory have lost.
+"""Keyspaces in RocksDB compared with Kvrocks and etcd, and with ten times the heap.
 
-    bench/engine.py [--only PART[,PART...]] [--other FOLDER] [--out bench/results/FILE.json]   (--help has the sizes)
+    bench/engine.py [--only PART[,PART...]] [--out bench/results/FILE.json]   (--help has the sizes)
 
 parts: kvrocks  One node beside Kvrocks: SET and GET of random keys, 50 connections, pipelines of 1 and 16. Both have
                 the same cache, and several times as much data. Values don't compress, and each GET is verified.
@@ -10,8 +10,6 @@ parts: kvrocks  One node beside Kvrocks: SET and GET of random keys, 50 connecti
        etcd     Three nodes with `sync` and RocksDB beside etcd: writes of 10,000 keys, by the Redis protocol and gRPC.
        large    One node gets ten times its heap, restarts after a stop and after a kill, and a second node gets its
                 replicas under load. Shows the resident memory over time, and verifies keys at both nodes.
-       memory   One node with a keyspace in memory, beside the build in the folder --other.
-       memory3  The same with three nodes.
 
 Each part takes at most four minutes on two cores. Systems run in turn, as in peers.py. Needs redis-tools and
 etcd-server (Debian's names), and kvrocks (conda-forge has it). `large` needs about 10 GB of disk.
@@ -139,33 +137,14 @@ def large(run, folder, args):
         print("large, resident MiB: %s" % row)
 
 
-def beside_other(run, name, ours, theirs):
-    yield ours, theirs
-    for command in (SET, GET):
-        run.work("%s, %s" % (name, command[0]),
-                 [Contender("memdi", ours, by_redis_benchmark(ours.resp, command)),
-                  Contender("other build", theirs, by_redis_benchmark(theirs.resp, command))], LEVELS)
-
-
-def memory(run, folder, args):
-    yield from beside_other(run, "memory", OneMemdi(folder), OneMemdi(folder, number=1, root=args.other))
-
-
-def memory3(run, folder, args):
-    yield from beside_other(run, "memory3", Memdi(folder, durable=False),
-                            Memdi(folder, durable=False, number=1, root=args.other))
-
-
 # Each part with the programs that it needs, and its rounds and seconds by default.
 PARTS = {"kvrocks": (kvrocks, ["kvrocks"], 3, 3), "etcd": (etcd, ["redis-benchmark", "etcd"], 3, 2),
-         "large": (large, [], 1, 5), "memory": (memory, ["redis-benchmark"], 5, 2),
-         "memory3": (memory3, ["redis-benchmark"], 3, 2)}
+         "large": (large, [], 1, 5)}
 
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--only", help="by default all parts; those in memory only with --other")
-    parser.add_argument("--other", help="the folder of another build")
+    parser.add_argument("--only", help="by default all parts")
     parser.add_argument("--rounds", type=int)
     parser.add_argument("--seconds", type=int, help="of each measurement")
     parser.add_argument("--warm", type=int, default=90, help="as in peers.py")
@@ -176,17 +155,14 @@ def main():
     parser.add_argument("--times", type=float, default=10, help="large: the size of the values, in heaps")
     parser.add_argument("--out", help="a file for the result")
     args = parser.parse_args()
-    names = args.only.split(",") if args.only else [n for n in PARTS if args.other or not n.startswith("memory")]
+    names = args.only.split(",") if args.only else list(PARTS)
     for name in names:
         if name not in PARTS:
             parser.error("there is no part " + name)
-        if name.startswith("memory") and not args.other:
-            parser.error(name + " needs --other")
         for tool in PARTS[name][1]:
             if not shutil.which(tool):
                 parser.error("%s needs %s" % (name, tool))
-    for root in (ROOT, args.other or ROOT):
-        subprocess.run([os.path.join(root, "memdi"), "--version"], check=True)  # builds what is not built
+    subprocess.run([os.path.join(ROOT, "memdi"), "--version"], check=True)  # builds what is not built
     commit = subprocess.run(["git", "rev-parse", "--short", "HEAD"], cwd=ROOT, stdout=subprocess.PIPE, text=True).stdout
     result = {}
     for name in names:
@@ -202,7 +178,7 @@ def main():
         for work, figures in run.result.items():
             result[work] = dict(figures, how="%s, commit %s; %d cores, load %.1f before; %s" % (
                 time.strftime("%Y-%m-%d"), commit.strip(), os.cpu_count(), load,
-                {key: value for key, value in vars(own).items() if key not in ("only", "other", "out")}))
+                {key: value for key, value in vars(own).items() if key not in ("only", "out")}))
         if args.out:
             with open(args.out, "w") as file:
                 json.dump(result, file, indent=1)

@@ -28,8 +28,7 @@ def wrk(port, script, connections, seconds, environment=None, login=OPEN):
             "errors": int(bad.group(1)) if bad else 0}
 
 
-def redis_benchmark(port, command, connections, pipeline, seconds, guess=50000, login=OPEN, requests=None,
-                    threads=1):
+def redis_benchmark(port, command, connections, pipeline, seconds, guess=50000, login=OPEN, requests=None):
     """The Redis protocol: `command` is a list of words, in which __rand_int__ is one of 10,000 keys.
 
     redis-benchmark takes a number of requests, not a time: a short run tells how many to ask for. `requests` counts
@@ -38,7 +37,7 @@ def redis_benchmark(port, command, connections, pipeline, seconds, guess=50000, 
     def run(requests):
         out = subprocess.run(
             ["redis-benchmark", "-p", str(port), "--csv", "-n", str(requests), "-c", str(connections),
-             "-P", str(pipeline), "-r", "10000", *(["--threads", str(threads)] if threads > 1 else []),
+             "-P", str(pipeline), "-r", "10000",
              *login.redis, *command],
             stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, check=True).stdout
         rows = [row for row in csv.reader(out.splitlines()) if len(row) == 8 and row[0] != "test"]
@@ -103,12 +102,9 @@ class RandomValues:
 class Loader:
     """bench/peers/Loader.java, which stays up: for what the clients in C cannot ask."""
 
-    def __init__(self, kind, port, keys=10000):
-        self.keys = keys
+    def __init__(self, port, keys=10000):
         self.process = subprocess.Popen(
-            [java(), "--sun-misc-unsafe-memory-access=allow", "--enable-native-access=ALL-UNNAMED",
-             "-cp", os.path.join(ROOT, "target", "peers", "*"), os.path.join(HERE, "peers", "Loader.java"),
-             kind, "127.0.0.1:%d" % port, str(keys)],
+            [java(), os.path.join(HERE, "peers", "Loader.java"), "127.0.0.1:%d" % port, str(keys)],
             stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True, bufsize=1)
         self.answer()
 

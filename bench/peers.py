@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""memdi beside its peers on this machine, in turn, in one run: etcd, Redis, Hazelcast, a bare Pekko HTTP route.
+"""Compares memdi with etcd and Redis on this machine, in turn, in one run.
 
 Each kind of work is measured in rounds: in every round each system runs alone (the others stand still) and is
 asked by 1, 16, 64, 256 connections for some seconds. What is kept is every figure, the median of the rounds and the median
@@ -10,29 +10,25 @@ of the ratios within a round, for each of memdi's rows to each peer: figures mov
 
 memdi has two rows where there are three nodes: "memdi" is any node and keys of all shards, two thirds of which
 another node leads; "memdi's leader" is the node that leads the shard of the keys, which is where clients that know the
-leader go, and where etcd, Redis and Hazelcast are asked. "memdi, HTTP" and "memdi, gRPC" are any node and keys of all
+leader go, and where etcd and Redis are asked. "memdi, HTTP" and "memdi, gRPC" are any node and keys of all
 shards too. "memdi, gRPC" and etcd get the same calls from the same client, bench/peers/GrpcLoad.java.
 
 works: disk      writes on the disks of a majority: memdi by the Redis protocol, HTTP and gRPC, etcd by gRPC
        reads     linearizable reads of the same clusters
        etcd      writes in memory: memdi (quorum) by the Redis protocol and gRPC, etcd on tmpfs by gRPC, a bare replication
-       grpc      only gRPC beside etcd, in less time: writes on disk, then reads; grpc-memory: writes in memory
        wait      writes in memory beside a Redis primary with two replicas, each SET followed by WAIT 1
        shards    writes to all eight shards beside writes to one that another node leads; shards-memory: the same in memory
-       hazelcast writes in memory beside three Hazelcast members with one synchronous backup
        one       one node of memdi, one Redis: GET and SET, 50 connections, pipelines of 1, 16, 64
        types     the same with LPUSH, LPOP, HSET, SADD, ZADD, ZRANGE and XADD, pipelines of 1 and 16
-       loops     one node with 2, 4, 8 ... event loops, as far as there are cores, beside one with a single loop
-       http      put and get by HTTP: memdi (three nodes), a bare Pekko HTTP route over a map, etcd's JSON gateway
 
-Needs (Debian's names) wrk, redis-tools, redis-server, etcd-server, Linux, and for wait and hazelcast
-`mvn -Ppeers validate`, which fetches Hazelcast's jar. draw.py makes a picture of the result.
+Needs (Debian's names) wrk, redis-tools, redis-server, etcd-server, and Linux.
+draw.py makes a picture of the result.
 """
 import argparse, functools, json, os, shutil, signal, statistics, subprocess, tempfile, time
 
-from cluster import ROOT, get, wait as until
+from cluster import ROOT
 from loads import GrpcLoad, Loader, java, redis_benchmark, wrk
-from systems import BareReplication, Etcd, Hazelcast, Memdi, OneMemdi, Redis, alone, end, signal_all
+from systems import BareReplication, Etcd, Memdi, OneMemdi, Redis, alone, end, signal_all
 from write_cost import tasks
 
 SET = ["SET", "key:__rand_int__", "v" * 100]
@@ -161,18 +157,6 @@ class Run:
             "all": found}
 
 
-def by_wrk_at_leader(memdi, script):
-    filled = set()
-
-    def ask(connections, pipeline, seconds):
-        prefix = {"PREFIX": memdi.led_tag() + ":"}
-        if prefix["PREFIX"] not in filled:
-            wrk(memdi.port, "put.lua", 16, 2, prefix)
-            filled.add(prefix["PREFIX"])
-        return wrk(memdi.port, script, connections, seconds, prefix)
-    return ask
-
-
 def etcd(run, folder, tmpfs):
     memdi, peer, bare = run.memdi(folder, False), Etcd(tmpfs), BareReplication(folder, java())
     yield memdi, peer, bare
@@ -205,21 +189,6 @@ def disk(run, folder, tmpfs):
                       *by_grpc(run, memdi, peer, "put")], run.levels)
 
 
-def grpc(run, folder, tmpfs):
-    memdi, peer = run.memdi(folder, True), Etcd(folder)
-    yield memdi, peer
-    for system in (memdi, peer):
-        run.grpc.run(system, "put", 16, 0)
-    run.work("grpc, disk", by_grpc(run, memdi, peer, "put"), run.levels)
-    run.work("grpc, reads", by_grpc(run, memdi, peer, "get"), run.levels)
-
-
-def grpc_memory(run, folder, tmpfs):
-    memdi, peer = run.memdi(folder, False), Etcd(tmpfs)
-    yield memdi, peer
-    run.work("grpc, memory", by_grpc(run, memdi, peer, "put"), run.levels)
-
-
 def shards(run, folder, tmpfs, durable=True):
     memdi = run.memdi(folder, durable)
     yield [memdi]
@@ -231,23 +200,14 @@ def shards(run, folder, tmpfs, durable=True):
 
 
 def wait(run, folder, tmpfs):
-    peer = Redis(folder, replicas=2, append_only=False)
-    yield from by_loader(run, folder, "wait", peer, "resp", peer.resp, "set-wait", run.levels + [(50, 16)])
-
-
-def hazelcast(run, folder, tmpfs):
-    peer = Hazelcast(folder, java())
-    yield from by_loader(run, folder, "hazelcast", peer, "hazelcast", peer.port, "set", run.levels)
-
-
-def by_loader(run, folder, name, peer, kind, port, write, levels):
     """Both by the client in Java, for a fair comparison with what the ones in C cannot ask."""
-    memdi = run.memdi(folder, False)
+    memdi, peer = run.memdi(folder, False), Redis(folder, replicas=2, append_only=False)
     yield memdi, peer
-    ours, theirs = Loader("resp", memdi.resp), Loader(kind, port)
-    run.work(name, [Contender("memdi", memdi, lambda c, p, s: ours.run("set", c, p, s)),
-                    Contender("memdi's leader", memdi, lambda c, p, s: ours.run("set", c, p, s, memdi.led_tag() + ":")),
-                    Contender(peer.name, peer, lambda c, p, s: theirs.run(write, c, p, s))], levels)
+    ours, theirs = Loader(memdi.resp), Loader(peer.resp)
+    run.work("wait", [Contender("memdi", memdi, lambda c, p, s: ours.run("set", c, p, s)),
+                      Contender("memdi's leader", memdi, lambda c, p, s: ours.run("set", c, p, s, memdi.led_tag() + ":")),
+                      Contender(peer.name, peer, lambda c, p, s: theirs.run("set-wait", c, p, s))],
+             run.levels + [(50, 16)])
     ours.close()
     theirs.close()
 
@@ -286,49 +246,8 @@ def types(run, folder, tmpfs):
                                              Contender("redis", peer, asks(peer.resp, command))], [(50, 1), (50, 16)])
 
 
-def loops(run, folder, tmpfs):
-    """The client has threads for a quarter of the cores, so that it is not the limit on a large machine."""
-    counts = [2 ** power for power in range(os.cpu_count().bit_length())]
-    nodes = [OneMemdi(folder, ["--set", "memdi-dispatcher.threads=%d" % count], number)
-             for number, count in enumerate(counts)]
-    yield nodes
-    for name, command in (("loops, SET", SET), ("loops, GET", GET)):
-        asks = lambda node: lambda c, p, s: redis_benchmark(node.resp, command, c, p, s, threads=os.cpu_count() // 4)
-        run.work(name, [Contender("memdi, %d loops" % count if count > 1 else "one loop", node, asks(node))
-                        for count, node in zip(counts, nodes)], [(50, 1), (50, 16), (50, 64)])
-
-
-class BareRoute:
-    """bench/peers/BareRoute.java: Pekko HTTP over a map, and nothing else."""
-
-    def __init__(self, folder):
-        self.port = 4141
-        self.process = subprocess.Popen(
-            [java(), "--sun-misc-unsafe-memory-access=allow", "-cp", os.path.join(ROOT, "target", "lib", "*"),
-             os.path.join(ROOT, "bench", "peers", "BareRoute.java"), str(self.port)],
-            stdout=subprocess.DEVNULL, stderr=open(os.path.join(folder, "bare-route.log"), "a"))
-
-    def await_ready(self):
-        until("the bare route", lambda: get(self.port, "/kv/none")[0] == 404)
-
-    def processes(self):
-        return [self.process]
-
-
-def http(run, folder, tmpfs):
-    memdi, bare, peer = run.memdi(folder, False), BareRoute(folder), Etcd(tmpfs)
-    yield memdi, bare, peer
-    for name, script, theirs in (("http put", "put.lua", "etcd-put.lua"), ("http get", "get.lua", "etcd-get.lua")):
-        asks = lambda system, lua: lambda c, p, s: wrk(system.port, lua, c, s)
-        run.work(name, [Contender("memdi", memdi, asks(memdi, script)),
-                        Contender("memdi's leader", memdi, by_wrk_at_leader(memdi, script)),
-                        Contender("bare route", bare, asks(bare, script)),
-                        Contender("etcd's gateway", peer, asks(peer, theirs))], run.levels[:3])
-
-
 WORKS = {"disk": disk, "shards": shards, "reads": reads, "etcd": etcd, "wait": wait,
-         "shards-memory": functools.partial(shards, durable=False), "hazelcast": hazelcast, "http": http,
-         "one": one, "types": types, "loops": loops, "grpc": grpc, "grpc-memory": grpc_memory}
+         "shards-memory": functools.partial(shards, durable=False), "one": one, "types": types}
 
 
 def measured(run, work, folder, tmpfs):
@@ -375,8 +294,6 @@ def main():
     parser.add_argument("--out", help="a file for the result")
     args = parser.parse_args()
     missing = [tool for tool in ("wrk", "redis-benchmark", "redis-server", "etcd") if not shutil.which(tool)]
-    if {"wait", "hazelcast"} & set(args.only.split(",")) and not os.path.isdir(os.path.join(ROOT, "target", "peers")):
-        missing.append("the jar that `mvn -Ppeers validate` fetches")
     if missing:
         raise SystemExit("bench/peers.py needs " + ", ".join(missing))
     os.makedirs(os.path.join(ROOT, "target"), exist_ok=True)

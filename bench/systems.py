@@ -1,5 +1,5 @@
 """memdi and its peers, three nodes of each on this machine, as processes that can be stopped and stand still."""
-import base64, http.client, json, os, signal, socket, subprocess, time
+import http.client, json, os, signal, socket, subprocess, time
 
 from cluster import ROOT, Node, get, wait, whole
 
@@ -35,20 +35,6 @@ class Memdi:
 
     def processes(self):
         return [n.process for n in self.nodes]
-
-    def start(self):
-        for node in self.nodes:
-            node.start()
-
-    def load(self, first, count):
-        body = json.dumps({"sets": [{"key": "many%d" % i, "value": VALUE}
-                                     for i in range(first, first + count)]})
-        status, answer = post(self.port, "/mset?ack=disk", body)
-        if status != 200:
-            raise SystemExit("memdi: %d %s" % (status, answer[:500]))
-
-    def served(self, key):
-        return all(get(n.http, "/kv/" + key)[0] == 200 for n in self.nodes)
 
     def led_tag(self, by_first=True):
         """A hash tag whose keys lie in a shard that the first node leads, or another one."""
@@ -133,19 +119,6 @@ class Etcd:
     def processes(self):
         return self.running
 
-    def load(self, first, count):
-        value = base64.b64encode(VALUE.encode()).decode()
-        for begin in range(first, first + count, 100):  # it takes 128 in one transaction
-            puts = [{"requestPut": {"key": base64.b64encode(b"many%d" % i).decode(), "value": value}}
-                    for i in range(begin, min(begin + 100, first + count))]
-            status, answer = post(self.port, "/v3/kv/txn", json.dumps({"success": puts}))
-            if status != 200:
-                raise SystemExit("etcd: %d %s" % (status, answer[:500]))
-
-    def served(self, key):
-        body = json.dumps({"key": base64.b64encode(key.encode()).decode()})
-        return all(b'"value"' in post(24701 + i, "/v3/kv/range", body)[1] for i in range(3))
-
 
 class Redis:
     """One primary, with as many replicas as asked for; an append-only file that is forced for each write, or nothing on disk."""
@@ -180,18 +153,6 @@ class Redis:
         wait("redis", lambda: self.ask(b"PING\r\n") == b"+PONG\r\n"
              and replicas in self.ask(b"INFO replication\r\n"), 600)
 
-    def load(self, first, count):
-        request = "".join("*3\r\n$3\r\nSET\r\n$%d\r\n%s\r\n$100\r\n%s\r\n" % (len(k), k, VALUE) for k in
-                          ("many%d" % i for i in range(first, first + count))).encode()
-        with socket.create_connection(("127.0.0.1", self.resp), 60) as s:
-            s.sendall(request)
-            left = 5 * count
-            while left > 0:
-                left -= len(s.recv(1 << 16))
-
-    def served(self, key):
-        return self.ask(b"GET %s\r\n" % key.encode()).startswith(b"$100")
-
 
 class Kvrocks(Redis):
     """One Kvrocks with a thread for each core. Its write-ahead log is fsynced for each write, or never."""
@@ -208,45 +169,6 @@ class Kvrocks(Redis):
             self.running = [subprocess.Popen(
                 ["kvrocks", "--bind", "127.0.0.1", "--port", str(self.resp),
                  "--dir", os.path.join(self.folder, "kvrocks"), *self.options], stdout=log, stderr=log)]
-
-
-class Hazelcast:
-    """Three members whose map keeps one backup that a write waits for. Its jar comes by `mvn -Ppeers validate`."""
-    name, port = "hazelcast", 25701
-
-    def __init__(self, folder, java):
-        self.running = [subprocess.Popen(
-            [java, "--sun-misc-unsafe-memory-access=allow", "--enable-native-access=ALL-UNNAMED",
-             "-Dhazelcast.config=" + os.path.join(ROOT, "bench", "peers", "hazelcast.xml"),
-             "-cp", os.path.join(ROOT, "target", "peers", "*"), "com.hazelcast.core.server.HazelcastMemberStarter"],
-            stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) for _ in range(3)]
-
-    def processes(self):
-        return self.running
-
-    def await_ready(self):
-        await_ports(self, range(self.port, self.port + 3))
-
-
-class Members:
-    """Three members of bench/peers/NAMEMember.java, which speak the Redis protocol."""
-
-    def __init__(self, name, port, jars, folder, java, options=()):
-        self.name, self.port, self.running = name.lower(), port, []
-        for i in range(3):
-            home = os.path.join(folder, "%s-%d" % (self.name, i))
-            self.running.append(subprocess.Popen(
-                [java, "-Xms1g", "-Xmx1g", "--sun-misc-unsafe-memory-access=allow",
-                 "--enable-native-access=ALL-UNNAMED", *options, "-cp", os.path.join(ROOT, jars, "*"),
-                 os.path.join(ROOT, "bench", "peers", name + "Member.java"), str(i), home],
-                stdout=open(home + ".log", "w"), stderr=subprocess.STDOUT))
-            await_ports(self, [port + i])  # one joins after the other
-
-    def processes(self):
-        return self.running
-
-    def await_ready(self):
-        await_ports(self, range(self.port, self.port + 3))
 
 
 class BareReplication:

@@ -1,9 +1,9 @@
 #!/usr/bin/env python3
 """What scripts and work over several shards cost, on three nodes with default settings.
 
-    bench/transactions.py [--other FOLDER] [--only PART[,PART...]] [--out bench/results/FILE.json]
+    bench/transactions.py [--only PART[,PART...]] [--out bench/results/FILE.json]
 
-parts: other   SET, GET and an MGET of ten keys, beside the build in the folder --other
+parts: mget    an MGET of ten keys
        script  a rate limiter's script beside INCR
        alone   the same on one node
        bullmq  BullMQ with 50 workers, beside a queue whose keys are all in one shard, and Redis with two replicas
@@ -80,19 +80,10 @@ def summary(work, found):
     return {"medians": medians, "ratios": ratios, "all": found}
 
 
-def other(memdi, folder, args):
-    # Earlier builds move leaders to the asked node, and would then forward fewer requests.
-    old = Memdi(folder, ["--set", "memdi.placement.balance=off"], durable=False, number=1, root=args.other)
-    try:
-        old.await_ready()
-        for system in (memdi, old):
-            redis_benchmark(system.resp, SET, 50, 16, 0, requests=100000)
-        return compare({"%s, 50x%d" % (command[0], pipeline):
-                        {"memdi": by_redis_benchmark(memdi, command, pipeline, 0.5),
-                         "other build": by_redis_benchmark(old, command, pipeline, 0.5)}
-                        for command in (SET, GET, MGET) for pipeline in (1, 16)}, 3 * args.warm, args.rounds)
-    finally:
-        end(old)
+def mget(memdi, folder, args):
+    redis_benchmark(memdi.resp, SET, 50, 16, 0, requests=100000)
+    return compare({"MGET, 50x%d" % pipeline: {"memdi": by_redis_benchmark(memdi, MGET, pipeline, 0.5)}
+                    for pipeline in (1, 16)}, 3 * args.warm, args.rounds)
 
 
 def script(memdi, folder, args, work="rate limiter"):
@@ -124,24 +115,20 @@ def bullmq(memdi, folder, args):
         end(redis)
 
 
-PARTS = {"other": other, "script": script, "alone": alone, "bullmq": bullmq}
+PARTS = {"mget": mget, "script": script, "alone": alone, "bullmq": bullmq}
 
 
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--only", help="by default all parts; the first only with --other")
-    parser.add_argument("--other", help="the folder of another build")
+    parser.add_argument("--only", help="by default all parts")
     parser.add_argument("--rounds", type=int, default=7, help="BullMQ has a third of them")
     parser.add_argument("--warm", type=int, default=20, help="about the seconds of load before a contender's first round")
     parser.add_argument("--out", help="a file for the result")
     args = parser.parse_args()
-    names = args.only.split(",") if args.only else [name for name in PARTS if args.other or name != "other"]
+    names = args.only.split(",") if args.only else list(PARTS)
     if not set(names) <= set(PARTS):
         parser.error("the parts are " + ", ".join(PARTS))
-    if "other" in names and not args.other:
-        parser.error("the part `other` needs --other")
-    for root in (ROOT, args.other or ROOT):
-        subprocess.run([os.path.join(root, "memdi"), "--version"], check=True)  # builds what is not built
+    subprocess.run([os.path.join(ROOT, "memdi"), "--version"], check=True)  # builds what is not built
     commit = subprocess.run(["git", "rev-parse", "--short", "HEAD"], cwd=ROOT, stdout=subprocess.PIPE, text=True).stdout
     result = {"how": "%s, commit %s; --rounds %d --warm %d; %d cores, load %.1f before" % (
         time.strftime("%Y-%m-%d"), commit.strip(), args.rounds, args.warm, os.cpu_count(), os.getloadavg()[0])}

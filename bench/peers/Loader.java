@@ -1,7 +1,3 @@
-import com.hazelcast.client.HazelcastClient;
-import com.hazelcast.client.config.ClientConfig;
-import com.hazelcast.core.HazelcastInstance;
-import com.hazelcast.map.IMap;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -13,38 +9,23 @@ import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
 import java.util.Arrays;
 import java.util.Locale;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.atomic.AtomicInteger;
 
-/// A closed loop of clients, for what redis-benchmark and wrk cannot ask: a write of Redis that waits for
-/// a replica, a keyspace of memdi, Hazelcast, Cassandra. It stays up between measurements, so that its own
-/// code is warm.
+/// A closed loop of clients, for what redis-benchmark cannot ask: a write of Redis that waits for a replica.
+/// It stays up between measurements, so that its own code is warm.
 ///
-///     java -cp 'target/peers/*' bench/peers/Loader.java resp|hazelcast|cql HOST:PORT KEYS
+///     java bench/peers/Loader.java HOST:PORT KEYS
 ///
-/// On standard input a line `WORK CONNECTIONS PIPELINE SECONDS PREFIX`, where WORK is `set`, `set-wait` (SET,
-/// then WAIT 1, both in one packet), `get`, `incr` or `sadd`; on standard output a line of JSON for each: operations per
-/// second, and the median and 99th percentile in ms of the time from a request's sending to its answer.
-/// Values have 100 bytes, keys are PREFIX and 12 digits. WORK may end with `@` and a keyspace of memdi or of a
-/// member behind RespServer.java, a map of Hazelcast, or `one` or `quorum` for Cassandra.
+/// On standard input a line `WORK CONNECTIONS PIPELINE SECONDS PREFIX`, where WORK is `set` or `set-wait` (SET,
+/// then WAIT 1, both in one packet); on standard output a line of JSON for each: operations per second, and the
+/// median and 99th percentile in ms of the time from a request's sending to its answer.
+/// Values have 100 bytes, keys are PREFIX and 12 digits.
 class Loader {
   static int keys; // how many there are
 
-  /// An answer whose length nobody knows before, such as a number.
-  static final int LINE = 64;
-
-  static final byte[] VALUE = "v".repeat(100).getBytes();
-
   public static void main(String[] args) throws Exception {
-    keys = Integer.parseInt(args[2]);
-    String[] address = args[1].split(":");
-    InetSocketAddress server = new InetSocketAddress(address[0], Integer.parseInt(address[1]));
-    Target target =
-        switch (args[0]) {
-          case "resp" -> new Loop(server, Loader::resp);
-          case "cql" -> new Loop(server, Cql::exchange);
-          default -> new Hazelcast(args[1]);
-        };
+    keys = Integer.parseInt(args[1]);
+    String[] address = args[0].split(":");
+    Loop loop = new Loop(new InetSocketAddress(address[0], Integer.parseInt(address[1])));
     BufferedReader in = new BufferedReader(new InputStreamReader(System.in));
     System.out.println("ready");
     for (String line = in.readLine(); line != null; line = in.readLine()) {
@@ -52,13 +33,8 @@ class Loader {
       int connections = Integer.parseInt(words[1]);
       int pipeline = Integer.parseInt(words[2]);
       System.out.println(
-          target.run(words[0], words[4], connections, pipeline, Integer.parseInt(words[3])));
+          loop.run(words[0], words[4], connections, pipeline, Integer.parseInt(words[3])));
     }
-    System.exit(0);
-  }
-
-  interface Target {
-    String run(String work, String prefix, int connections, int pipeline, int seconds) throws Exception;
   }
 
   /// Times of requests, in ns.
@@ -98,40 +74,19 @@ class Loader {
   ///
   /// @param requests a pipeline of them
   /// @param digits where the first key's digits are
-  /// @param answer the length of the answers to all; that of a pipeline of one may be {@link #LINE}
+  /// @param answer the length of the answers to all
   record Exchange(byte[] requests, int stride, int digits, int answer) {}
 
-  /// Prepares a new connection, which still blocks, for its work.
-  interface Protocol {
-    Exchange open(SocketChannel channel, String work, String prefix, int pipeline) throws IOException;
-  }
-
-  static Exchange resp(SocketChannel channel, String work, String prefix, int pipeline) throws IOException {
-    String[] words = work.split("@");
-    if (words.length > 1) {
-      String name = words[1];
-      String select = "*3\r\n$6\r\nCLIENT\r\n$8\r\nKEYSPACE\r\n$" + name.length() + "\r\n" + name + "\r\n";
-      channel.write(ByteBuffer.wrap(select.getBytes()));
-      channel.read(ByteBuffer.allocate(5)); // +OK
-    }
-    String command = words[0].equals("set-wait") ? "SET" : words[0].toUpperCase(Locale.ROOT);
-    String key = switch (command) {
-      case "SADD" -> bulk(prefix + ThreadLocalRandom.current().nextInt(100, 1_000)) + "$12\r\n"; // digits: a member
-      default -> "$" + (prefix.length() + 12) + "\r\n" + prefix;
-    };
-    String begin = "*" + (command.startsWith("S") ? 3 : 2) + "\r\n" + bulk(command) + key;
-    String request = begin + "000000000000\r\n" + (command.equals("SET") ? bulk(new String(VALUE)) : "");
-    int answer = switch (command) {
-      case "GET" -> "$100\r\n".length() + 102;
-      case "SET" -> "+OK\r\n".length();
-      case "SADD" -> ":1\r\n".length();
-      default -> LINE;
-    };
-    if (words[0].equals("set-wait")) {
+  static Exchange exchange(String work, String prefix, int pipeline) {
+    String begin = "*3\r\n" + bulk("SET") + "$" + (prefix.length() + 12) + "\r\n" + prefix;
+    String request = begin + "000000000000\r\n" + bulk("v".repeat(100));
+    int answer = "+OK\r\n".length();
+    if (work.equals("set-wait")) {
       request += "*3\r\n$4\r\nWAIT\r\n$1\r\n1\r\n$1\r\n0\r\n";
       answer += ":1\r\n".length();
     }
-    return new Exchange(request.repeat(pipeline).getBytes(), request.length(), begin.length(), answer * pipeline);
+    return new Exchange(
+        request.repeat(pipeline).getBytes(), request.length(), begin.length(), answer * pipeline);
   }
 
   static String bulk(String text) {
@@ -139,17 +94,17 @@ class Loader {
   }
 
   /// All connections on one thread.
-  record Loop(InetSocketAddress server, Protocol protocol) implements Target {
+  record Loop(InetSocketAddress server) {
 
-    @Override
-    public String run(String work, String prefix, int connections, int pipeline, int seconds) throws IOException {
+    String run(String work, String prefix, int connections, int pipeline, int seconds)
+        throws IOException {
       Times times = new Times();
       try (Selector selector = Selector.open()) {
         Connection[] all = new Connection[connections];
         for (int i = 0; i < connections; i++) {
           SocketChannel channel = SocketChannel.open(server);
           channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
-          all[i] = new Connection(channel, selector, work, protocol.open(channel, work, prefix, pipeline));
+          all[i] = new Connection(channel, selector, exchange(work, prefix, pipeline));
         }
         long begun = System.nanoTime();
         long end = begun + seconds * 1_000_000_000L;
@@ -178,8 +133,6 @@ class Loader {
 
   static final class Connection {
     static int written; // one after the other, so that all keys are soon there
-    final boolean writes;
-    final int keys;
     final SocketChannel channel;
     final ByteBuffer out;
     final ByteBuffer in;
@@ -188,9 +141,7 @@ class Loader {
     final int digits;
     long sent;
 
-    Connection(SocketChannel channel, Selector selector, String work, Exchange exchange) throws IOException {
-      writes = !work.startsWith("get");
-      keys = work.startsWith("sadd") ? 1_000_000_000 : Loader.keys; // each member is a new one
+    Connection(SocketChannel channel, Selector selector, Exchange exchange) throws IOException {
       this.channel = channel;
       channel.configureBlocking(false);
       stride = exchange.stride();
@@ -203,7 +154,7 @@ class Loader {
 
     void send() throws IOException {
       for (int at = digits; at < out.capacity(); at += stride) {
-        int key = writes ? written++ % keys : ThreadLocalRandom.current().nextInt(keys);
+        int key = written++ % keys;
         for (int i = 11; i > 2; i--, key /= 10) {
           out.put(at + i, (byte) ('0' + key % 10));
         }
@@ -220,61 +171,13 @@ class Loader {
       if (channel.read(in) < 0) {
         throw new IOException("the server closed the connection");
       }
-      if (in.get(0) == '-' || in.get(0) == '$' && in.get(1) == '-' || Cql.isError(in)) {
+      if (in.get(0) == '-') {
         throw new IOException(new String(in.array(), 0, in.position()));
       }
-      if (in.position() == expected || expected == LINE && in.get(in.position() - 1) == '\n') {
+      if (in.position() == expected) {
         times.add(System.nanoTime() - sent);
         send();
       }
-    }
-  }
-
-  /// One client, a thread for each connection's worth of load.
-  static final class Hazelcast implements Target {
-    final AtomicInteger written = new AtomicInteger(); // as above
-    final HazelcastInstance client;
-
-    Hazelcast(String address) {
-      ClientConfig config = new ClientConfig();
-      config.setProperty("hazelcast.logging.type", "none");
-      config.getNetworkConfig().addAddress(address);
-      client = HazelcastClient.newHazelcastClient(config);
-    }
-
-    @Override
-    public String run(String work, String prefix, int connections, int pipeline, int seconds) throws InterruptedException {
-      String[] words = work.split("@");
-      IMap<String, byte[]> map = client.getMap(words.length > 1 ? words[1] : "bench");
-      boolean get = words[0].equals("get");
-      long begun = System.nanoTime();
-      long end = begun + seconds * 1_000_000_000L;
-      Times[] times = new Times[connections];
-      Thread[] threads = new Thread[connections];
-      for (int i = 0; i < connections; i++) {
-        Times mine = times[i] = new Times();
-        threads[i] = new Thread(() -> {
-          while (true) {
-            int number = get ? ThreadLocalRandom.current().nextInt(keys) : written.getAndIncrement() % keys;
-            String key = String.format("%s%012d", prefix, number);
-            long sent = System.nanoTime();
-            if (sent >= end) {
-              return;
-            }
-            switch (words[0]) {
-              case "get" -> map.get(key);
-              case "incr" -> client.getPNCounter(key).incrementAndGet();
-              default -> map.set(key, VALUE);
-            }
-            mine.add(System.nanoTime() - sent);
-          }
-        });
-        threads[i].start();
-      }
-      for (Thread thread : threads) {
-        thread.join();
-      }
-      return Times.summary(Arrays.asList(times), 1, System.nanoTime() - begun);
     }
   }
 }
