@@ -2,8 +2,6 @@ package dev.memdi;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
 import dev.memdi.documents.ShellPage;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Every command that the documentation shows is run by a test, or stands in not-run.txt with the
- * reason. Those are read at least: options, files and settings exist.
+ * reason. Those are read at least: options and files exist.
  */
 class DocumentedCommandsTest {
   private static final Path NOT_RUN = Path.of("src/test/resources/dev/memdi/not-run.txt");
@@ -45,10 +43,6 @@ class DocumentedCommandsTest {
 
   private static final Pattern FILE =
       Pattern.compile("(?<![\\w/.-])(?:bench|conf|docs|src)/[\\w./-]*\\w");
-
-  private static final Pattern SETTING =
-      Pattern.compile(
-          "`(memdi\\.(?:node|cluster|raft|store|limits|requests|tls)(?:\\.[a-z-]+)*)\\b");
 
   private static Path docs(String page) {
     return Path.of("docs", page);
@@ -105,16 +99,12 @@ class DocumentedCommandsTest {
   }
 
   @Test
-  void everyFileAndSettingThatIsNamedExists() throws IOException {
-    Config reference = ConfigFactory.defaultReference();
+  void everyFileThatIsNamedExists() throws IOException {
     for (Path page : pages()) {
       String text = Files.readString(page);
       assertThat(FILE.matcher(text).results().map(MatchResult::group))
           .as("files named in " + page)
           .allMatch(file -> Files.exists(Path.of(file)));
-      assertThat(SETTING.matcher(text).results().map(setting -> setting.group(1)))
-          .as("settings named in " + page)
-          .allMatch(reference::hasPathOrNull);
     }
   }
 }

@@ -1,5 +1,8 @@
 package dev.memdi.documents;
 
+import static dev.memdi.documents.Pages.files;
+import static dev.memdi.documents.Pages.pages;
+import static dev.memdi.documents.Pages.prose;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -12,7 +15,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Pages and package pages name only classes, files and headings that exist. */
@@ -56,21 +58,6 @@ class DocumentationTest {
 
   private static final Pattern LINK = Pattern.compile("\\]\\((?!https?:)([^)#]*)(?:#([^)]*))?\\)");
 
-  private static List<Path> files(Path below, String ending) throws IOException {
-    try (Stream<Path> all = Files.walk(below)) {
-      return all.filter(file -> file.toString().endsWith(ending)).sorted().toList();
-    }
-  }
-
-  private static List<Path> pages() throws IOException {
-    List<Path> pages = new ArrayList<>(files(Path.of("docs"), ".md"));
-    pages.addAll(files(Path.of("bench"), ".md"));
-    for (String name : List.of("README.md", "ARCHITECTURE.md", "CONTRIBUTING.md", "CHANGELOG.md")) {
-      pages.add(Path.of(name));
-    }
-    return pages;
-  }
-
   private static Set<String> classes() throws IOException {
     Set<String> classes = new TreeSet<>(FOREIGN_CLASSES);
     for (Path source : SOURCES) {
@@ -83,18 +70,6 @@ class DocumentationTest {
 
   private static List<MatchResult> all(Pattern pattern, String text) {
     return pattern.matcher(text).results().toList();
-  }
-
-  /** Without blocks of code, whose lines are empty then. */
-  private static List<String> prose(Path page) throws IOException {
-    List<String> prose = new ArrayList<>();
-    boolean code = false;
-    for (String line : Files.readAllLines(page)) {
-      boolean fence = line.strip().startsWith("```");
-      prose.add(code || fence ? "" : line);
-      code ^= fence;
-    }
-    return prose;
   }
 
   @Test
@@ -141,6 +116,21 @@ class DocumentationTest {
       }
     }
     assertThat(broken).isEmpty();
+  }
+
+  /** The site has only the pages that links reach, and takes its navigation from the index. */
+  @Test
+  void indexNamesEveryPage() throws IOException {
+    Path index = Path.of("docs", "README.md");
+    List<Path> named = new ArrayList<>(List.of(index));
+    for (MatchResult link : all(LINK, String.join("\n", prose(index)))) {
+      named.add(index.resolveSibling(link.group(1)).normalize());
+    }
+    assertThat(files(Path.of("docs"), ".md"))
+        .filteredOn(page -> !named.contains(page))
+        .filteredOn(page -> page.getNameCount() == 2 || !named.contains(page.getParent()))
+        .as("pages that %s names neither themselves nor by their folder", index)
+        .isEmpty();
   }
 
   /** Of a page's headings, as GitHub makes them. */
