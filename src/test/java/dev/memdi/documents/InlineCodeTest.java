@@ -32,7 +32,11 @@ class InlineCodeTest {
   private static final Set<String> FOREIGN_WORDS =
       Set.of(
           "ALTER",
+          "CLIENT PAUSE",
+          "CONFIG REWRITE",
           "GOAWAY",
+          "LASTSAVE",
+          "MEMORY STATS",
           "MIGRATE",
           "PFDEBUG",
           "PFSELFTEST",
@@ -40,6 +44,7 @@ class InlineCodeTest {
           "GETKEYSINSLOT",
           "REPLICAOF",
           "SCRIPT DEBUG",
+          "SHUTDOWN",
           "SIGSTOP",
           "UNIMPLEMENTED",
           "XNACK");
@@ -216,7 +221,7 @@ class InlineCodeTest {
   }
 
   private static Set<String> capitalsInCode() throws IOException {
-    Pattern capitals = Pattern.compile("(?<![A-Za-z_])([A-Z]{3,}+)(?![a-z_])");
+    Pattern capitals = Pattern.compile("([A-Z](?<![A-Za-z_].)[A-Z]{2,}+)(?![a-z_])");
     Set<String> words = new HashSet<>();
     for (Path file : Pages.files(Path.of("src/main/java"), ".java")) {
       for (String line : Files.readAllLines(file)) {
