@@ -101,4 +101,5 @@ def main():
                       "worst_ms": round(max(gaps) * 1000), "refused": len(refused)}))
 
 
-main()
+if __name__ == "__main__":
+    main()
