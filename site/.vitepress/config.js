@@ -34,6 +34,8 @@ export default defineConfig({
   outDir: '../target/manual',
   head: [['link', { rel: 'icon', href: 'data:,' }]],
   ignoreDeadLinks: 'localhostLinks',
+  // The search index is large, but only a search loads it.
+  vite: { build: { chunkSizeWarningLimit: 4000 } },
   // As on a Git host: <name> and {key} are text, and the anchors are GitHub's.
   markdown: {
     html: false,
