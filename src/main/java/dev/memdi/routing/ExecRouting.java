@@ -10,10 +10,11 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.Step;
 import dev.memdi.command.registry.DataCommands;
+import dev.memdi.command.registry.KeyUses;
+import dev.memdi.command.registry.KeyUses.BeyondShard;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /**
  * Sends operations to coordinators: scripts, and atomic operations on keys of several shards. The
@@ -32,56 +33,22 @@ public record ExecRouting(int shards, Sender sender) {
     if (steps.size() == 1 && (first instanceof Step.Make || first instanceof Step.Look)) {
       return false; // most commands by far
     }
-    Key home = null;
-    for (Step step : steps) {
-      if (mayLeaveItsShard(step, router.shards())) {
-        return true;
-      }
-      for (Key key : step.keys()) {
-        if (home == null) {
-          home = key;
-        } else if (!key.equals(home) && router.shardOf(key) != router.shardOf(home)) {
-          return true;
-        }
-      }
-    }
-    return false;
+    return KeyUses.find(steps, new BeyondShard(router.shards())) != null;
   }
 
   /** The same for a transaction, whose checks may be in other shards than its steps. */
   public static boolean isNeededFor(Operation.Steps all, Router router) {
-    Stream<Step> checks = all.checks().stream().map(check -> new Step.Peek(check.key()));
-    return isNeededFor(Stream.concat(checks, all.steps().stream()).toList(), router);
+    return KeyUses.find(all, new BeyondShard(router.shards())) != null;
   }
 
   /** Whether an operation must be atomic, and no shard can execute it alone. */
   boolean isNeededFor(Operation operation) {
     return switch (operation) {
       case Operation.Exec _ -> true;
-      case Operation.Batch _ -> !isOfOneShard(operation.keys());
-      case Operation.Call(CommandCall call) ->
-          !isOfOneShard(call.keys()) || hasFarPatterns(call, shards);
-      case Operation.ReadEach each ->
-          !isOfOneShard(each.keys()) || each.reads().stream().anyMatch(this::isNeededFor);
-      case Operation.Steps all ->
-          !isOfOneShard(all.keys())
-              || all.steps().stream().anyMatch(step -> mayLeaveItsShard(step, shards));
+      case Operation.Batch _, Operation.Call _, Operation.ReadEach _, Operation.Steps _ ->
+          KeyUses.find(operation, new BeyondShard(shards)) != null;
       default -> false;
     };
-  }
-
-  private static boolean mayLeaveItsShard(Step step, int shards) {
-    return switch (step) {
-      case Step.Script _ -> true;
-      case Step.Call(CommandCall call, _) -> hasFarPatterns(call, shards);
-      case Step.OnStrings outer -> mayLeaveItsShard(outer.step(), shards);
-      case Step.AsOf outer -> mayLeaveItsShard(outer.step(), shards);
-      default -> false;
-    };
-  }
-
-  private static boolean hasFarPatterns(CommandCall call, int shards) {
-    return DataCommands.refusePatterns(call, shards).isPresent();
   }
 
   private boolean isOfOneShard(List<Key> keys) {

@@ -5,7 +5,6 @@ import dev.memdi.api.Assurance;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Changes;
 import dev.memdi.api.ClusterView;
-import dev.memdi.api.CommandCall;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Copies;
 import dev.memdi.api.HashSlot;
@@ -18,10 +17,10 @@ import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
 import dev.memdi.api.SetRun;
-import dev.memdi.api.Step;
 import dev.memdi.api.WriteBounds.Room;
 import dev.memdi.api.feature.Feature;
-import dev.memdi.command.registry.DataCommands;
+import dev.memdi.command.OwnRefusals;
+import dev.memdi.command.registry.KeyUses;
 import dev.memdi.raft.DirectReads;
 import dev.memdi.routing.BlockingCall.KeyShards;
 import dev.memdi.routing.OutcomeCollector.Part;
@@ -205,7 +204,7 @@ public final class ShardRouter implements Router {
   private Optional<Refusal> refuseAcrossShards(Operation operation) {
     return switch (operation) {
       case Operation.Batch _, Operation.Steps _, Operation.ReadEach _, Operation.Call _ ->
-          refuseUnlessOfOneShard(operation).or(() -> refusePatterns(operation));
+          refuseUnlessOfOneShard(operation);
       case Operation.Exec _ ->
           FeatureCheck.ofCluster(this, operation).or(() -> Optional.of(new Refusal.CrossShard()));
       case Operation.Coordination _, Operation.Fetch _ ->
@@ -215,35 +214,15 @@ public final class ShardRouter implements Router {
     };
   }
 
-  private Optional<Refusal> refusePatterns(Operation operation) {
-    return switch (operation) {
-      case Operation.Call(CommandCall call) -> DataCommands.refusePatterns(call, shards());
-      case Operation.ReadEach each when shards() > 1 ->
-          each.reads().stream().flatMap(read -> refusePatterns(read).stream()).findFirst();
-      case Operation.Steps all when shards() > 1 ->
-          all.steps().stream().flatMap(step -> refusePatterns(step).stream()).findFirst();
-      default -> Optional.empty();
-    };
-  }
-
-  private Optional<Refusal> refusePatterns(Step step) {
-    return switch (step) {
-      case Step.Call(CommandCall call, _) -> DataCommands.refusePatterns(call, shards());
-      case Step.OnStrings outer -> refusePatterns(outer.step());
-      case Step.AsOf outer -> refusePatterns(outer.step());
-      default -> Optional.empty();
-    };
-  }
-
   private Optional<Refusal> refuseUnlessOfOneShard(Operation operation) {
-    List<Key> keys = operation.keys();
-    if (keys.isEmpty()) {
+    if (operation.keys().isEmpty()) {
       return Optional.of(new Refusal.Invalid("a batch needs at least one key"));
     }
-    int shard = shardOf(keys.getFirst());
-    return keys.stream().allMatch(key -> shardOf(key) == shard)
-        ? Optional.empty()
-        : Optional.of(new Refusal.CrossShard());
+    return switch (KeyUses.find(operation, new KeyUses.BeyondShard(shards()))) {
+      case null -> Optional.empty();
+      case PATTERN -> Optional.of(Refusal.Invalid.ofCommand(OwnRefusals.PATTERN_LEAVES_SHARD));
+      default -> Optional.of(new Refusal.CrossShard());
+    };
   }
 
   @Override

@@ -17,6 +17,7 @@ import dev.memdi.api.codec.Allowance;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.OwnRefusals;
 import dev.memdi.command.registry.DataCommands;
+import dev.memdi.command.registry.KeyUses;
 import dev.memdi.store.history.Causes;
 import dev.memdi.table.StoredValue;
 import java.math.BigDecimal;
@@ -177,9 +178,10 @@ final class StepExecutor {
   }
 
   private Outcome stepOfCall(Step step, long answered) {
-    if (step instanceof Step.Copy copy && Database.of(copy.from()) != Database.of(copy.to())) {
-      transaction.useTimeOf(copy.to());
-      writes.removeIfDue(copy.to()); // the call does not name it
+    Key unnamed = KeyUses.unnamedTarget(step);
+    if (unnamed != null) {
+      transaction.useTimeOf(unnamed);
+      writes.removeIfDue(unnamed);
     }
     int before = transaction.size();
     long writtenBefore = transaction.written();

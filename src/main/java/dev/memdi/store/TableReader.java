@@ -16,7 +16,7 @@ import dev.memdi.api.Revision;
 import dev.memdi.api.SizeEstimate;
 import dev.memdi.api.Step;
 import dev.memdi.api.codec.Allowance;
-import dev.memdi.command.registry.DataCommands;
+import dev.memdi.command.registry.KeyUses;
 import dev.memdi.store.eviction.KeyAccesses;
 import dev.memdi.table.ElementReader;
 import dev.memdi.table.FieldDeadlines;
@@ -132,18 +132,7 @@ final class TableReader {
       return false;
     }
     return switch (read) {
-      case Operation.Get(Key key) -> isDue(key, shardTime);
-      case Operation.GetVersions(Key key) -> isDue(key, shardTime);
-      case Operation.Contains(Key key) -> isDue(key, shardTime);
-      case Operation.GetMany(List<Key> keys) -> {
-        for (Key key : keys) {
-          if (isDue(key, shardTime)) {
-            yield true;
-          }
-        }
-        yield false;
-      }
-      case Operation.Scan scan -> table.hasDue(scan.prefix(), shardTime);
+      case Operation.Get(Key key) -> isDue(key, shardTime); // needs no lambda
       case Operation.ReadEach(List<Operation.Read> reads) -> {
         for (Operation.Read each : reads) {
           if (touchesDue(each, shardTime)) {
@@ -152,16 +141,14 @@ final class TableReader {
         }
         yield false;
       }
-      case Operation.Call call ->
-          call.keys().stream().anyMatch(key -> isDue(key, shardTime))
-              || DataCommands.prefixes(call.call()).stream()
-                  .anyMatch(prefix -> table.hasDue(prefix.bytes(), shardTime));
-      case Operation.UnchangedSince _, Operation.Fetch _ -> false;
-      case Operation.Names names -> table.hasDue(names.prefix(), shardTime);
-      case Operation.Elements elements ->
-          isDue(elements.key(), shardTime)
-              || (scans(elements) && mayHideTooMany(elements.key(), shardTime));
-      case Operation.Count(Bytes prefix) -> table.hasDue(prefix, shardTime);
+      case Operation.Elements all when scans(all) && mayHideTooMany(all.key(), shardTime) -> true;
+      default ->
+          KeyUses.anyMatch(
+              read,
+              (key, use) ->
+                  use.isPrefix()
+                      ? table.hasDue(key.bytes(), shardTime)
+                      : use == KeyUses.Use.READ && isDue(key, shardTime));
     };
   }
 

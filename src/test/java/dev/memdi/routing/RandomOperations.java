@@ -17,12 +17,12 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Operations and steps of every kind on a few short keys, many of which start with another. */
-final class RandomOperations {
+public final class RandomOperations {
   private static final byte[] LETTERS = {'a', 'b', (byte) 0xff};
 
   private final Random random;
 
-  RandomOperations(Random random) {
+  public RandomOperations(Random random) {
     this.random = random;
   }
 
@@ -54,7 +54,7 @@ final class RandomOperations {
     return new Operation.Scan(name(), after, random.nextInt(1, 8));
   }
 
-  Operation operation() {
+  public Operation operation() {
     return switch (random.nextInt(16)) {
       case 0 -> new Operation.Get(key());
       case 1 -> new Operation.Contains(key());

@@ -96,6 +96,15 @@ class ShardRouterTest {
     }
   }
 
+  @Test
+  void aScanAmongOtherReadsIsNotSentToJustOneOfItsShards() {
+    Operation.Read get = new Operation.Get(Key.utf8("{t}k"));
+    Operation.Read tagged = new Operation.Count(Bytes.utf8("{t}"));
+    Operation.Read spread = new Operation.Count(Bytes.EMPTY);
+    assertThat(asked(new Operation.ReadEach(List.of(get, tagged)))).hasSize(1);
+    assertThat(asked(new Operation.ReadEach(List.of(get, spread)))).isEmpty();
+  }
+
   /** What one shard has done, no other can undo that has no room. */
   @Test
   void whileMemoryIsFullNoWriteIsSpreadOverShards() {

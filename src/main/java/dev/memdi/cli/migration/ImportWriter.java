@@ -20,6 +20,7 @@ import dev.memdi.api.codec.OperationCodec;
 import dev.memdi.api.codec.OutcomeCodec;
 import dev.memdi.cli.client.NodeClient;
 import dev.memdi.command.registry.DataCommands;
+import dev.memdi.command.registry.KeyUses;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -269,22 +270,10 @@ final class ImportWriter {
     return new Operation.Steps(checks, steps);
   }
 
-  /** A script may use any key, and so may the patterns of {@code SORT}. */
   private int shardOf(Step step) {
-    if (step instanceof Step.Script
-        || (step instanceof Step.Call(CommandCall call, _)
-            && !DataCommands.prefixes(call).isEmpty())) {
-      return ALL;
-    }
-    int shard = ALL;
-    for (Key key : step.keys()) {
-      int own = HashSlot.shardOf(HashSlot.of(key), values.length);
-      if (shard != ALL && shard != own) {
-        return ALL;
-      }
-      shard = own;
-    }
-    return shard;
+    return KeyUses.find(step, new KeyUses.BeyondShard(values.length)) != null
+        ? ALL
+        : HashSlot.shardOf(HashSlot.of(step.keys().getFirst()), values.length);
   }
 
   private List<Outcome> post(List<Operation> operations) throws IOException {

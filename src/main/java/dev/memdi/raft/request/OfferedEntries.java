@@ -1,10 +1,9 @@
 package dev.memdi.raft.request;
 
-import dev.memdi.api.Database;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.codec.LoggedCommand;
-import dev.memdi.command.registry.DataCommands;
+import dev.memdi.command.registry.KeyUses;
 import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.core.SafetyRules;
 import dev.memdi.raft.core.log.Entry;
@@ -20,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * The entries that a leader has offered to followers, but not committed yet. Their clients may have
  * their answers, so a linearizable read of their keys must wait. Thread-safe.
  */
-public final class OfferedEntries {
+public final class OfferedEntries implements KeyUses.Match {
   public static final OfferedEntries NONE =
       new OfferedEntries(SafetyRules.RAFT, 0, 0, 0, List.of());
 
@@ -78,34 +77,30 @@ public final class OfferedEntries {
 
   /** Whether the result of a read may depend on these entries. */
   public boolean conflictWith(Operation.Read read) {
-    return offered > commit
-        && switch (read) {
-          case Operation.Get _, Operation.Contains _, Operation.GetMany _, Operation.Elements _ ->
-              mayChange(read.keys());
-          case Operation.ReadEach each -> each.reads().stream().anyMatch(this::conflictWith);
-          case Operation.Call(var call) ->
-              !DataCommands.prefixes(call).isEmpty() || mayChange(call.keys());
-          case Operation.Scan _, Operation.Names _, Operation.Count _ -> rules.scansAwaitOffers();
-          case Operation.UnchangedSince _ -> true; // returns the revision of the whole shard
-          case Operation.GetVersions _, Operation.Fetch _ -> true;
-        };
+    return offered > commit && KeyUses.anyMatch(read, this);
   }
 
-  private boolean mayChange(List<Key> keys) {
-    for (Key key : keys) {
-      int bit = bitOf(key);
-      for (KeyFilter filter : filters) {
-        if (filter.bits().get(bit)) {
-          return true;
-        }
+  @Override
+  public boolean matches(Key key, KeyUses.Use use) {
+    return switch (use) {
+      case READ, WRITE, CHECK, MARK -> mayChange(key);
+      case SCAN -> rules.scansAwaitOffers();
+      case PATTERN, HISTORY, UNKNOWN -> true;
+    };
+  }
+
+  private boolean mayChange(Key key) {
+    int bit = bitOf(key);
+    for (KeyFilter filter : filters) {
+      if (filter.bits().get(bit)) {
+        return true;
       }
     }
-    return keys.isEmpty() || filters.isEmpty();
+    return filters.isEmpty();
   }
 
-  /** Ignores the database, since {@code MOVE} does not name its target. */
   private static int bitOf(Key key) {
-    return Math.floorMod(Database.name(key).hashCode(), FILTER_BITS);
+    return Math.floorMod(KeyUses.nameOf(key).hashCode(), FILTER_BITS);
   }
 
   /** The hashes of an entry's keys. The first reader computes them, so they cost writes nothing. */

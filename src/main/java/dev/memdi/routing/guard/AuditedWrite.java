@@ -4,17 +4,14 @@ import dev.memdi.access.AuditLog;
 import dev.memdi.access.Caller;
 import dev.memdi.access.ScriptAudit;
 import dev.memdi.access.Verb;
-import dev.memdi.api.CommandCall;
 import dev.memdi.api.Database;
-import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Result;
 import dev.memdi.api.SetRun;
 import dev.memdi.api.Step;
 import dev.memdi.api.codec.Allowance;
-import dev.memdi.command.KeySpec;
-import dev.memdi.command.registry.DataCommands;
+import dev.memdi.command.registry.KeyUses;
 import dev.memdi.command.registry.ScriptCommand;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,9 +39,8 @@ record AuditedWrite(
     }
     Outcome answer = outcome;
     switch (write) {
-      case Operation.Change change -> record(List.of(change.key()), ending(outcome));
-      case Operation.SetMany many -> record(many.keys(), ending(outcome));
-      case Operation.Batch batch -> record(keys(batch), ending(outcome));
+      case Operation.Change _, Operation.SetMany _, Operation.Batch _ ->
+          KeyUses.find(write, recorder(ending(outcome)));
       case Operation.Steps steps -> answer = record(steps, outcome);
       case Operation.Exec exec -> answer = record(exec.steps(), outcome);
       case Operation.Coordination _, SetRun _ -> {}
@@ -73,7 +69,7 @@ record AuditedWrite(
         String command = ScriptCommand.of(script.words()).map(ScriptCommand::word).orElse("script");
         audit.record(caller, command, keyspace, ending(outcome, i));
       } else if (audit.includesWrites()) {
-        record(keys(step), ending(outcome, i));
+        KeyUses.find(step, recorder(ending(outcome, i)));
       }
     }
     return hadReport && outcome instanceof Outcome.Done done
@@ -88,38 +84,12 @@ record AuditedWrite(
         : ScriptAudit.record(result, keyspace, caller, audit);
   }
 
-  private void record(List<Key> keys, AuditLog.Outcome ending) {
-    keys.forEach(key ->
-        audit.record(
-            caller, Verb.WRITE.word(), keyspace + "/" + Database.name(key).utf8(), ending));
-  }
-
-  private static List<Key> keys(Operation.Batch batch) {
-    return batch.changes().stream().map(Operation.Change::key).toList();
-  }
-
-  private static List<Key> keys(Step step) {
-    return switch (step) {
-      case Step.Look _, Step.Peek _, Step.Inspect _ -> List.of();
-      case Step.Call(CommandCall call, _) ->
-          DataCommands.uses(call).stream()
-              .filter(use -> use.access() != KeySpec.Access.READ)
-              .map(use -> call.key(use.position()))
-              .toList();
-      case Step.OnStrings strings -> keys(strings.step());
-      case Step.AsOf timed -> keys(timed.step());
-      case Step.Together together -> keys(together.batch());
-      case Step.Copy copy when !copy.move() -> List.of(copy.to());
-      case Step.Script script when ScriptCommand.kindOf(script) != ScriptCommand.Kind.RUNS ->
-          List.of();
-      case Step.Script _,
-          Step.Make _,
-          Step.Retime _,
-          Step.Splice _,
-          Step.AddDecimal _,
-          Step.Copy _,
-          Step.Alter _ ->
-          step.keys();
+  private KeyUses.Finder<Void> recorder(AuditLog.Outcome ending) {
+    return (key, use) -> {
+      if (use == KeyUses.Use.WRITE) {
+        audit.record(caller, Verb.WRITE.word(), keyspace + "/" + Database.name(key).utf8(), ending);
+      }
+      return null;
     };
   }
 

@@ -1,17 +1,14 @@
 package dev.memdi.store.transaction;
 
 import dev.memdi.api.Bytes;
-import dev.memdi.api.CommandCall;
-import dev.memdi.api.Database;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
-import dev.memdi.api.Step;
-import dev.memdi.command.registry.DataCommands;
+import dev.memdi.command.registry.KeyUses;
+import dev.memdi.command.registry.KeyUses.Use;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -19,15 +16,16 @@ import java.util.stream.Stream;
 public final class ShardLock {
   private final BatchId id;
   private final Set<Key> keys;
-  private final Set<Bytes> names; // MOVE does not name its other database
+  private final Set<Bytes> names;
   private final boolean whole;
+  private final KeyUses.Match held = this::holds; // so that no read allocates it
 
   public ShardLock(BatchId id, Collection<Key> keys, boolean whole) {
     this.id = id;
     this.keys = Collections.unmodifiableSet(new LinkedHashSet<>(keys));
     this.whole = whole;
     this.names = HashSet.newHashSet(keys.size());
-    keys.forEach(key -> names.add(Database.name(key)));
+    keys.forEach(key -> names.add(KeyUses.nameOf(key)));
   }
 
   public BatchId id() {
@@ -53,21 +51,15 @@ public final class ShardLock {
         id, Stream.concat(keys.stream(), more.keys().stream()).toList(), whole || more.whole());
   }
 
-  /** Whether an operation must wait until this lock is gone. */
+  /** Whether an operation must wait until this lock is gone. Replay depends on each answer. */
   public boolean blocks(Operation operation) {
     return switch (operation) {
-      case Operation.Fetch _ -> false;
       case Operation.Coordination(Bytes message) ->
           TransactionCodec.homeOf(message) != id.home()
               && blocks(TransactionCodec.readMessage(message));
-      case Operation.Scan scan -> holdsUnder(scan.prefix());
-      case Operation.Names scan -> holdsUnder(scan.prefix());
-      case Operation.Count count -> holdsUnder(count.prefix());
-      case Operation.ReadEach each -> each.reads().stream().anyMatch(this::blocks);
-      case Operation.Call(CommandCall call) -> holdsAny(call.keys()) || holdsPattern(call);
-      case Operation.Steps all ->
-          holdsAny(all.keys()) || all.steps().stream().anyMatch(this::holdsPattern);
-      default -> holdsAny(operation.keys());
+      case Operation.Exec exec -> // no shard executes it, so its patterns do not count
+          exec.keys().stream().anyMatch(key -> holds(key, Use.READ));
+      default -> KeyUses.anyMatch(operation, held);
     };
   }
 
@@ -79,29 +71,12 @@ public final class ShardLock {
     };
   }
 
-  private boolean holdsAny(List<Key> used) {
-    for (Key key : used) {
-      if (whole || names.contains(Database.name(key))) {
-        return true;
-      }
-    }
-    return false;
-  }
-
-  private boolean holdsUnder(Bytes prefix) {
-    return whole || keys.stream().anyMatch(key -> key.bytes().startsWith(prefix));
-  }
-
-  private boolean holdsPattern(Step step) {
-    return switch (step) {
-      case Step.Call(CommandCall call, _) -> holdsPattern(call);
-      case Step.AsOf outer -> holdsPattern(outer.step());
-      case Step.OnStrings outer -> holdsPattern(outer.step());
-      default -> false;
+  private boolean holds(Key key, Use use) {
+    return switch (use) {
+      case READ, WRITE, CHECK, MARK, HISTORY -> whole || names.contains(KeyUses.nameOf(key));
+      case SCAN, PATTERN ->
+          whole || keys.stream().anyMatch(it -> it.bytes().startsWith(key.bytes()));
+      case UNKNOWN -> false;
     };
-  }
-
-  private boolean holdsPattern(CommandCall call) {
-    return DataCommands.prefixes(call).stream().anyMatch(prefix -> holdsUnder(prefix.bytes()));
   }
 }

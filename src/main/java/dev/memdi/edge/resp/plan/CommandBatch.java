@@ -15,7 +15,7 @@ import dev.memdi.api.Step;
 import dev.memdi.api.codec.Allowance;
 import dev.memdi.api.feature.Feature;
 import dev.memdi.command.StepAnswers;
-import dev.memdi.command.registry.DataCommands;
+import dev.memdi.command.registry.KeyUses;
 import dev.memdi.routing.ClientMemory;
 import dev.memdi.routing.FeatureCheck;
 import dev.memdi.routing.PacedCallback;
@@ -312,8 +312,7 @@ public final class CommandBatch {
   }
 
   private static boolean mayRead(Step step, Set<Key> keys) {
-    return step.keys().stream().anyMatch(keys::contains)
-        || (step instanceof Step.Call call && !DataCommands.prefixes(call.call()).isEmpty());
+    return KeyUses.anyMatch(step, (key, use) -> use.isPrefix() || keys.contains(key));
   }
 
   private Set<Key> changedKeys(int from, int to) {
