@@ -69,7 +69,12 @@ record KeyRights(
    */
   Optional<Denial> refuse(Operation operation) {
     return Optional.ofNullable(
-        operation instanceof SetRun ? at(ALL, Use.UNKNOWN) : KeyUses.find(operation, this));
+        switch (operation) {
+          case SetRun _ -> at(ALL, Use.UNKNOWN);
+          case Operation.ReadEach each -> // its scans are not narrowed
+              KeyUses.find(each, (key, use) -> at(key, use == Use.SCAN ? Use.PATTERN : use));
+          default -> KeyUses.find(operation, this);
+        });
   }
 
   /**

@@ -64,6 +64,8 @@ class GuardedRouterTest {
               if (request.operation() instanceof Operation.Exec exec) {
                 ofScript = ((Step.Script) exec.steps().steps().getFirst()).allowed();
                 whenDone.accept(new Outcome.Unknown("no scripts run here"));
+              } else if (request.operation() instanceof Operation.ReadEach) {
+                whenDone.accept(new Outcome.Unknown("the guard has passed it"));
               } else {
                 super.submit(request, whenDone);
               }
@@ -117,6 +119,16 @@ class GuardedRouterTest {
                 Refusal.Invalid.denied(
                     "shop may not write default/carts:7; it may write default/orders:")));
     assertThat(recorded).containsExactly("write default/carts:7 DENIED");
+  }
+
+  @Test
+  void aScanAmongOtherReadsNeedsTheRightToItsWholePrefix() {
+    Operation.Read get = new Operation.Get(Key.utf8("orders:1"));
+    for (String prefix : List.of("orders:", "")) {
+      Bytes start = Bytes.utf8(prefix);
+      submit(new Operation.ReadEach(List.of(get, new Operation.Scan(start, Optional.empty(), 9))));
+    }
+    assertThat(recorded).containsExactly("read default/ DENIED");
   }
 
   @Test
