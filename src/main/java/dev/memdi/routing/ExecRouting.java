@@ -51,14 +51,6 @@ public record ExecRouting(int shards, Sender sender) {
     };
   }
 
-  private boolean isOfOneShard(List<Key> keys) {
-    if (keys.size() < 2 || shards == 1) {
-      return true;
-    }
-    int shard = shardOf(keys.getFirst());
-    return keys.stream().allMatch(key -> shardOf(key) == shard);
-  }
-
   int shardOf(Key key) {
     return HashSlot.shardOf(HashSlot.of(key), shards);
   }
@@ -128,7 +120,8 @@ public record ExecRouting(int shards, Sender sender) {
   private void send(Request original, Operation.Exec exec, Consumer<Outcome> whenDone) {
     Request request = original.of(exec);
     List<Key> keys = exec.keys();
-    int home = !keys.isEmpty() && isOfOneShard(keys) ? shardOf(keys.getFirst()) : 0;
+    int first = keys.isEmpty() ? 0 : shardOf(keys.getFirst());
+    int home = keys.size() < 2 || keys.stream().allMatch(key -> shardOf(key) == first) ? first : 0;
     sender.send(
         home,
         request,

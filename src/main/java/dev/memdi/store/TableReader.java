@@ -49,6 +49,8 @@ final class TableReader {
   private final LongSupplier revision;
   private final LongSupplier stamp;
   private final Supplier<KeyAccesses> accesses;
+  private final KeyUses.Match due = this::isDue; // so that no read allocates it
+  private long dueBy; // the shard time for that match
 
   TableReader(
       Table table,
@@ -131,25 +133,8 @@ final class TableReader {
     if (table.nextDeadline() > shardTime) {
       return false;
     }
-    return switch (read) {
-      case Operation.Get(Key key) -> isDue(key, shardTime); // needs no lambda
-      case Operation.ReadEach(List<Operation.Read> reads) -> {
-        for (Operation.Read each : reads) {
-          if (touchesDue(each, shardTime)) {
-            yield true;
-          }
-        }
-        yield false;
-      }
-      case Operation.Elements all when scans(all) && mayHideTooMany(all.key(), shardTime) -> true;
-      default ->
-          KeyUses.anyMatch(
-              read,
-              (key, use) ->
-                  use.isPrefix()
-                      ? table.hasDue(key.bytes(), shardTime)
-                      : use == KeyUses.Use.READ && isDue(key, shardTime));
-    };
+    dueBy = shardTime;
+    return KeyUses.anyMatch(read, due) || mayHideTooMany(read);
   }
 
   private Result get(Key key, long shardTime) {
@@ -289,18 +274,29 @@ final class TableReader {
     return Math.max(shardTime, stamp.getAsLong());
   }
 
-  private boolean isDue(Key key, long shardTime) {
+  private boolean isDue(Key key, KeyUses.Use use) {
+    if (use != KeyUses.Use.READ) {
+      return use.isPrefix() && table.hasDue(key.bytes(), dueBy);
+    }
     StoredValue stored = table.get(key);
     return stored != null
-        && (stored.isDue(shardTime)
-            || (stored.hasDueField(shardTime)
-                && deadlines(stored).firstAfter(stamp.getAsLong()) <= shardTime));
+        && (stored.isDue(dueBy)
+            || (stored.hasDueField(dueBy)
+                && deadlines(stored).firstAfter(stamp.getAsLong()) <= dueBy));
   }
 
-  private boolean mayHideTooMany(Key key, long shardTime) {
-    StoredValue stored = table.get(key);
+  private boolean mayHideTooMany(Operation.Read read) {
+    if (read instanceof Operation.ReadEach each) {
+      for (int i = 0; i < each.reads().size(); i++) {
+        if (mayHideTooMany(each.reads().get(i))) {
+          return true;
+        }
+      }
+    }
+    StoredValue stored =
+        read instanceof Operation.Elements all && scans(all) ? table.get(all.key()) : null;
     return stored != null
-        && stored.hasDueField(shardTime)
+        && stored.hasDueField(dueBy)
         && deadlines(stored).count() > LiveFields.MOST_SKIPPED;
   }
 

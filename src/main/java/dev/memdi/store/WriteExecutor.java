@@ -250,13 +250,8 @@ final class WriteExecutor {
   private void removeDueOf(Operation.Write write) {
     switch (write) {
       case Operation.Change change -> removeIfDue(change.key());
-      case Operation.SetMany many -> {
-        for (Operation.Set set : many.sets()) {
-          removeIfDue(set.key());
-        }
-      }
-      case Operation.Batch batch -> batch.keys().forEach(this::removeIfDue);
-      case Operation.Steps many -> many.keys().forEach(this::removeIfDue);
+      case Operation.SetMany _, Operation.Batch _, Operation.Steps _ ->
+          write.keys().forEach(this::removeIfDue);
       case Operation.Exec _, Operation.Coordination _, SetRun _ -> {}
     }
   }

@@ -86,10 +86,6 @@ public final class KeyUses {
     return find(operation, match) != null;
   }
 
-  public static boolean anyMatch(Step step, Match match) {
-    return find(step, match) != null;
-  }
-
   /** Allocates nothing for operations on named keys, apart from calls and runs. */
   public static <R> @Nullable R find(Operation operation, Finder<R> finder) {
     return switch (operation) {

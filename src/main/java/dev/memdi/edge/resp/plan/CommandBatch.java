@@ -312,7 +312,8 @@ public final class CommandBatch {
   }
 
   private static boolean mayRead(Step step, Set<Key> keys) {
-    return KeyUses.anyMatch(step, (key, use) -> use.isPrefix() || keys.contains(key));
+    return KeyUses.find(step, (key, use) -> use.isPrefix() || keys.contains(key) ? key : null)
+        != null;
   }
 
   private Set<Key> changedKeys(int from, int to) {
