@@ -58,9 +58,6 @@
     <pekko-persistence-jdbc.version>1.1.1</pekko-persistence-jdbc.version>
     <postgresql.version>42.7.13</postgresql.version>
 
-    <!-- what bench/peers.py measures beside memdi -->
-    <hazelcast.version>5.7.0</hazelcast.version>
-
     <!-- compile-time checks -->
     <error-prone.version>2.50.0</error-prone.version>
     <nullaway.version>0.14.3</nullaway.version>
@@ -1158,37 +1155,6 @@
         <test.progress>true</test.progress>
         <test.logs.to-file>false</test.logs.to-file>
       </properties>
-    </profile>
-    <!-- Fetches what bench/peers.py needs into target/peers: mvn -Ppeers validate -->
-    <profile>
-      <id>peers</id>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-dependency-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>peers</id>
-                <phase>validate</phase>
-                <goals>
-                  <goal>copy</goal>
-                </goals>
-                <configuration>
-                  <artifactItems>
-                    <artifactItem>
-                      <groupId>com.hazelcast</groupId>
-                      <artifactId>hazelcast</artifactId>
-                      <version>${hazelcast.version}</version>
-                    </artifactItem>
-                  </artifactItems>
-                  <outputDirectory>${project.build.directory}/peers</outputDirectory>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
     </profile>
     <!-- The formatter runs in Maven's own JVM and cannot be loaded by an older one. -->
     <profile>
