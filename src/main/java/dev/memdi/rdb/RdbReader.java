@@ -94,11 +94,6 @@ public final class RdbReader {
     return footer.getChar() <= HIGHEST_PAYLOAD_VERSION && footer.getLong() == actual.getValue();
   }
 
-  /** Reads a payload of {@code DUMP}, as a key of database 0 without a TTL. */
-  public static void readDump(Bytes payload, Bytes key, RdbListener listener) throws IOException {
-    readDump(payload, 0, key, RdbKey.NEVER, listener);
-  }
-
   /** Reads a payload of {@code DUMP}, as a key of that database with that deadline. */
   public static void readDump(
       Bytes payload, long database, Bytes key, long expiresAt, RdbListener listener)

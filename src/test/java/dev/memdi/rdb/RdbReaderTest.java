@@ -170,7 +170,8 @@ class RdbReaderTest {
     Bytes payload = RdbSamples.payload(hex);
     Runnable refused =
         () ->
-            assertThatThrownBy(() -> RdbReader.readDump(payload, KEY, new Recording()))
+            assertThatThrownBy(
+                    () -> RdbReader.readDump(payload, 0, KEY, RdbKey.NEVER, new Recording()))
                 .isInstanceOf(RdbException.class);
     refused.run(); // loads the classes
     long before = threads.getCurrentThreadAllocatedBytes();
@@ -230,7 +231,7 @@ class RdbReaderTest {
 
   private static List<Object> pieces(String hex) throws IOException {
     Recording recording = new Recording();
-    RdbReader.readDump(RdbSamples.payload(hex), KEY, recording);
+    RdbReader.readDump(RdbSamples.payload(hex), 0, KEY, RdbKey.NEVER, recording);
     return recording.events.subList(1, recording.events.size());
   }
 
