@@ -1,13 +1,13 @@
 package dev.memdi.cli.migration;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.command.hyperloglog.HyperLogLog;
 import dev.memdi.rdb.Piece;
 import dev.memdi.rdb.RdbKey;
 import dev.memdi.rdb.RdbListener;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import java.util.BitSet;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -17,11 +17,6 @@ import java.util.function.Consumer;
  * Redis does not replicate exactly: times, counters, and consumers without pending entries.
  */
 final class KeyDigests implements RdbListener {
-  private static final Bytes HYPERLOGLOG = Bytes.utf8("HYLL");
-  private static final int HEADER = 16;
-  private static final int REGISTERS = 16_384;
-  private static final int REGISTER_BITS = 6;
-
   /**
    * The digest of a key, a field or a library.
    *
@@ -65,9 +60,8 @@ final class KeyDigests implements RdbListener {
   public void piece(Piece piece) {
     hasContent |= !(piece instanceof Piece.Fields);
     switch (piece) {
-      case Piece.Text text ->
-          ordered.update(
-              text.isFirst() && text.isLast() ? canonical(text.bytes()) : text.bytes().array());
+      case Piece.Text(var text, boolean isFirst, boolean isLast) ->
+          ordered.update((isFirst && isLast ? HyperLogLog.canonical(text) : text).array());
       case Piece.Items(var values) -> update(ordered, values);
       case Piece.Members(var members) -> members.forEach(this::element);
       // Adding 0.0 turns -0 into 0, as some of Redis' encodings do.
@@ -112,36 +106,6 @@ final class KeyDigests implements RdbListener {
 
   private static long deadline(long expiresAt) {
     return expiresAt == RdbKey.NEVER ? Long.MAX_VALUE : Math.min(expiresAt, ExpiryHold.LATEST_HELD);
-  }
-
-  /** Equal HyperLogLogs may differ in their cached count and their encoding. */
-  private static byte[] canonical(Bytes text) {
-    if (!text.startsWith(HYPERLOGLOG) || text.length() <= HEADER) {
-      return text.array();
-    }
-    ByteBuffer in = ByteBuffer.wrap(text.array()).position(HEADER);
-    if (text.at(HYPERLOGLOG.length()) == 0) { // dense
-      return in.remaining() * Byte.SIZE == REGISTERS * REGISTER_BITS
-          ? BitSet.valueOf(in).toByteArray()
-          : text.array();
-    }
-    BitSet dense = new BitSet();
-    int register = 0;
-    while (in.hasRemaining() && register < REGISTERS) {
-      int code = in.get() & 0xFF;
-      if (code < 0x80) { // a run of zeros
-        boolean isLong = code >= 0x40 && in.hasRemaining();
-        register += 1 + (isLong ? ((code & 0x3F) << 8) + (in.get() & 0xFF) : code);
-        continue;
-      }
-      int value = ((code >> 2) & 0x1F) + 1;
-      for (int end = register + (code & 3); register <= end; register++) {
-        for (int bit = 0; bit < REGISTER_BITS; bit++) {
-          dense.set(register * REGISTER_BITS + bit, ((value >> bit) & 1) == 1);
-        }
-      }
-    }
-    return register == REGISTERS && !in.hasRemaining() ? dense.toByteArray() : text.array();
   }
 
   private void element(Object... parts) {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * that count from 1: {@code 00llllll} and {@code 01llllll llllllll} for zeros, {@code 1vvvvvll} for
  * other values.
  */
-final class HyperLogLog {
+public final class HyperLogLog {
   private static final int INDEX_BITS = 14;
   private static final int REGISTERS = 1 << INDEX_BITS;
   private static final int RANK_BITS = Long.SIZE - INDEX_BITS;
@@ -58,6 +58,17 @@ final class HyperLogLog {
     data.put(0, value.array(), 0, sparse ? HEADER : DENSE_BYTES);
     if (sparse) {
       expand(ByteBuffer.wrap(value.array()).position(HEADER));
+    }
+  }
+
+  /** Equal HyperLogLogs may differ in their encoding and cached count. Other text is unchanged. */
+  public static Bytes canonical(Bytes text) {
+    try {
+      return text.startsWith(MAGIC)
+          ? Bytes.wrap(new HyperLogLog(text).data.put(0, EMPTY.array(), 0, HEADER).array())
+          : text;
+    } catch (CommandException _) {
+      return text;
     }
   }
 

@@ -2,7 +2,9 @@ package dev.memdi.command.hyperloglog;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.api.Bytes;
 import dev.memdi.command.PlainShard;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class HyperLogLogTest {
@@ -17,6 +19,19 @@ class HyperLogLogTest {
     assertThat(shard.run("PFCOUNT sparse")).isEqualTo("1001");
     assertThat(shard.run("STRLEN dense")).isEqualTo("12304");
     assertThat(shard.run("PFCOUNT sparse dense")).isEqualTo("19891");
+  }
+
+  @Test
+  void canonicalFormDependsOnlyOnTheRegisters() {
+    Bytes zeros = Bytes.wrap(new byte[12_299]);
+    Bytes dense = Bytes.utf8("HYLL\0").concat(zeros);
+    HyperLogLog sparse = new HyperLogLog(null);
+    assertThat(HyperLogLog.canonical(sparse.encode())).isEqualTo(HyperLogLog.canonical(dense));
+    sparse.add(Bytes.utf8("a"));
+    assertThat(HyperLogLog.canonical(sparse.encode())).isNotEqualTo(HyperLogLog.canonical(dense));
+    for (Bytes other : List.of(zeros, Bytes.utf8("HYLL"), sparse.encode().concat(zeros))) {
+      assertThat(HyperLogLog.canonical(other)).isEqualTo(other);
+    }
   }
 
   @Test
