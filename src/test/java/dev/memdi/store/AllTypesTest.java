@@ -13,11 +13,19 @@ import dev.memdi.api.ElementEdit;
 import dev.memdi.api.ElementQuery;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
+import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
 import dev.memdi.api.Step;
 import dev.memdi.api.codec.CollectionPart;
+import dev.memdi.command.PieceConverter;
 import dev.memdi.command.RandomCalls;
+import dev.memdi.command.dump.DumpCommands;
+import dev.memdi.command.registry.DataCommands;
+import dev.memdi.rdb.Piece;
+import dev.memdi.rdb.ValueWriter;
+import dev.memdi.table.MemoryTable;
+import dev.memdi.table.Table;
 import dev.memdi.table.layered.FlushRules;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,12 +35,14 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Collections with several parts in backups, copies and snapshots, and for earlier releases. */
 class AllTypesTest {
-  private final TestShard shard = new TestShard();
+  private final Table table = new MemoryTable();
+  private final TestShard shard = new TestShard(table);
 
   @ParameterizedTest
   @ValueSource(ints = {1, 300, 1 << 20})
@@ -70,6 +80,34 @@ class AllTypesTest {
     assertThat(restored.state.nextDeadline()).isEqualTo(50_500);
     assertThat(restored.state.read(all, 50_500))
         .isEqualTo(new Result.Elements(fields.subList(2, 3), false));
+  }
+
+  /** A log may have a {@code DUMP} in a transaction, so its units of work must never change. */
+  @ParameterizedTest
+  @CsvSource({
+    "LIST, 6, RPUSH k a b",
+    "SORTED_SET, 6, ZADD k 2 a 1 b",
+    "HASH, 8, HSET k a 1 b 2; HPEXPIRE k 700 FIELDS 1 b",
+    "STREAM, 27, XADD k 1 a 1 b 2 c 3 d 4; XADD k 2 a 1; XGROUP CREATE k g 0; XGROUP CREATE k h 0;"
+        + " XREADGROUP GROUP g x COUNT 1 STREAMS k >; XREADGROUP GROUP g y STREAMS k >"
+  })
+  void dumpCostsTheSameWorkAndHasThePiecesOfACopy(CollectionType type, long work, String lines) {
+    for (String line : lines.split("; ", -1)) {
+      var words = Stream.of(line.split(" ")).map(Bytes::utf8).toList();
+      var _ = shard.apply((Operation.Write) DataCommands.operation(words, 0, 0, 0));
+    }
+    PieceConverter converter = DumpCommands.converter(type, 0);
+    List<Piece> pieces = new ArrayList<>();
+    for (Result.Entry entry : collections(shard, 1, 0)) {
+      CollectionPart part = CollectionPart.of(entry.value());
+      pieces.addAll(converter.add(part.part(), part.elements()));
+    }
+    pieces.addAll(converter.end());
+
+    CommandKeys keys = new CommandKeys(table::get, table.elements().cells(), 0, 0, 0);
+    assertThat(keys.run(DataCommands.step(List.of(bytes("DUMP"), bytes("k")), 0, 0, 0).call()))
+        .isEqualTo(new Result.Replied(ReplyValue.bulk(ValueWriter.payload(pieces))));
+    assertThat(CommandKeys.MOST_WORK + 32 - keys.bytesLeft() / 256).isEqualTo(work);
   }
 
   @Test

@@ -10,6 +10,7 @@ import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
 import dev.memdi.cli.terminal.ProgressPrinter;
+import dev.memdi.command.hash.HashConverter;
 import dev.memdi.command.registry.ScriptCommand;
 import java.io.IOException;
 import java.util.HashMap;
@@ -181,16 +182,9 @@ final class ImportedKeyspace implements ImportTarget {
             if (entry.ttl().isPresent() && (part == null || part.first())) {
               release(entry.key(), List.of(), entry.ttl().get().toMillis(), millis, shard, times);
             }
-            if (part != null && RemoteKeyspace.hasFieldTtls(part)) {
-              for (Element field : part.elements()) {
-                release(
-                    entry.key(),
-                    List.of("FIELDS", 1, field.name()),
-                    RemoteKeyspace.millisLeft(field),
-                    millis,
-                    shard,
-                    times);
-              }
+            for (Element ttl : part == null ? List.<Element>of() : HashConverter.ttls(part)) {
+              long left = HashConverter.millisLeft(ttl);
+              release(entry.key(), List.of("FIELDS", 1, ttl.name()), left, millis, shard, times);
             }
           });
     });

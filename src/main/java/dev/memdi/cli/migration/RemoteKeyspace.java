@@ -1,9 +1,6 @@
 package dev.memdi.cli.migration;
 
-import dev.memdi.api.CollectionType;
-import dev.memdi.api.Element;
 import dev.memdi.api.Result;
-import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.CollectionPart;
 import dev.memdi.api.codec.CopyStream;
 import dev.memdi.api.codec.MalformedBytesException;
@@ -108,14 +105,5 @@ record RemoteKeyspace(NodeClient node, KeyspacesJson.Entry entry) {
         throw new IOException(e.getMessage(), e);
       }
     }
-  }
-
-  /** Whether the elements are the milliseconds that fields have left. */
-  static boolean hasFieldTtls(CollectionPart part) {
-    return part.type() == CollectionType.HASH && part.part() == 1;
-  }
-
-  static long millisLeft(Element field) {
-    return new ByteReader(field.value()).takeLong();
   }
 }

@@ -2,26 +2,26 @@ package dev.memdi.command.dump;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.CollectionType;
-import dev.memdi.api.Element;
 import dev.memdi.api.Key;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Step;
 import dev.memdi.api.feature.Feature;
-import dev.memdi.command.CollectionView;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.Keys;
+import dev.memdi.command.PieceConverter;
 import dev.memdi.command.Words;
 import dev.memdi.command.hash.FieldTtlCommands;
+import dev.memdi.command.hash.HashConverter;
 import dev.memdi.command.key.Ttl;
 import dev.memdi.command.key.TtlUnit;
-import dev.memdi.command.sortedset.Scores;
-import dev.memdi.command.stream.StreamPieces;
+import dev.memdi.command.list.ListView;
+import dev.memdi.command.set.SetTypeCommands;
+import dev.memdi.command.sortedset.SortedSetView;
+import dev.memdi.command.stream.StreamConverter;
 import dev.memdi.rdb.Piece;
-import dev.memdi.rdb.RdbKey;
 import dev.memdi.rdb.RdbReader;
 import dev.memdi.rdb.ValueWriter;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -56,28 +56,19 @@ public final class DumpCommands {
     if (type == null) {
       return List.of(new Piece.Text(Objects.requireNonNull(keys.string(key)), true, true));
     }
-    CollectionView view = keys.collection(key, type);
-    List<Element> all = new ArrayList<>();
-    view.part(0).scan(null, null, false, all::add);
-    long toUnix = in.epochMillis() - FieldTtlCommands.arrival(in, keys);
+    long now = in.epochMillis() - FieldTtlCommands.arrival(in, keys) + keys.shardTime();
+    return converter(type, now).read(keys, key, keys.collection(key, type));
+  }
+
+  /** A converter for one collection, whose fields' TTLs count from the Unix time {@code now}. */
+  public static PieceConverter converter(CollectionType type, long now) {
     return switch (type) {
-      case LIST -> List.of(new Piece.Items(all.stream().map(Element::value).toList()));
-      case SET -> List.of(new Piece.Members(all.stream().map(Element::name).toList()));
-      case SORTED_SET -> List.of(new Piece.Scores(all.stream().map(DumpCommands::score).toList()));
-      case HASH ->
-          List.of(new Piece.Fields(all.stream().map(at -> field(view, at, toUnix)).toList()));
-      case STREAM -> new StreamPieces(keys, key).all();
+      case LIST -> ListView::pieces;
+      case SET -> SetTypeCommands::pieces;
+      case SORTED_SET -> SortedSetView::pieces;
+      case HASH -> new HashConverter(now);
+      case STREAM -> new StreamConverter();
     };
-  }
-
-  private static Piece.Score score(Element member) {
-    return new Piece.Score(member.name(), Scores.decode(member.value()));
-  }
-
-  private static Piece.Field field(CollectionView hash, Element field, long toUnix) {
-    long deadline = hash.deadline(field.name());
-    long expiresAt = deadline == CollectionView.NO_DEADLINE ? RdbKey.NEVER : deadline + toUnix;
-    return new Piece.Field(field.name(), field.value(), expiresAt);
   }
 
   private static ReplyValue restore(Words in, Keys keys) {

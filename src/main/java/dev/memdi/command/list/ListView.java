@@ -9,6 +9,7 @@ import dev.memdi.command.CollectionView;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.Keys;
 import dev.memdi.command.OwnRefusals;
+import dev.memdi.rdb.Piece;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -37,6 +38,11 @@ public final class ListView {
   public ListView(CollectionView collection) {
     this.collection = collection;
     this.values = collection.part(0);
+  }
+
+  /** The list's {@link dev.memdi.command.PieceConverter}. */
+  public static List<Piece> pieces(int part, List<Element> elements) {
+    return List.of(new Piece.Items(elements.stream().map(Element::value).toList()));
   }
 
   public boolean exists() {

@@ -15,6 +15,7 @@ import dev.memdi.command.DataCommand;
 import dev.memdi.command.Planner;
 import dev.memdi.command.StepAnswers;
 import dev.memdi.command.StepPlan;
+import dev.memdi.rdb.Piece;
 import java.util.List;
 import java.util.function.Function;
 
@@ -103,6 +104,11 @@ public final class SetTypeCommands {
     return set.query(
         count < 0 ? sample(set, -count, false) : sample(set, count, true),
         answers -> ReplyValue.array(names(answers)));
+  }
+
+  /** The set's {@link dev.memdi.command.PieceConverter}. */
+  public static List<Piece> pieces(int part, List<Element> elements) {
+    return List.of(new Piece.Members(elements.stream().map(Element::name).toList()));
   }
 
   private static long count(CollectionCall set) {

@@ -8,6 +8,7 @@ import dev.memdi.api.Key;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.command.CollectionView;
 import dev.memdi.command.Keys;
+import dev.memdi.rdb.Piece;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -46,6 +47,12 @@ public final class SortedSetView {
     this.collection = collection;
     this.byName = collection.part(0);
     this.byScore = collection.part(1);
+  }
+
+  /** The sorted set's {@link dev.memdi.command.PieceConverter}. */
+  public static List<Piece> pieces(int part, List<Element> elements) {
+    var scores = elements.stream().map(it -> new Piece.Score(it.name(), Scores.decode(it.value())));
+    return part == 0 ? List.of(new Piece.Scores(scores.toList())) : List.of();
   }
 
   /** Replaces a key of any type with these distinct members, and replies with their number. */

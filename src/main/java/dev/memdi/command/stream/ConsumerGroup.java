@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -38,7 +39,7 @@ final class ConsumerGroup {
   private static final int CONSUMER_NAMES = 3;
   static final int CONSUMERS = 4;
   static final int PENDING = 5;
-  private static final int OWNED = 6;
+  static final int OWNED = 6;
 
   /** A consumer. Its group stores changes of the fields in {@link #changed}. */
   static final class Consumer {
@@ -52,6 +53,14 @@ final class ConsumerGroup {
       this.number = number;
       this.name = name;
     }
+
+    Consumer(long number, StreamDecoder stored) {
+      this.number = number;
+      this.pending = stored.number();
+      this.seenAt = stored.number();
+      this.activeAt = stored.number() - 1;
+      this.name = stored.rest();
+    }
   }
 
   /** An entry that was delivered to the consumer with that number, and not acknowledged. */
@@ -63,6 +72,7 @@ final class ConsumerGroup {
   }
 
   private final StreamView stream;
+  private final StreamHeader header;
   private final Bytes name;
   private final long number;
   private final Map<Long, Consumer> loaded = new LinkedHashMap<>();
@@ -75,6 +85,7 @@ final class ConsumerGroup {
 
   private ConsumerGroup(StreamView stream, Bytes name, long number) {
     this.stream = stream;
+    this.header = stream.header;
     this.name = name;
     this.number = number;
   }
@@ -88,7 +99,7 @@ final class ConsumerGroup {
 
   static @Nullable ConsumerGroup find(StreamView stream, Bytes name) {
     Bytes stored = stream.part(GROUPS).get(name);
-    return stored == null ? null : decode(stream, name, stored);
+    return stored == null ? null : decode(stream, new Element(name, stored));
   }
 
   /** The group of a command whose first arguments are the key and the group. */
@@ -114,16 +125,30 @@ final class ConsumerGroup {
 
   /** In the order of their names. */
   static List<ConsumerGroup> all(StreamView stream) {
-    List<ConsumerGroup> all = new ArrayList<>();
-    stream
-        .part(GROUPS)
-        .scan(null, null, false, group -> all.add(decode(stream, group.name(), group.value())));
-    return all;
+    return stream.elements(GROUPS, null, null).stream().map(it -> decode(stream, it)).toList();
   }
 
-  private static ConsumerGroup decode(StreamView stream, Bytes name, Bytes stored) {
-    StreamDecoder in = new StreamDecoder(stored);
-    ConsumerGroup group = new ConsumerGroup(stream, name, in.number());
+  /** Visits the elements of each group, with the numbers of their parts. Consumers come by name. */
+  static void visitAll(StreamView stream, BiConsumer<Integer, Element> visitor) {
+    for (Element stored : stream.elements(GROUPS, null, null)) {
+      visitor.accept(GROUPS, stored);
+      decode(stream, stored).visit(visitor);
+    }
+  }
+
+  private void visit(BiConsumer<Integer, Element> visitor) {
+    stream.elements(PENDING, prefix().done(), end()).forEach(it -> visitor.accept(PENDING, it));
+    List<Long> numbers = consumerNumbers();
+    numbers.forEach(it -> visitor.accept(CONSUMERS, stored(it)));
+    for (long each : numbers) {
+      List<Element> owned = stream.elements(OWNED, prefix(each).done(), prefix(each + 1).done());
+      owned.forEach(it -> visitor.accept(OWNED, it));
+    }
+  }
+
+  private static ConsumerGroup decode(StreamView stream, Element stored) {
+    StreamDecoder in = new StreamDecoder(stored.value());
+    ConsumerGroup group = new ConsumerGroup(stream, stored.name(), in.number());
     group.lastDelivered = in.id();
     group.read = in.number() - 1;
     group.pending = in.number();
@@ -194,26 +219,26 @@ final class ConsumerGroup {
 
   /** The group delivers its next entry. */
   void advanceTo(EntryId id) {
-    moveTo(id, canCountOn() ? read + 1 : stream.addedUpTo(id));
+    moveTo(id, canCountOn() ? read + 1 : header.addedUpTo(id));
   }
 
   /** The number of entries that the group has yet to deliver; null if the counters do not tell. */
   @Nullable Long lag() {
-    if (stream.length() == 0
-        || (stream.first().isAfter(lastDelivered) && !stream.hasGapFrom(stream.first()))) {
-      return stream.length();
+    if (header.length == 0
+        || (header.first.isAfter(lastDelivered) && !header.hasGapFrom(header.first))) {
+      return header.length;
     }
     long position =
-        read != StreamView.UNKNOWN && !stream.hasGapFrom(lastDelivered)
+        read != StreamHeader.UNKNOWN && !header.hasGapFrom(lastDelivered)
             ? read
-            : stream.addedUpTo(lastDelivered);
-    return position == StreamView.UNKNOWN ? null : stream.added() - position;
+            : header.addedUpTo(lastDelivered);
+    return position == StreamHeader.UNKNOWN ? null : header.added - position;
   }
 
   private boolean canCountOn() {
-    return read != StreamView.UNKNOWN
-        && !stream.first().isAfter(lastDelivered)
-        && !stream.hasGapFrom(lastDelivered);
+    return read != StreamHeader.UNKNOWN
+        && !header.first.isAfter(lastDelivered)
+        && !header.hasGapFrom(lastDelivered);
   }
 
   @Nullable Consumer consumer(Bytes consumerName) {
@@ -222,33 +247,24 @@ final class ConsumerGroup {
   }
 
   Consumer consumer(long consumerNumber) {
-    Consumer consumer = loaded.get(consumerNumber);
-    if (consumer == null) {
-      Bytes stored = stream.part(CONSUMERS).get(prefix(consumerNumber).done());
-      StreamDecoder in = new StreamDecoder(Objects.requireNonNull(stored));
-      long owned = in.number();
-      long seenAt = in.number();
-      long activeAt = in.number() - 1;
-      consumer = new Consumer(consumerNumber, in.rest());
-      consumer.pending = owned;
-      consumer.seenAt = seenAt;
-      consumer.activeAt = activeAt;
-      loaded.put(consumerNumber, consumer);
-    }
-    return consumer;
+    return loaded.computeIfAbsent(
+        consumerNumber, it -> new Consumer(it, new StreamDecoder(stored(it).value())));
+  }
+
+  private Element stored(long consumerNumber) {
+    Bytes at = prefix(consumerNumber).done();
+    return new Element(at, Objects.requireNonNull(stream.part(CONSUMERS).get(at)));
   }
 
   /** In the order of their names. */
   List<Consumer> consumers() {
-    List<Long> numbers = new ArrayList<>();
-    stream
-        .part(CONSUMER_NAMES)
-        .scan(
-            prefix().done(),
-            end(),
-            false,
-            at -> numbers.add(new StreamDecoder(at.value()).number()));
-    return numbers.stream().map(this::consumer).toList();
+    return consumerNumbers().stream().map(this::consumer).toList();
+  }
+
+  private List<Long> consumerNumbers() {
+    return stream.elements(CONSUMER_NAMES, prefix().done(), end()).stream()
+        .map(it -> new StreamDecoder(it.value()).number())
+        .toList();
   }
 
   /** Notes that a consumer was seen. A new one is created, with its event. */
@@ -384,7 +400,7 @@ final class ConsumerGroup {
     isDirty = true;
   }
 
-  private static Pending decodePending(Element stored) {
+  static Pending decodePending(Element stored) {
     StreamDecoder name = new StreamDecoder(stored.name());
     var _ = name.number();
     return Objects.requireNonNull(decodePending(name.id(), stored.value()));

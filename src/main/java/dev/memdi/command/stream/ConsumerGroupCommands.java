@@ -65,7 +65,7 @@ final class ConsumerGroupCommands {
     if (in.size() > 8) {
       throw badOptions(in);
     }
-    EntryId id = EntryId.is(in.word(4), '$') ? stream.last() : EntryId.of(in.word(4));
+    EntryId id = EntryId.is(in.word(4), '$') ? stream.header.last : EntryId.of(in.word(4));
     if (ConsumerGroup.find(stream, in.word(3)) != null) {
       throw new CommandException("BUSYGROUP Consumer Group name already exists");
     }
@@ -82,7 +82,8 @@ final class ConsumerGroupCommands {
     if (in.size() > 7) {
       throw badOptions(in);
     }
-    EntryId id = EntryId.is(in.word(4), '$') ? stream.last() : EntryId.orExtreme(in.word(4), 0);
+    EntryId id =
+        EntryId.is(in.word(4), '$') ? stream.header.last : EntryId.orExtreme(in.word(4), 0);
     group.moveTo(id, options.entriesRead);
     group.changed(Cause.XGROUP_SETID);
     return ReplyValue.OK;
@@ -90,14 +91,14 @@ final class ConsumerGroupCommands {
 
   private static Options options(Words in, boolean mayCreate) {
     boolean createsStream = false;
-    long entriesRead = StreamView.UNKNOWN;
+    long entriesRead = StreamHeader.UNKNOWN;
     for (int at = 5; at < in.size(); at++) {
       String option = in.option(at);
       if (mayCreate && option.equals("MKSTREAM")) {
         createsStream = true;
       } else if (option.equals("ENTRIESREAD") && at + 1 < in.size()) {
         entriesRead = in.integer(++at);
-        if (entriesRead < StreamView.UNKNOWN) {
+        if (entriesRead < StreamHeader.UNKNOWN) {
           throw new CommandException("ERR value for ENTRIESREAD must be positive or -1");
         }
       } else {

@@ -4,6 +4,7 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.Words;
+import dev.memdi.rdb.StreamId;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -106,6 +107,10 @@ record EntryId(long millis, long sequence) {
 
   Bytes packed() {
     return new StreamEncoder().id(this).done();
+  }
+
+  StreamId toRdb() {
+    return new StreamId(millis, sequence);
   }
 
   Bytes word() {

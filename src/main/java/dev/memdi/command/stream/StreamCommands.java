@@ -93,7 +93,7 @@ public final class StreamCommands {
     if (!creates && !stream.exists()) {
       return ReplyValue.NULL;
     }
-    EntryId id = newId(stream.last(), given, isWhole, in.epochMillis());
+    EntryId id = newId(stream.header.last, given, isWhole, in.epochMillis());
     stream.add(id, in.all().subList(at + 1, in.size()));
     long trimmed = trimming.apply(stream);
     stream.changed(Cause.XADD);
@@ -132,7 +132,7 @@ public final class StreamCommands {
   }
 
   private static ReplyValue length(Words in, Keys keys) {
-    return ReplyValue.integer(new StreamView(keys, in.key(1)).length());
+    return ReplyValue.integer(new StreamView(keys, in.key(1)).header.length);
   }
 
   private static ReplyValue range(Words in, Keys keys, boolean backward) {
@@ -202,22 +202,19 @@ public final class StreamCommands {
         default -> throw CommandException.syntax();
       }
     }
-    StreamView stream = new StreamView(keys, in.key(1));
-    if (!stream.exists()) {
-      throw CommandException.noSuchKey();
-    }
-    checkNotBefore(id, stream.highestDeleted(), "current max_deleted_entry_id");
-    if (stream.length() > 0) {
+    StreamView stream = StreamView.existing(keys, in.key(1));
+    checkNotBefore(id, stream.header.highestDeleted, "current max_deleted_entry_id");
+    if (stream.header.length > 0) {
       checkNotBefore(id, StreamView.idOf(stream.top()), "the target stream top item");
     }
-    if (added >= 0 && added < stream.length()) {
+    if (added >= 0 && added < stream.header.length) {
       throw new CommandException(
           "ERR The entries_added specified in XSETID is smaller than the target stream length");
     }
     stream.setCounters(
         id,
-        added < 0 ? stream.added() : added,
-        deleted.equals(EntryId.MIN) ? stream.highestDeleted() : deleted);
+        added < 0 ? stream.header.added : added,
+        deleted.equals(EntryId.MIN) ? stream.header.highestDeleted : deleted);
     stream.changed(Cause.XSETID);
     return ReplyValue.OK;
   }

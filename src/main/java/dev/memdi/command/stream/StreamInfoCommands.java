@@ -1,7 +1,6 @@
 package dev.memdi.command.stream;
 
 import dev.memdi.api.ReplyValue;
-import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.KeySpec;
 import dev.memdi.command.Keys;
@@ -53,21 +52,21 @@ final class StreamInfoCommands {
   }
 
   private static ReplyValue describe(Words in, Keys keys) {
-    StreamView stream = stream(in, keys);
+    StreamView stream = StreamView.existing(keys, in.key(2));
     // There is no radix tree. Clients expect its fields, so they count the blocks of trimming.
-    long blocks = Math.ceilDiv(stream.length(), Trimming.BLOCK);
+    long blocks = Math.ceilDiv(stream.header.length, Trimming.BLOCK);
     Facts facts =
         new Facts()
-            .with("length", stream.length())
+            .with("length", stream.header.length)
             .with("radix-tree-keys", blocks)
             .with("radix-tree-nodes", blocks + 1)
-            .with("last-generated-id", stream.last().reply())
-            .with("max-deleted-entry-id", stream.highestDeleted().reply())
-            .with("entries-added", stream.added())
-            .with("recorded-first-entry-id", stream.first().reply());
+            .with("last-generated-id", stream.header.last.reply())
+            .with("max-deleted-entry-id", stream.header.highestDeleted.reply())
+            .with("entries-added", stream.header.added)
+            .with("recorded-first-entry-id", stream.header.first.reply());
     if (in.size() == 3) {
       return facts
-          .with("groups", stream.groups())
+          .with("groups", stream.header.groups)
           .with("first-entry", edge(stream, false))
           .with("last-entry", edge(stream, true))
           .reply();
@@ -139,8 +138,8 @@ final class StreamInfoCommands {
   }
 
   private static ReplyValue groups(Words in, Keys keys) {
-    StreamView stream = stream(in, keys);
-    keys.spend(WORK_PER_DESCRIPTION * stream.groups());
+    StreamView stream = StreamView.existing(keys, in.key(2));
+    keys.spend(WORK_PER_DESCRIPTION * stream.header.groups);
     List<ReplyValue> groups = new ArrayList<>();
     for (ConsumerGroup group : ConsumerGroup.all(stream)) {
       Facts facts =
@@ -157,12 +156,13 @@ final class StreamInfoCommands {
     return facts
         .with("last-delivered-id", group.lastDelivered().reply())
         .with(
-            "entries-read", group.read() == StreamView.UNKNOWN ? null : Long.valueOf(group.read()))
+            "entries-read",
+            group.read() == StreamHeader.UNKNOWN ? null : Long.valueOf(group.read()))
         .with("lag", group.lag());
   }
 
   private static ReplyValue consumers(Words in, Keys keys) {
-    ConsumerGroup group = ConsumerGroup.ofSubcommand(in, stream(in, keys));
+    ConsumerGroup group = ConsumerGroup.ofSubcommand(in, StreamView.existing(keys, in.key(2)));
     keys.spend(WORK_PER_DESCRIPTION * group.consumerCount());
     long now = in.epochMillis();
     List<ReplyValue> consumers = new ArrayList<>();
@@ -177,13 +177,5 @@ final class StreamInfoCommands {
               .reply());
     }
     return ReplyValue.array(consumers);
-  }
-
-  private static StreamView stream(Words in, Keys keys) {
-    StreamView stream = new StreamView(keys, in.key(2));
-    if (!stream.exists()) {
-      throw CommandException.noSuchKey();
-    }
-    return stream;
   }
 }

@@ -18,7 +18,7 @@ import dev.memdi.rdb.StreamId;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A stream as the pieces of the RDB format, for {@code DUMP}, {@code RESTORE} and imports. */
+/** Builds a stream from pieces of the RDB format, for {@code RESTORE} and imports. */
 public final class StreamPieces {
   /**
    * The format names the consumers after the pending entries, so this one has them until then. It
@@ -28,10 +28,6 @@ public final class StreamPieces {
 
   private final Keys keys;
   private final StreamView stream;
-
-  public StreamPieces(Keys keys, Key key) {
-    this(keys, key, keys.collection(key, CollectionType.STREAM));
-  }
 
   public StreamPieces(Keys keys, Key key, CollectionView collection) {
     this.keys = keys;
@@ -49,38 +45,6 @@ public final class StreamPieces {
         .since(Feature.DUMPS);
   }
 
-  public List<Piece> all() {
-    List<Piece> all = new ArrayList<>();
-    stream.scan(
-        EntryId.MIN,
-        EntryId.MAX,
-        false,
-        entry -> {
-          List<Bytes> fields = stream.fields(entry).stream().map(StreamPieces::bytes).toList();
-          return all.add(new Piece.Entry(outer(StreamView.idOf(entry)), fields));
-        });
-    all.add(
-        new Piece.Counters(outer(stream.last()), stream.added(), outer(stream.highestDeleted())));
-    for (ConsumerGroup group : ConsumerGroup.all(stream)) {
-      all.add(new Piece.Group(group.name(), outer(group.lastDelivered()), group.read()));
-      List<Piece.Delivery> pending = new ArrayList<>();
-      group.scanPending(
-          null,
-          EntryId.MIN,
-          EntryId.MAX,
-          at -> pending.add(new Piece.Delivery(outer(at.id()), at.deliveredAt(), at.deliveries())));
-      all.add(new Piece.Pending(group.name(), pending));
-      for (Consumer each : group.consumers()) {
-        List<StreamId> ids =
-            group.owned(each, EntryId.MIN, Long.MAX_VALUE).stream()
-                .map(StreamPieces::outer)
-                .toList();
-        all.add(new Piece.Consumer(group.name(), each.name, each.seenAt, each.activeAt, ids));
-      }
-    }
-    return all;
-  }
-
   /** Entries must come in the order of their IDs. {@link #changed} must follow the last piece. */
   public void add(Piece piece) {
     switch (piece) {
@@ -91,8 +55,8 @@ public final class StreamPieces {
       }
       case Piece.Counters(var last, long added, var highestDeleted) -> {
         boolean isBehind =
-            stream.length() > 0 && StreamView.idOf(stream.top()).isAfter(inner(last));
-        check(!isBehind && added >= stream.length(), "the counters do not fit the entries");
+            stream.header.length > 0 && StreamView.idOf(stream.top()).isAfter(inner(last));
+        check(!isBehind && added >= stream.header.length, "the counters do not fit the entries");
         stream.setCounters(inner(last), added, inner(highestDeleted));
       }
       case Piece.Group(var name, var lastDelivered, long read) -> {
@@ -162,10 +126,11 @@ public final class StreamPieces {
                   in.word(4),
                   in.count(5),
                   Math.max(ConsumerGroup.NEVER, in.integer(6)),
-                  EntryId.allOf(in, 7).stream().map(StreamPieces::outer).toList());
+                  EntryId.allOf(in, 7).stream().map(EntryId::toRdb).toList());
           default -> throw CommandException.syntax();
         };
-    StreamPieces pieces = new StreamPieces(keys, in.key(1));
+    Key key = in.key(1);
+    StreamPieces pieces = new StreamPieces(keys, key, keys.collection(key, CollectionType.STREAM));
     pieces.add(piece);
     pieces.stream.changed(piece instanceof Piece.Counters ? Cause.XSETID : Cause.XGROUP_PROGRESS);
     return ReplyValue.OK;
@@ -181,16 +146,8 @@ public final class StreamPieces {
     return new CommandException("ERR Bad data format: " + reason);
   }
 
-  private static Bytes bytes(ReplyValue bulk) {
-    return ((ReplyValue.Bulk) bulk).bytes();
-  }
-
   private static StreamId id(Words in, int at) {
-    return outer(EntryId.of(in.word(at)));
-  }
-
-  private static StreamId outer(EntryId id) {
-    return new StreamId(id.millis(), id.sequence());
+    return EntryId.of(in.word(at)).toRdb();
   }
 
   private static EntryId inner(StreamId id) {

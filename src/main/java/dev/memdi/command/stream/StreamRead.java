@@ -177,7 +177,7 @@ final class StreamRead {
             "ERR The > ID can be specified only when calling XREADGROUP using the GROUP <group> <consumer> option.");
       }
       if (EntryId.is(word, '$')) {
-        retry.set(at + streams, stream.last().word());
+        retry.set(at + streams, stream.header.last.word());
         continue;
       }
       EntryBatch batch = new EntryBatch(count, streams);
@@ -265,7 +265,7 @@ final class StreamRead {
   /** Fills a batch with the entries after an ID, and returns their IDs. */
   private static List<EntryId> collect(StreamView stream, EntryId after, EntryBatch batch) {
     List<EntryId> ids = new ArrayList<>();
-    if (stream.last().isAfter(after)) {
+    if (stream.header.last.isAfter(after)) {
       stream.scan(
           after.next(),
           EntryId.MAX,

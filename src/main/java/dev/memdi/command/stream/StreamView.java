@@ -8,6 +8,7 @@ import dev.memdi.api.Key;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.command.CollectionView;
 import dev.memdi.command.CollectionView.Part;
+import dev.memdi.command.CommandException;
 import dev.memdi.command.Keys;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,32 +30,17 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 final class StreamView {
-  /** A counter of read entries that deletions have made unknown. */
-  static final long UNKNOWN = -1;
-
-  // Each XADD writes the header, so it must stay small.
-  private static final int MOST_SCHEMAS = 8;
-  private static final int MOST_SCHEMA_BYTES = 512;
-
+  static final int ENTRIES = 1;
   private static final int FIELDS_PER_UNIT_OF_WORK = 4;
+
+  /** Only this class changes it, since it has to store it then. */
+  final StreamHeader header;
 
   private final Keys keys;
   private final Key key;
   private final CollectionView collection;
   private final Part entries;
-  private final List<Bytes> schemas = new ArrayList<>();
-  private long length;
-  private EntryId first = EntryId.MIN; // MIN while there is no entry
-  private EntryId last = EntryId.MIN;
-  private EntryId highestDeleted = EntryId.MIN;
-  private long added;
-  private long groups;
-  private long groupsCreated;
   private boolean isDirty;
-
-  // Neighbours mostly have the same schema, so their replies share its names.
-  private Bytes decodedSchema = Bytes.EMPTY;
-  private List<ReplyValue> decodedNames = List.of();
 
   StreamView(Keys keys, Key key) {
     this(keys, key, keys.collection(key, CollectionType.STREAM));
@@ -64,31 +50,21 @@ final class StreamView {
     this.keys = keys;
     this.key = key;
     this.collection = collection;
-    this.entries = collection.part(1);
-    Bytes header = collection.part(0).get(Bytes.EMPTY);
-    if (header != null) {
-      StreamDecoder in = new StreamDecoder(header);
-      length = in.number();
-      first = in.id();
-      last = in.id();
-      highestDeleted = in.id();
-      added = in.number();
-      groups = in.number();
-      groupsCreated = in.number();
-      while (in.hasMore()) {
-        schemas.add(in.string());
-      }
+    this.entries = collection.part(ENTRIES);
+    this.header = new StreamHeader(collection.part(0).get(Bytes.EMPTY));
+  }
+
+  static StreamView existing(Keys keys, Key key) {
+    StreamView stream = new StreamView(keys, key);
+    if (!stream.exists()) {
+      throw CommandException.noSuchKey();
     }
+    return stream;
   }
 
   void changed(Cause cause) {
     if (isDirty) {
-      StreamEncoder out = new StreamEncoder().number(length).id(first).id(last).id(highestDeleted);
-      out.number(added).number(groups).number(groupsCreated);
-      for (Bytes schema : schemas) {
-        out.string(schema);
-      }
-      collection.part(0).put(Bytes.EMPTY, out.done());
+      collection.part(0).put(Bytes.EMPTY, header.encode());
       isDirty = false;
     }
     collection.changed(cause);
@@ -102,124 +78,75 @@ final class StreamView {
     return collection.part(number);
   }
 
-  long length() {
-    return length;
-  }
-
-  EntryId first() {
-    return first;
-  }
-
-  /** The last ID that was given out. Its entry may be gone. */
-  EntryId last() {
-    return last;
-  }
-
-  EntryId highestDeleted() {
-    return highestDeleted;
-  }
-
-  long added() {
-    return added;
-  }
-
-  long groups() {
-    return groups;
+  List<Element> elements(int part, @Nullable Bytes from, @Nullable Bytes to) {
+    List<Element> all = new ArrayList<>();
+    part(part).scan(from, to, false, all::add);
+    return all;
   }
 
   /** Counts a new group, and returns its number. */
   long groupCreated() {
     isDirty = true;
-    groups++;
-    return groupsCreated++;
+    header.groups++;
+    return header.groupsCreated++;
   }
 
   void groupDestroyed() {
     isDirty = true;
-    groups--;
+    header.groups--;
   }
 
   void setCounters(EntryId newLast, long newAdded, EntryId newHighestDeleted) {
-    last = newLast;
-    added = newAdded;
-    highestDeleted = newHighestDeleted;
+    header.last = newLast;
+    header.added = newAdded;
+    header.highestDeleted = newHighestDeleted;
     isDirty = true;
   }
 
-  /** Appends an entry of names and values in turn. Its ID must be after {@link #last}. */
+  /** Appends an entry of names and values in turn. Its ID must be after the last one. */
   void add(EntryId id, List<Bytes> fields) {
-    if (length == 0) {
-      first = id;
-      schemas.clear();
+    if (header.length == 0) {
+      header.first = id;
     }
-    StreamEncoder out = new StreamEncoder();
-    for (int i = 0; i < fields.size(); i += 2) {
-      out.string(fields.get(i));
-    }
-    Bytes schema = out.done();
-    int number = numberOf(schema);
-    out.number(number);
-    if (number == 0) {
-      out.string(schema);
-    }
-    for (int i = 1; i < fields.size() - 1; i += 2) {
-      out.string(fields.get(i));
-    }
-    Bytes entry = out.rest(fields.getLast()).done();
+    Bytes entry = header.entry(fields);
     keys.checkLength(key, entry.length()); // a larger entry might not fit into any reply
-    entries.put(out.id(id).done(), entry);
-    last = id;
-    length++;
-    added++;
+    entries.put(id.packed(), entry);
+    header.last = id;
+    header.length++;
+    header.added++;
     isDirty = true;
-  }
-
-  /** Finds a schema in the header, or adds it. Returns 0 if there is no room. */
-  private int numberOf(Bytes schema) {
-    long bytes = schema.length();
-    for (int i = 0; i < schemas.size(); i++) {
-      if (schemas.get(i).equals(schema)) {
-        return i + 1;
-      }
-      bytes += schemas.get(i).length();
-    }
-    if (schemas.size() == MOST_SCHEMAS || bytes > MOST_SCHEMA_BYTES) {
-      return 0;
-    }
-    schemas.add(schema);
-    return schemas.size();
   }
 
   boolean delete(EntryId id) {
     if (entries.remove(id.packed()) == null) {
       return false;
     }
-    if (id.isAfter(highestDeleted)) {
-      highestDeleted = id;
+    if (id.isAfter(header.highestDeleted)) {
+      header.highestDeleted = id;
     }
-    removed(1, id.equals(first) ? firstFrom(id.packed()) : first);
+    removed(1, id.equals(header.first) ? firstFrom(id.packed()) : header.first);
     return true;
   }
 
   /** The number of entries before an ID. */
   long countBefore(EntryId id) {
-    return length > 0 && id.isAfter(first) ? entries.rank(id.packed()) : 0;
+    return header.length > 0 && id.isAfter(header.first) ? entries.rank(id.packed()) : 0;
   }
 
   /** Removes the entries before an ID, and returns their number. */
   long removeBefore(EntryId id) {
-    if (length == 0 || !id.isAfter(first)) {
+    if (header.length == 0 || !id.isAfter(header.first)) {
       return 0;
     }
-    long count = entries.removeRange(first.packed(), id.packed());
+    long count = entries.removeRange(header.first.packed(), id.packed());
     removed(count, firstFrom(id.packed()));
     return count;
   }
 
   /** Removes the oldest entries: at least one, and at most all. */
   void removeFirst(long count) {
-    Bytes from = first.packed();
-    if (count == length) {
+    Bytes from = header.first.packed();
+    if (count == header.length) {
       removed(entries.removeRange(from, null), EntryId.MIN);
     } else {
       Element kept = entries.at(count);
@@ -228,8 +155,8 @@ final class StreamView {
   }
 
   private void removed(long count, EntryId newFirst) {
-    length -= count;
-    first = newFirst;
+    header.length -= count;
+    header.first = newFirst;
     isDirty = true;
   }
 
@@ -251,8 +178,8 @@ final class StreamView {
 
   /** Visits the entries from {@code start} to {@code end}, both inclusive. */
   void scan(EntryId start, EntryId end, boolean backward, Predicate<Element> visitor) {
-    if (length > 0 && !start.isAfter(last)) {
-      Bytes from = (start.isAfter(first) ? start : first).packed();
+    if (header.length > 0 && !start.isAfter(header.last)) {
+      Bytes from = (start.isAfter(header.first) ? start : header.first).packed();
       entries.scan(from, Part.after(end.packed()), backward, visitor);
     }
   }
@@ -275,48 +202,8 @@ final class StreamView {
 
   /** The names and values of an entry, in turn. */
   List<ReplyValue> fields(Element entry) {
-    StreamDecoder in = new StreamDecoder(entry.value());
-    int number = (int) in.number();
-    List<ReplyValue> names = names(number == 0 ? in.string() : schemas.get(number - 1));
-    keys.spend(names.size() / FIELDS_PER_UNIT_OF_WORK);
-    ReplyValue[] fields = new ReplyValue[2 * names.size()];
-    for (int i = 0; i < names.size(); i++) {
-      fields[2 * i] = names.get(i);
-      fields[2 * i + 1] = ReplyValue.bulk(i == names.size() - 1 ? in.rest() : in.string());
-    }
-    return List.of(fields);
-  }
-
-  private List<ReplyValue> names(Bytes schema) {
-    if (!schema.equals(decodedSchema)) {
-      decodedSchema = schema;
-      decodedNames = new ArrayList<>();
-      for (StreamDecoder in = new StreamDecoder(schema); in.hasMore(); ) {
-        decodedNames.add(ReplyValue.bulk(in.string()));
-      }
-    }
-    return decodedNames;
-  }
-
-  /** Whether {@code XDEL} has left a gap between the entries, at that ID or after it. */
-  boolean hasGapFrom(EntryId id) {
-    return length > 0 && !first.isAfter(highestDeleted) && !id.isAfter(highestDeleted);
-  }
-
-  /** How many entries were ever added up to that ID, if the counters tell; else unknown. */
-  long addedUpTo(EntryId id) {
-    if (added == 0) {
-      return 0;
-    }
-    if (id.isAfter(last)) {
-      return UNKNOWN;
-    }
-    if (length == 0 || id.equals(last)) {
-      return added;
-    }
-    if (id.isAfter(first) || hasGapFrom(first)) {
-      return UNKNOWN;
-    }
-    return added - length + (id.equals(first) ? 1 : 0);
+    List<ReplyValue> fields = header.fields(entry);
+    keys.spend(fields.size() / 2 / FIELDS_PER_UNIT_OF_WORK);
+    return fields;
   }
 }

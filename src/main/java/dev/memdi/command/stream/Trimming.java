@@ -82,12 +82,12 @@ final class Trimming {
     if (minId != null && !isApproximate) {
       return stream.removeBefore(minId);
     }
-    long count = minId == null ? stream.length() - maxLength : stream.countBefore(minId);
+    long count = minId == null ? stream.header.length - maxLength : stream.countBefore(minId);
     if (isApproximate && limit != 0) {
       count = Math.min(count, limit == ABSENT ? DEFAULT_LIMIT : limit);
     }
-    if (isApproximate && count > 0 && count < stream.length()) {
-      count -= Math.floorMod(stream.added() - stream.length() + count, BLOCK);
+    if (isApproximate && count > 0 && count < stream.header.length) {
+      count -= Math.floorMod(stream.header.added - stream.header.length + count, BLOCK);
     }
     if (count <= 0) {
       return 0;
