@@ -5,6 +5,7 @@ import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigValueFactory;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.LeaderlessKeyspace;
+import dev.memdi.config.SettingRow.Scope;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -13,46 +14,25 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
- * The settings that can change while the cluster runs. Those of a keyspace have its name in place
- * of its number in the list: {@code memdi.keyspaces.cache.ack}.
+ * Finds the live settings of the {@link SettingTable} in a configuration. Those of a keyspace have
+ * its name in place of its number in the list: {@code memdi.keyspaces.cache.ack}.
  */
 final class LiveKeys {
   private static final String ORIGIN = "the cluster's settings";
   private static final String COMMAND = "a command";
 
-  private static final Set<String> SINGLE =
-      Set.of(
-          "memdi.placement.balance",
-          "memdi.placement.replace-in-memory-after",
-          "memdi.placement.replace-on-disk-after",
-          "memdi.placement.rate",
-          "memdi.requests.timeout",
-          "memdi.requests.ack",
-          "memdi.requests.read",
-          "memdi.limits.value",
-          "memdi.limits.scan",
-          NodeSettings.Resp.IDLE_TIMEOUT,
-          NodeSettings.Resp.TCP_KEEPALIVE,
-          "memdi.engine.disk-reserve",
-          "memdi.cluster.rebalance-after",
-          KeyspaceEntries.EVICTION,
-          "memdi.cluster.on-majority-loss");
+  private static final List<String> KEYS =
+      SettingTable.in(Scope.CLUSTER, Scope.KEYSPACE, Scope.LOG).map(SettingRow::key).toList();
+
+  static final List<String> POLICIES =
+      SettingTable.in(Scope.KEYSPACE).map(SettingRow::policy).toList();
 
   private static final Pattern OF_KEYSPACE =
       Pattern.compile(
           Pattern.quote(KeyspaceEntries.KEY)
-              + "\\.([A-Za-z0-9_-]+)\\.(ack|read|eviction|on-majority-loss)");
-
-  /** The policy of a keyspace, and where its defaults are. */
-  private static final Map<String, String> DEFAULTS =
-      Map.of(
-          "ack", "memdi.requests.ack",
-          "read", "memdi.requests.read",
-          "eviction", KeyspaceEntries.EVICTION,
-          "on-majority-loss", "memdi.cluster.on-majority-loss");
+              + "\\.([A-Za-z0-9_-]+)\\.(%s)".formatted(String.join("|", POLICIES)));
 
   private static final Pattern NAME = Pattern.compile("memdi(\\.[A-Za-z0-9_-]+)*");
 
@@ -150,20 +130,15 @@ final class LiveKeys {
     return fewer;
   }
 
-  /** The live settings of the keyspace with that name. */
-  static List<String> ofKeyspace(String name) {
-    return DEFAULTS.keySet().stream().map(policy -> path(name, policy)).toList();
-  }
-
   /** The live settings that the command line of this node sets, with their values. */
   static SortedMap<String, String> onCommandLine(Config config) {
     SortedMap<String, String> given = new TreeMap<>();
-    Stream.concat(SINGLE.stream(), UnknownKeys.LOGGING.stream())
+    KEYS.stream()
         .filter(key -> isOnCommandLine(config, key))
         .forEach(key -> given.put(key, config.getString(key)));
     numbers(config)
         .forEach((name, number) -> {
-          for (String policy : DEFAULTS.keySet()) {
+          for (String policy : POLICIES) {
             String path = path(number, policy);
             if (isOnCommandLine(config, path)) {
               given.put(path(name, policy), config.getString(path));
@@ -192,14 +167,14 @@ final class LiveKeys {
     return Optional.ofNullable(numbers(config).get(ofKeyspace.group(1)))
         .map(number -> path(number, policy))
         .filter(config::hasPath)
-        .or(() -> Optional.ofNullable(DEFAULTS.get(policy)))
+        .or(() -> KEYS.stream().filter(general -> general.endsWith("." + policy)).findFirst())
         .map(config::getString)
         .orElse("");
   }
 
   /** Where the configuration has a live setting. */
   private static String path(Config config, String key) {
-    if (SINGLE.contains(key)) {
+    if (KEYS.contains(key)) {
       return key;
     }
     Matcher ofKeyspace = OF_KEYSPACE.matcher(key);
@@ -238,8 +213,8 @@ final class LiveKeys {
       return "'%s' is not the name of a setting, such as memdi.requests.timeout".formatted(key);
     }
     if (key.startsWith(KeyspaceEntries.KEY + ".")) {
-      return "%s: of a keyspace, only ack, read, eviction and on-majority-loss can change"
-          .formatted(key);
+      return "%s: of a keyspace, only %s can change"
+          .formatted(key, String.join(", ", POLICIES).replaceFirst(", ([^,]*)$", " and $1"));
     }
     if (!config.hasPath(key)) {
       return unknown(config, key);

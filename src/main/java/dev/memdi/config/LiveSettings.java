@@ -20,9 +20,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The settings in force on this node. Read them anew each time, because {@linkplain LiveKeys some}
- * can change while the node runs. The command line overrides a cluster-wide value, which overrides
- * the configuration file.
+ * The settings in force on this node. Read them anew each time, because {@linkplain SettingTable
+ * some} can change while the node runs. The command line overrides a cluster-wide value, which
+ * overrides the configuration file.
  */
 public final class LiveSettings implements Supplier<Settings> {
   private final Optional<Config> own;
@@ -120,7 +120,7 @@ public final class LiveSettings implements Supplier<Settings> {
 
   /** The names of the settings of a keyspace that can change while nodes run. */
   public static List<String> ofKeyspace(String name) {
-    return LiveKeys.ofKeyspace(name);
+    return LiveKeys.POLICIES.stream().map(policy -> LiveKeys.path(name, policy)).toList();
   }
 
   /** Settings that were built in code and never change. */
@@ -274,7 +274,7 @@ public final class LiveSettings implements Supplier<Settings> {
         change
             .problem()
             .map(wrong -> LiveKeys.inWordsOf(key, config, wrong))
-            .or(() -> LiveLimits.problem(change.config(), key));
+            .or(() -> SettingTable.belowMinimum(change.config(), key));
     return new Change(problem.isPresent() ? config : change.config(), problem);
   }
 

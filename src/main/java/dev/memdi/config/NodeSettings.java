@@ -27,7 +27,7 @@ public record NodeSettings(
   private static final Duration LONGEST_WARM_UP = Duration.ofMinutes(1);
   private static final Duration LONGEST_SLOW_READER = Duration.ofDays(1);
   private static final Duration LONGEST_LINGER = Duration.ofMillis(100);
-  private static final Pattern EVENTS = Pattern.compile("[KEAg$lshzxetdnm]*");
+  static final Pattern EVENTS = Pattern.compile("[KEAg$lshzxetdnm]*");
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._:@\\[\\]-]{1,255}");
   private static final Pattern ZONE = Pattern.compile("[A-Za-z0-9._-]{0,63}");
 
@@ -113,8 +113,8 @@ public record NodeSettings(
       Duration idleTimeout,
       Duration tcpKeepalive,
       String notifyKeyspaceEvents) {
-    public static final String IDLE_TIMEOUT = "memdi.node.resp.idle-timeout";
-    public static final String TCP_KEEPALIVE = "memdi.node.resp.tcp-keepalive";
+    static final String IDLE_TIMEOUT = "memdi.node.resp.idle-timeout";
+    static final String TCP_KEEPALIVE = "memdi.node.resp.tcp-keepalive";
 
     private static void expectSeconds(Problems problems, String key, Duration value) {
       problems.expect(

@@ -5,6 +5,7 @@ import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValue;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -17,7 +18,8 @@ import java.util.TreeSet;
  */
 final class UnknownKeys {
   /** Read by dev/memdi/logback.xml before the configuration, so only from system properties. */
-  static final Set<String> LOGGING = Set.of("memdi.log.level", "memdi.log.pekko.level");
+  static final List<String> LOGGING =
+      SettingTable.in(SettingRow.Scope.LOG).map(SettingRow::key).toList();
 
   /** The origin of settings that were given as {@code -Dkey=value}. */
   static final String SYSTEM_PROPERTIES = "system properties";

@@ -23,12 +23,11 @@ import dev.memdi.edge.resp.dispatch.CommandStatistics;
 import dev.memdi.edge.resp.dispatch.Cursors;
 import dev.memdi.edge.resp.dispatch.DenialLog;
 import dev.memdi.edge.resp.dispatch.Monitors;
+import dev.memdi.edge.resp.dispatch.NodeParameters;
 import dev.memdi.edge.resp.dispatch.RespBackend;
 import dev.memdi.edge.resp.dispatch.SlowCommands;
-import dev.memdi.edge.resp.dispatch.TuningParameters;
 import dev.memdi.edge.resp.protocol.InputBudget;
 import dev.memdi.edge.resp.protocol.ReplyWriter;
-import dev.memdi.edge.resp.pubsub.EventClasses;
 import dev.memdi.edge.resp.pubsub.KeyspaceEvents;
 import dev.memdi.edge.resp.pubsub.Subscriptions;
 import dev.memdi.pubsub.Channels;
@@ -61,6 +60,7 @@ import io.netty.util.concurrent.GlobalEventExecutor;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -145,7 +145,7 @@ public final class RespEdge {
     NodeSettings.Resp resp = settings.node().resp();
     Subscriptions subscriptions = new Subscriptions();
     Topology topology = new Topology(administration, self, leaders);
-    Clients clients = new Clients(resp.maxClients());
+    Clients clients = new Clients();
     RespBackend backend =
         new RespBackend(
             self,
@@ -167,7 +167,7 @@ public final class RespEdge {
             subscriptions,
             new KeyspaceEvents(routers.home(resp.keyspace()), subscriptions),
             new Tracking(routers, threads.next()),
-            new TuningParameters(),
+            new NodeParameters(),
             new Cursors(CURSOR_BYTES, self.incarnation()),
             new SessionNumbers(
                 new SecureRandom(), AdmissionStatus.of(system).seals(), clock.nanos()),
@@ -205,8 +205,7 @@ public final class RespEdge {
         .register(meters);
     backend.statistics().node().countScriptsIn(backend.statistics());
     channels.listen(backend.subscriptions());
-    EventClasses.parse(backend.settings().node().resp().notifyKeyspaceEvents())
-        .ifPresent(classes -> backend.events().configure(classes, () -> {}));
+    backend.parameters().apply(backend, Map.of(), () -> {});
     Duration second = Duration.ofSeconds(1);
     var _ =
         system
@@ -215,6 +214,7 @@ public final class RespEdge {
   }
 
   private void eachSecond() {
+    backend.parameters().apply(backend, Map.of(), () -> {});
     var _ = backend.minReplicas().refresh();
     long limit = backend.settings().node().resp().idleTimeout().toSeconds();
     if (limit > 0) {

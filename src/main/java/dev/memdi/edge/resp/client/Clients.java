@@ -26,11 +26,6 @@ public final class Clients {
   private volatile long limit;
   private volatile long receivedBefore; // at the last reset of the statistics
 
-  /** Creates the list with a {@code limit} for open connections. */
-  public Clients(long limit) {
-    this.limit = limit;
-  }
-
   public long limit() {
     return limit;
   }

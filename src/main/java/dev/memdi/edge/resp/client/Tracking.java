@@ -15,7 +15,7 @@ public final class Tracking {
   private final Routers routers;
   private final ScheduledExecutorService thread;
   private final Map<Integer, TrackingTable> tables = new ConcurrentHashMap<>(); // by first shard
-  private volatile long maxKeys = 1_000_000;
+  private volatile long maxKeys;
 
   public Tracking(Routers routers, ScheduledExecutorService thread) {
     this.routers = routers;

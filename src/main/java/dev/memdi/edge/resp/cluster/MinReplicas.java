@@ -24,10 +24,6 @@ public final class MinReplicas {
     this.followers = followers;
   }
 
-  public synchronized long required() {
-    return required;
-  }
-
   /** It is in force after the next {@link #refresh}. */
   public synchronized void require(long replicas) {
     required = replicas;

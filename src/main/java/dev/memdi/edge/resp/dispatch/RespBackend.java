@@ -46,7 +46,7 @@ public record RespBackend(
     Subscriptions subscriptions,
     KeyspaceEvents events,
     Tracking tracking,
-    TuningParameters tuning,
+    NodeParameters parameters,
     Cursors cursors,
     SessionNumbers sessions,
     ConcurrentMap<Executor, SetRuns> setRuns) {

@@ -6,46 +6,37 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 
 /** The slow commands of this node, for {@code SLOWLOG} and {@code LATENCY}. Thread-safe. */
 public final class SlowCommands {
   private static final int SPIKES_OF_EVENT = 160;
 
-  /** A parameter of {@code CONFIG SET}. */
-  public record Limit(String name, long least, long most, AtomicLong value) {}
-
   public record Entry(long id, long second, long micros, ShownCommand command) {}
 
   /** The slowest command of one second, and the slowest since the event's reset. */
   public record Spike(long second, long millis, long highest) {}
 
-  private final AtomicLong slowMicros = new AtomicLong(10_000);
-  private final AtomicLong length = new AtomicLong(128);
-  private final AtomicLong spikeMillis = new AtomicLong();
+  // NodeParameters sets these.
+  volatile long slowMicros;
+  volatile long length;
+  volatile long spikeMillis;
+
   private final Deque<Entry> entries = new ArrayDeque<>();
   private final Map<String, List<Spike>> spikes = new TreeMap<>();
   private long nextId;
 
-  public List<Limit> limits() {
-    return List.of(
-        new Limit("slowlog-log-slower-than", -1, Long.MAX_VALUE, slowMicros),
-        new Limit("slowlog-max-len", 0, 10_000, length),
-        new Limit("latency-monitor-threshold", 0, Long.MAX_VALUE, spikeMillis));
-  }
-
   boolean isSlow(long nanos) {
-    return slowMicros.get() >= 0 && nanos / 1000 >= slowMicros.get();
+    return slowMicros >= 0 && nanos / 1000 >= slowMicros;
   }
 
   boolean isSpike(long nanos) {
-    return spikeMillis.get() > 0 && nanos / 1_000_000 >= spikeMillis.get();
+    return spikeMillis > 0 && nanos / 1_000_000 >= spikeMillis;
   }
 
   synchronized void log(long second, long nanos, ShownCommand command) {
     entries.addFirst(new Entry(nextId++, second, nanos / 1000, command));
-    while (entries.size() > length.get()) {
+    while (entries.size() > length) {
       entries.removeLast();
     }
   }

@@ -1,0 +1,66 @@
+package dev.memdi.config;
+
+import dev.memdi.api.EvictionPolicy;
+import java.math.BigInteger;
+import java.util.Locale;
+import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** The {@linkplain SettingRow#parser parsers} of {@code CONFIG SET}. The reasons are Redis' own. */
+final class RedisValues {
+  private static final Pattern INTEGER = Pattern.compile("0|-?[1-9]\\d{0,18}");
+  private static final Pattern SIZE = Pattern.compile("(\\d{1,19})([kmg]?)(b?)");
+
+  private RedisValues() {}
+
+  static UnaryOperator<String> integer(long least, long most) {
+    return text -> {
+      boolean isLong = INTEGER.matcher(text).matches() && new BigInteger(text).bitLength() < 64;
+      expect(isLong, "argument couldn't be parsed into an integer");
+      long number = Long.parseLong(text);
+      expect(number >= least && number <= most, between(least, most));
+      return text;
+    };
+  }
+
+  /** In Redis, {@code 1k} is 1000 and {@code 1kb} is 1024. */
+  static String bytes(String text) {
+    Matcher size = SIZE.matcher(text.toLowerCase(Locale.ROOT));
+    expect(size.matches(), "argument must be a memory value");
+    int power = size.group(2).isEmpty() ? 0 : "kmg".indexOf(size.group(2)) + 1;
+    BigInteger unit = BigInteger.valueOf(size.group(3).isEmpty() ? 1000 : 1024).pow(power);
+    BigInteger bytes = new BigInteger(size.group(1)).multiply(unit);
+    expect(bytes.bitLength() < 64, between(0, Long.MAX_VALUE));
+    return bytes.toString();
+  }
+
+  static String yesOrNo(String text) {
+    String lower = text.toLowerCase(Locale.ROOT);
+    expect(lower.equals("yes") || lower.equals("no"), "argument must be 'yes' or 'no'");
+    return lower;
+  }
+
+  static String policy(String text) {
+    String lower = text.toLowerCase(Locale.ROOT);
+    String reason = "argument(s) must be one of the following: " + EvictionPolicy.texts();
+    expect(EvictionPolicy.of(lower).isPresent(), reason);
+    return lower;
+  }
+
+  static String events(String text) {
+    String reason = "Invalid event class character. Use 'Ag$lshzxeKEtmdn'.";
+    expect(NodeSettings.EVENTS.matcher(text).matches(), reason);
+    return text;
+  }
+
+  private static String between(long least, long most) {
+    return "argument must be between " + least + " and " + most + " inclusive";
+  }
+
+  private static void expect(boolean holds, String reason) {
+    if (!holds) {
+      throw new IllegalArgumentException(reason);
+    }
+  }
+}

@@ -1,0 +1,97 @@
+package dev.memdi.config;
+
+import dev.memdi.api.admin.AdminCommand;
+import dev.memdi.api.feature.Feature;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+
+/**
+ * A row of the {@link SettingTable}.
+ *
+ * @param key in the configuration; empty if only Redis' clients know the setting
+ * @param names in {@code CONFIG GET} and {@code CONFIG SET}, today's first; may be empty
+ * @param parser returns the value of {@code CONFIG SET} as {@code CONFIG GET} shows it, or throws
+ *     an {@link IllegalArgumentException} with Redis' reason
+ * @param reader the configured value; empty where it depends on a client's keyspace
+ * @param feature what all nodes must have before {@code CONFIG SET} changes the catalog
+ * @param needsStatus whether {@code CONFIG GET} shows it only with the right {@code status}
+ */
+public record SettingRow(
+    Scope scope,
+    String key,
+    Optional<Minimum> minimum,
+    List<String> names,
+    UnaryOperator<String> parser,
+    Function<Settings, ?> reader,
+    Feature feature,
+    boolean needsStatus) {
+  /** Where a change is kept, and so what it applies to. */
+  public enum Scope {
+    /** In the catalog, for all nodes. */
+    CLUSTER,
+    /** Like {@link #CLUSTER}. Each keyspace may have its own value, under the key's last word. */
+    KEYSPACE,
+    /** Like {@link #CLUSTER}, but the logger reads it, and no configuration file has it. */
+    LOG,
+    /** In the catalog, as part of a keyspace's quota. */
+    QUOTA,
+    /** In one node's Redis server, until it restarts. */
+    NODE,
+    /** Like {@link #NODE}, but nothing uses it. A program that tunes Redis can thus run. */
+    NO_EFFECT,
+    /** Nowhere. Redis can change it, so {@code CONFIG SET} accepts the present value. */
+    KEPT,
+    /** Nowhere. */
+    IMMUTABLE
+  }
+
+  static SettingRow row(Scope scope, String key) {
+    return new SettingRow(
+        scope, key, Optional.empty(), List.of(), text -> text, _ -> "", Feature.STRINGS, false);
+  }
+
+  SettingRow atLeast(Minimum least) {
+    return new SettingRow(
+        scope, key, Optional.of(least), names, parser, reader, feature, needsStatus);
+  }
+
+  /** Spaces separate several names. */
+  SettingRow redis(String all, UnaryOperator<String> parse, Function<Settings, ?> read) {
+    return new SettingRow(
+        scope, key, minimum, List.of(all.split(" ")), parse, read, feature, needsStatus);
+  }
+
+  SettingRow needs(Feature needed) {
+    return new SettingRow(scope, key, minimum, names, parser, reader, needed, needsStatus);
+  }
+
+  SettingRow forStatus() {
+    return new SettingRow(scope, key, minimum, names, parser, reader, feature, true);
+  }
+
+  /** Today's name in Redis, which the row must have. */
+  public String name() {
+    return names.getFirst();
+  }
+
+  /** The name of the setting within a keyspace. */
+  String policy() {
+    return key.substring(key.lastIndexOf('.') + 1);
+  }
+
+  /** The configured value, as Redis shows it. Its times are in seconds. */
+  public String value(Settings settings) {
+    Object value = reader.apply(settings);
+    return String.valueOf(value instanceof Duration time ? time.toSeconds() : value);
+  }
+
+  /** The command that stores a parsed value, for a client of that keyspace. */
+  public AdminCommand change(String keyspace, String value, Settings settings) {
+    return new AdminCommand.ChangeSetting(
+        scope == Scope.KEYSPACE ? LiveKeys.path(keyspace, policy()) : key,
+        Optional.of(reader.apply(settings) instanceof Duration ? value + "s" : value));
+  }
+}

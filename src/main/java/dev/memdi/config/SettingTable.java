@@ -1,0 +1,121 @@
+package dev.memdi.config;
+
+import static dev.memdi.config.RedisValues.integer;
+import static dev.memdi.config.SettingRow.row;
+
+import com.typesafe.config.Config;
+import dev.memdi.api.Database;
+import dev.memdi.api.feature.Feature;
+import dev.memdi.config.SettingRow.Scope;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+/**
+ * One row for each setting that can change while nodes run, or that {@code CONFIG GET} shows. To
+ * move a parameter from one node into the catalog, give its row a key, the scope {@code CLUSTER},
+ * and the feature of the release that does so.
+ */
+public final class SettingTable {
+  private static final UnaryOperator<String> COUNT = integer(0, Long.MAX_VALUE);
+  private static final UnaryOperator<String> INT = integer(0, Integer.MAX_VALUE);
+  private static final UnaryOperator<String> SIGNED = integer(Integer.MIN_VALUE, Integer.MAX_VALUE);
+  private static final UnaryOperator<String> BYTES = RedisValues::bytes;
+  private static final UnaryOperator<String> SWITCH = RedisValues::yesOrNo;
+  private static final UnaryOperator<String> TEXT = UnaryOperator.identity();
+
+  public static final List<SettingRow> ROWS =
+      List.of(
+          row(Scope.CLUSTER, "memdi.placement.balance"),
+          row(Scope.CLUSTER, "memdi.placement.replace-in-memory-after"),
+          row(Scope.CLUSTER, "memdi.placement.replace-on-disk-after"),
+          row(Scope.CLUSTER, "memdi.placement.rate"),
+          row(Scope.CLUSTER, "memdi.engine.disk-reserve"),
+          row(Scope.CLUSTER, "memdi.requests.timeout").atLeast(Minimum.duration("100ms", "5s")),
+          row(Scope.CLUSTER, "memdi.cluster.rebalance-after").atLeast(Minimum.duration("1s", "2s")),
+          row(Scope.CLUSTER, "memdi.limits.value")
+              .atLeast(new Minimum("1KiB", "16MiB", "bytes", Sizes::read)),
+          row(Scope.CLUSTER, "memdi.limits.scan")
+              .atLeast(new Minimum("10", "1000", "", Config::getLong)),
+          row(Scope.CLUSTER, NodeSettings.Resp.IDLE_TIMEOUT)
+              .redis("timeout", INT, s -> s.node().resp().idleTimeout())
+              .needs(Feature.CONNECTION_TIMES),
+          row(Scope.CLUSTER, NodeSettings.Resp.TCP_KEEPALIVE)
+              .redis("tcp-keepalive", INT, s -> s.node().resp().tcpKeepalive())
+              .needs(Feature.CONNECTION_TIMES),
+          row(Scope.KEYSPACE, "memdi.requests.ack"),
+          row(Scope.KEYSPACE, "memdi.requests.read"),
+          row(Scope.KEYSPACE, KeyspaceEntries.EVICTION)
+              .redis("maxmemory-policy", RedisValues::policy, _ -> ""),
+          row(Scope.KEYSPACE, "memdi.cluster.on-majority-loss"),
+          row(Scope.LOG, "memdi.log.level"),
+          row(Scope.LOG, "memdi.log.pekko.level"),
+          row(Scope.QUOTA, "").redis("maxmemory", BYTES, _ -> "").forStatus(),
+          row(Scope.NODE, "memdi.node.resp.max-clients")
+              .redis("maxclients", integer(1, 4294967295L), s -> s.node().resp().maxClients())
+              .forStatus(),
+          row(Scope.NODE, "memdi.node.resp.notify-keyspace-events")
+              .redis(
+                  "notify-keyspace-events",
+                  RedisValues::events,
+                  s -> s.node().resp().notifyKeyspaceEvents()),
+          ofNode("min-replicas-to-write", INT, 0),
+          ofNode("tracking-table-max-keys", COUNT, 1_000_000),
+          ofNode("slowlog-log-slower-than", integer(-1, Long.MAX_VALUE), 10_000),
+          ofNode("slowlog-max-len", integer(0, 10_000), 128),
+          ofNode("latency-monitor-threshold", COUNT, 0),
+          row(Scope.KEPT, "").redis("appendonly", TEXT, _ -> ""),
+          row(Scope.KEPT, "").redis("appendfsync", TEXT, _ -> ""),
+          row(Scope.KEPT, "").redis("save", TEXT, _ -> ""),
+          row(Scope.KEPT, "memdi.limits.value")
+              .redis("proto-max-bulk-len", TEXT, s -> s.limits().value()),
+          row(Scope.IMMUTABLE, "").redis("databases", TEXT, _ -> Database.COUNT),
+          row(Scope.IMMUTABLE, "memdi.node.resp.redirect")
+              .redis("cluster-enabled", TEXT, s -> s.node().resp().redirect() ? "yes" : "no"),
+          row(Scope.IMMUTABLE, "memdi.node.resp.port")
+              .redis("port", TEXT, s -> s.node().resp().port())
+              .forStatus(),
+          noEffect("busy-reply-threshold lua-time-limit", COUNT, 5000),
+          noEffect("hash-max-listpack-entries hash-max-ziplist-entries", COUNT, 512),
+          noEffect("hash-max-listpack-value hash-max-ziplist-value", BYTES, 64),
+          noEffect("hll-sparse-max-bytes", BYTES, 3000),
+          noEffect("lazyfree-lazy-eviction", SWITCH, "no"),
+          noEffect("lazyfree-lazy-expire", SWITCH, "no"),
+          noEffect("lazyfree-lazy-server-del", SWITCH, "no"),
+          noEffect("lazyfree-lazy-user-del", SWITCH, "no"),
+          noEffect("lazyfree-lazy-user-flush", SWITCH, "no"),
+          noEffect("list-compress-depth", INT, 0),
+          noEffect("list-max-listpack-size list-max-ziplist-size", SIGNED, -2),
+          noEffect("set-max-intset-entries", COUNT, 512),
+          noEffect("set-max-listpack-entries", COUNT, 128),
+          noEffect("set-max-listpack-value", COUNT, 64),
+          noEffect("stream-node-max-bytes", BYTES, 4096),
+          noEffect("stream-node-max-entries", COUNT, 100),
+          noEffect("zset-max-listpack-entries zset-max-ziplist-entries", COUNT, 128),
+          noEffect("zset-max-listpack-value zset-max-ziplist-value", BYTES, 64));
+
+  private SettingTable() {}
+
+  private static SettingRow ofNode(String name, UnaryOperator<String> parser, long initial) {
+    return row(Scope.NODE, "").redis(name, parser, _ -> initial);
+  }
+
+  private static SettingRow noEffect(String names, UnaryOperator<String> parser, Object initial) {
+    return row(Scope.NO_EFFECT, "").redis(names, parser, _ -> initial);
+  }
+
+  /** The row of a parameter of Redis, by one of its names in lower case. */
+  public static Optional<SettingRow> named(String name) {
+    return ROWS.stream().filter(row -> row.names().contains(name)).findFirst();
+  }
+
+  static Optional<String> belowMinimum(Config config, String key) {
+    Optional<SettingRow> row = ROWS.stream().filter(it -> it.key().equals(key)).findFirst();
+    return row.flatMap(SettingRow::minimum).flatMap(minimum -> minimum.problem(config, key));
+  }
+
+  static Stream<SettingRow> in(Scope... scopes) {
+    return ROWS.stream().filter(row -> List.of(scopes).contains(row.scope()));
+  }
+}
