@@ -3,6 +3,7 @@ package dev.memdi.command;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.RefusalKind;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** An error reply to a command. A command that throws it has changed nothing. */
@@ -16,6 +17,8 @@ public final class CommandException extends RuntimeException {
   /** A part of the error of a command that has a bug. */
   public static final String INTERNAL = "failed with an internal error";
 
+  private static final String UNKNOWN = "UNKNOWN ";
+
   private final transient @Nullable Refusal refusal;
 
   /** The line starts with the error code, such as {@code ERR}. */
@@ -28,7 +31,7 @@ public final class CommandException extends RuntimeException {
   }
 
   public CommandException(Outcome.Unknown unknown) {
-    this("UNKNOWN the write may have been done: " + unknown.why());
+    this(UNKNOWN + "the write may have been done: " + unknown.why());
   }
 
   private CommandException(String line, @Nullable Refusal refusal) {
@@ -39,6 +42,12 @@ public final class CommandException extends RuntimeException {
   /** An {@code ERR} where Redis may run the command: one of {@link OwnRefusals}. */
   public static CommandException own(String message) {
     return new CommandException(new Refusal.Invalid(message));
+  }
+
+  public static void throwIf(Optional<? extends Refusal> refusal) {
+    if (refusal.isPresent()) {
+      throw new CommandException(refusal.get());
+    }
   }
 
   public static CommandException syntax() {
@@ -76,6 +85,13 @@ public final class CommandException extends RuntimeException {
 
   public Refusal refusal() {
     return refusal == null ? Refusal.Invalid.ofCommand(line()) : refusal;
+  }
+
+  /** The outcome of the command. It is unknown if some of its steps may have been done. */
+  public Outcome outcome() {
+    return line().startsWith(UNKNOWN)
+        ? new Outcome.Unknown(line().substring(UNKNOWN.length()))
+        : new Outcome.Refused(refusal());
   }
 
   /** The Redis error for a refusal. */

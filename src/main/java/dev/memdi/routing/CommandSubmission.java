@@ -1,7 +1,6 @@
 package dev.memdi.routing;
 
 import dev.memdi.api.Bytes;
-import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
@@ -9,10 +8,9 @@ import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
-import dev.memdi.command.CommandContext;
 import dev.memdi.command.CommandException;
+import dev.memdi.command.registry.Commands;
 import dev.memdi.command.registry.DataCommands;
-import dev.memdi.command.registry.ScriptCommand;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -36,23 +34,21 @@ public final class CommandSubmission {
       Function<Operation, Request> options,
       int mostKeys,
       Consumer<Outcome> whenDone) {
-    Optional<ScriptCommand> script = ScriptCommand.of(words);
     Step step;
     try {
-      step =
-          script.isPresent()
-              ? script.get().step(words, new CommandContext.InShard(0, epochMillis, seed))
-              : DataCommands.step(words, 0, epochMillis, seed);
+      step = Commands.step(words, 0, epochMillis, seed);
+      checkKeys(step.keys().size(), mostKeys);
+      if (router.keyspace().isLeaderless()) {
+        var command = new LeaderlessCommand(router, step.keys(), epochMillis, seed);
+        command.submit(command.checkedPlan(words), options, whenDone);
+        return Optional.empty();
+      }
     } catch (CommandException e) {
-      whenDone.accept(new Outcome.Refused(e.refusal()));
+      whenDone.accept(e.outcome());
       return Optional.empty();
     }
-    Request request =
-        options.apply(
-            step instanceof Step.Call call
-                ? DataCommands.operation(call)
-                : ScriptCommand.operation(step));
-    Optional<Refusal> refusal = refuse(router, request.operation(), mostKeys);
+    Request request = options.apply(Commands.operation(step));
+    Optional<Refusal> refusal = FeatureCheck.ofCluster(router, request.operation());
     Consumer<Outcome> answer = outcome -> whenDone.accept(unblocked(DataCommands.outcome(outcome)));
     if (refusal.isPresent()) {
       whenDone.accept(new Outcome.Refused(refusal.get()));
@@ -67,17 +63,10 @@ public final class CommandSubmission {
     return Optional.empty();
   }
 
-  private static Optional<Refusal> refuse(Router router, Operation operation, int mostKeys) {
-    List<Key> keys = operation.keys();
-    if (router.keyspace().isLeaderless()) {
-      return Optional.of(FeatureCheck.CANNOT_MERGE);
+  private static void checkKeys(int keys, int most) {
+    if (keys > most) {
+      throw CommandException.own("the command has %d keys, and may have %d".formatted(keys, most));
     }
-    if (keys.size() > mostKeys) {
-      return Optional.of(
-          new Refusal.Invalid(
-              "the command has %d keys, and may have %d".formatted(keys.size(), mostKeys)));
-    }
-    return FeatureCheck.ofCluster(router, operation);
   }
 
   private static Outcome unblocked(Outcome outcome) {

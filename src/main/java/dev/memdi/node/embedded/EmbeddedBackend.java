@@ -1,5 +1,6 @@
 package dev.memdi.node.embedded;
 
+import dev.memdi.routing.FeatureCheck;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Changes;
 import dev.memdi.api.Copies;
@@ -50,7 +51,10 @@ public record EmbeddedBackend(
       boolean reads,
       Function<Operation, Request> options,
       Consumer<Outcome> whenDone) {
-
+    if (router.keyspace().isLeaderless()) { // as for a remote client, which repeats its calls
+      whenDone.accept(new Outcome.Refused(FeatureCheck.CANNOT_MERGE));
+      return () -> {};
+    }
     Consumer<Outcome> answer = questions.untilStopped(whenDone);
     long seed = ThreadLocalRandom.current().nextLong();
     Optional<BlockingCall> waiting =

@@ -13,10 +13,8 @@ import dev.memdi.api.codec.MalformedBytesException;
 import dev.memdi.api.codec.OperationCodec;
 import dev.memdi.api.codec.OutcomeCodec;
 import dev.memdi.api.feature.Feature;
-import dev.memdi.command.CommandContext;
 import dev.memdi.command.CommandException;
-import dev.memdi.command.registry.DataCommands;
-import dev.memdi.command.registry.ScriptCommand;
+import dev.memdi.command.registry.Commands;
 import dev.memdi.edge.http.route.Problem;
 import dev.memdi.edge.http.route.ProblemType;
 import dev.memdi.edge.http.route.Rejection;
@@ -99,12 +97,9 @@ public final class ImportRoute {
     return switch (step) {
       case Step.Make _, Step.Look _ -> step;
       case Step.Call(CommandCall call, _) ->
-          DataCommands.step(call.words(), call.database(), now, seed);
-      case Step.Script script
-          when script.database() < Database.COUNT && !script.words().isEmpty() ->
-          ScriptCommand.of(script.words())
-              .orElseThrow(CommandException::syntax)
-              .step(script.words(), new CommandContext.InShard(script.database(), now, seed));
+          Commands.step(call.words(), call.database(), now, seed);
+      case Step.Script script when script.database() < Database.COUNT ->
+          Commands.step(script.words(), script.database(), now, seed);
       default -> throw Rejection.invalid("an import has no such step");
     };
   }

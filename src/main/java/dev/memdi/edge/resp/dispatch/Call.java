@@ -4,14 +4,12 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Database;
 import dev.memdi.api.Key;
 import dev.memdi.api.Refusal;
-import dev.memdi.api.feature.Feature;
-import dev.memdi.command.CommandContext;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.Numbers;
 import dev.memdi.command.Words;
 import dev.memdi.edge.resp.client.Client;
-import dev.memdi.edge.resp.plan.Errors;
 import dev.memdi.edge.resp.protocol.WireRequest;
+import dev.memdi.routing.EdgeContext;
 import dev.memdi.routing.Router;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +20,7 @@ import java.util.concurrent.ThreadLocalRandom;
 /** One command from a client, with its arguments. */
 public record Call(
     Command command, List<Bytes> words, Client client, RespBackend backend, int database)
-    implements CommandContext {
+    implements EdgeContext {
   /** A command in the database that the client has selected. */
   public Call(Command command, List<Bytes> words, Client client, RespBackend backend) {
     this(command, words, client, backend, client.database());
@@ -49,24 +47,8 @@ public record Call(
   }
 
   @Override
-  public int shardOf(Key key) {
-    return client.router().shardOf(key);
-  }
-
-  @Override
-  public boolean has(Feature feature) {
-    return client.router().has(feature);
-  }
-
-  /** An earlier release is no passing trouble, so clients get no code on which they retry. */
-  @Override
-  public void require(Feature feature) {
-    if (!has(feature)) {
-      throw new CommandException(
-          client.router().keyspace().isLeaderless()
-              ? Refusal.Invalid.needsLeader("this command")
-              : new Refusal.Invalid(feature.refusal().message()));
-    }
+  public Router router() {
+    return client.router();
   }
 
   /** Clients of Redis Cluster expect that a command stays in its slot. */
@@ -106,10 +88,7 @@ public record Call(
   /** Throws the error for a {@link #lackOfRoom}. */
   @Override
   public void requireRoom() {
-    Optional<Refusal.Busy> lack = lackOfRoom();
-    if (lack.isPresent()) {
-      throw Errors.of(lack.get());
-    }
+    CommandException.throwIf(lackOfRoom());
   }
 
   public Bytes word(int at) {

@@ -2,9 +2,7 @@ package dev.memdi.edge.resp.command.data;
 
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Step;
-import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
-import dev.memdi.command.Planner;
 import dev.memdi.command.StepPlan;
 import dev.memdi.command.registry.DataCommands;
 import dev.memdi.edge.resp.command.CommandRow;
@@ -15,7 +13,6 @@ import dev.memdi.edge.resp.plan.CommandBatch;
 import dev.memdi.edge.resp.plan.Errors;
 import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Reply;
-import dev.memdi.routing.FeatureCheck;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -52,10 +49,7 @@ public final class DataCommandRows {
   }
 
   private static CommandRow row(DataCommand command) {
-    Command.Action action =
-        command.action() instanceof Planner planner
-            ? call -> steps(planner, call)
-            : call -> plan(command, call);
+    Command.Action action = call -> plan(command, call);
     CommandRow row =
         command.has(DataCommand.Trait.WRITE)
             ? CommandRow.write(command.name(), command.arity(), action)
@@ -71,29 +65,15 @@ public final class DataCommandRows {
         .keys(command.keys());
   }
 
-  private static Plan steps(Planner planner, Call call) {
-    StepPlan plan = planner.plan(call.in());
-    return new Plan.Keyed(plan.steps(), plan.reply());
-  }
-
   private static Plan plan(DataCommand command, Call call) {
-    Step.Call step = command.step(call.words(), call.database(), call.epochMillis(), call.seed());
-    if (call.client().router().keyspace().isLeaderless()) {
-      throw new CommandException(FeatureCheck.CANNOT_MERGE);
-    }
-    call.require(command.feature());
-    if (!call.allowsAnyKeys()) {
-      call.requireTogether(step.keys());
-      DataCommands.refusePatterns(step.call(), call.client().router().shards())
-          .ifPresent(Errors::raise);
-    }
+    StepPlan plan = call.plan(command, call.words());
     return command.action() instanceof DataCommand.AsksLeader
-        ? atLeader(step, call)
-        : Plan.one(step, answers -> answers.replied(0));
+        ? atLeader(plan.steps().getFirst(), call)
+        : new Plan.Keyed(plan.steps(), plan.reply());
   }
 
   /** In a batch, the read could become part of a write, or go to a follower. */
-  private static Plan atLeader(Step.Call step, Call call) {
+  private static Plan atLeader(Step step, Call call) {
     call.client().router().refuse(List.of(step)).ifPresent(Errors::raise);
     CommandBatch.Options own = call.client().options();
     CommandBatch batch =

@@ -10,10 +10,9 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.Step;
-import dev.memdi.command.CommandContext;
 import dev.memdi.command.CommandException;
+import dev.memdi.command.registry.Commands;
 import dev.memdi.command.registry.DataCommands;
-import dev.memdi.command.registry.ScriptCommand;
 import dev.memdi.config.Limits;
 import dev.memdi.config.RequestDefaults;
 import java.time.Duration;
@@ -33,7 +32,7 @@ record RequestCheck(Limits limits) {
   static Operation rebuilt(Operation operation, long epochMillis) {
     return switch (operation) {
       case Operation.Call(CommandCall call) -> {
-        Step.Call step = step(call, epochMillis);
+        Step.Call step = DataCommands.step(call.words(), call.database(), epochMillis, seed());
         if (step.writes()) {
           throw new CommandException("ERR this command writes, but was sent as a read");
         }
@@ -44,26 +43,19 @@ record RequestCheck(Limits limits) {
               reads.stream().map(read -> (Operation.Read) rebuilt(read, epochMillis)).toList());
       case Operation.Steps(var checks, List<Step> steps)
           when steps.size() == 1 && steps.getFirst() instanceof Step.Call(CommandCall call, _) -> {
-        Optional<ScriptCommand> script = ScriptCommand.of(call.words());
-        if (script.isPresent() && checks.isEmpty()) {
-          long seed = ThreadLocalRandom.current().nextLong();
-          var context = new CommandContext.InShard(call.database(), epochMillis, seed);
-          yield ScriptCommand.operation(script.get().step(call.words(), context));
-        }
-        Step.Call step = step(call, epochMillis);
+        Step step = Commands.step(call.words(), call.database(), epochMillis, seed());
         // a client has no table of commands, so it may send a read as a write
-        yield step.writes() || !checks.isEmpty()
-            ? new Operation.Steps(checks, List.of(step))
-            : new Operation.Call(step.call());
+        yield checks.isEmpty()
+            ? Commands.operation(step)
+            : new Operation.Steps(checks, List.of(step));
       }
       case Operation.Exec exec -> rebuilt(exec.steps(), epochMillis); // checked like any steps
       default -> operation;
     };
   }
 
-  private static Step.Call step(CommandCall call, long epochMillis) {
-    long seed = ThreadLocalRandom.current().nextLong();
-    return DataCommands.step(call.words(), call.database(), epochMillis, seed);
+  private static long seed() {
+    return ThreadLocalRandom.current().nextLong();
   }
 
   /** Checks a {@link #rebuilt} operation, in which an {@code Exec} is this node's own. */

@@ -1,0 +1,29 @@
+package dev.memdi.command.registry;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Step;
+import dev.memdi.command.CommandContext;
+import dev.memdi.command.CommandException;
+import java.util.List;
+import java.util.Optional;
+
+/** Turns the words of a {@link ScriptCommand} or of {@link DataCommands} into a request. */
+public final class Commands {
+  private Commands() {}
+
+  /** The step that carries the words to where they run. Throws {@link CommandException}. */
+  public static Step step(List<Bytes> words, int database, long epochMillis, long seed) {
+    Optional<ScriptCommand> script = ScriptCommand.of(words);
+    return script.isPresent()
+        ? script.get().step(words, new CommandContext.InShard(database, epochMillis, seed))
+        : DataCommands.step(words, database, epochMillis, seed);
+  }
+
+  /** The operation for one {@link #step}. */
+  public static Operation operation(Step step) {
+    return step instanceof Step.Call call
+        ? DataCommands.operation(call)
+        : ScriptCommand.operation(step);
+  }
+}

@@ -1,0 +1,61 @@
+package dev.memdi.routing;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Key;
+import dev.memdi.api.Refusal;
+import dev.memdi.api.Step;
+import dev.memdi.api.feature.Feature;
+import dev.memdi.command.CommandContext;
+import dev.memdi.command.CommandException;
+import dev.memdi.command.DataCommand;
+import dev.memdi.command.Planner;
+import dev.memdi.command.StepPlan;
+import dev.memdi.command.Words;
+import dev.memdi.command.registry.DataCommands;
+import java.util.List;
+
+/** The context of a command that an edge plans, before any shard has seen it. */
+public interface EdgeContext extends CommandContext {
+  Router router();
+
+  /**
+   * The steps of a command in this keyspace, and its reply. Throws {@link CommandException}. The
+   * caller has checked the number of words.
+   */
+  default StepPlan plan(DataCommand command, List<Bytes> words) {
+    if (command.action() instanceof Planner planner) {
+      return planner.plan(new Words(command.name(), words, this));
+    }
+    Step.Call step = command.step(words, database(), epochMillis(), seed());
+    if (router().keyspace().isLeaderless()) {
+      throw new CommandException(FeatureCheck.CANNOT_MERGE);
+    }
+    require(command.feature());
+    if (!allowsAnyKeys()) {
+      requireTogether(step.keys());
+      CommandException.throwIf(DataCommands.refusePatterns(step.call(), router().shards()));
+    }
+    return StepPlan.one(step, answers -> answers.replied(0));
+  }
+
+  @Override
+  default int shardOf(Key key) {
+    return router().shardOf(key);
+  }
+
+  @Override
+  default boolean has(Feature feature) {
+    return router().has(feature);
+  }
+
+  /** An earlier release is no passing trouble, so clients get no code on which they retry. */
+  @Override
+  default void require(Feature feature) {
+    if (!has(feature)) {
+      throw new CommandException(
+          router().keyspace().isLeaderless()
+              ? Refusal.Invalid.needsLeader("this command")
+              : new Refusal.Invalid(feature.refusal().message()));
+    }
+  }
+}

@@ -1,0 +1,125 @@
+package dev.memdi.routing;
+
+import dev.memdi.api.Assurance;
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Key;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Refusal;
+import dev.memdi.api.Request;
+import dev.memdi.api.Result;
+import dev.memdi.api.Step;
+import dev.memdi.command.CommandException;
+import dev.memdi.command.StepAnswers;
+import dev.memdi.command.StepPlan;
+import dev.memdi.command.registry.DataCommands;
+import dev.memdi.command.registry.ScriptCommand;
+import dev.memdi.routing.guard.GuardedRouter;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** One command in a keyspace without leaders, whose shards take steps but no words. */
+record LeaderlessCommand(Router router, List<Key> keys, long epochMillis, long seed)
+    implements EdgeContext {
+
+  @Override
+  public int database() {
+    return 0;
+  }
+
+  @Override
+  public void requireRoom() {
+    CommandException.throwIf(router.lackOfRoom(keys.stream().mapToInt(router::shardOf)));
+  }
+
+  @Override
+  public boolean allowsAnyKeys() {
+    return false;
+  }
+
+  /** Throws {@link CommandException} if the keyspace or the caller can't run the command. */
+  StepPlan checkedPlan(List<Bytes> words) {
+    if (ScriptCommand.of(words).isPresent()) {
+      throw new CommandException(FeatureCheck.CANNOT_MERGE);
+    }
+    StepPlan plan = plan(DataCommands.of(words), words);
+    if (router instanceof GuardedRouter guard) { // no shard does its part of a denied command
+      CommandException.throwIf(guard.refuse(plan.steps()));
+    }
+    return plan;
+  }
+
+  /** Sends each shard its steps. */
+  void submit(StepPlan plan, Function<Operation, Request> options, Consumer<Outcome> whenDone) {
+    List<Step> steps = plan.steps();
+    var byShard =
+        IntStream.range(0, steps.size())
+            .boxed()
+            .collect(Collectors.groupingBy(at -> shardOf(steps.get(at).keys().getFirst())));
+    Outcome[] outcomes = new Outcome[steps.size()];
+    AtomicInteger waiting = new AtomicInteger(byShard.size());
+    for (List<Integer> numbers : byShard.values()) {
+      router.submit(
+          options.apply(operation(numbers.stream().map(steps::get).toList())),
+          PacedCallback.of(outcome -> {
+            for (int i = 0; i < numbers.size(); i++) {
+              outcomes[numbers.get(i)] =
+                  outcome instanceof Outcome.Done(Result.Many(var results), Assurance assurance)
+                      ? new Outcome.Done(results.get(i), assurance)
+                      : outcome;
+            }
+            if (waiting.decrementAndGet() == 0) {
+              whenDone.accept(reply(plan, outcomes));
+            }
+          }));
+    }
+  }
+
+  private static Operation operation(List<Step> steps) {
+    List<Operation.Read> reads = steps.stream().flatMap(step -> readOf(step).stream()).toList();
+    return reads.size() == steps.size()
+        ? new Operation.ReadEach(reads)
+        : new Operation.Steps(List.of(), steps);
+  }
+
+  private static Optional<Operation.Read> readOf(Step step) {
+    return switch (step) {
+      case Step.Look look -> Optional.of(new Operation.Get(look.key()));
+      case Step.Peek peek -> Optional.of(new Operation.Contains(peek.key()));
+      case Step.Inspect inspect -> Optional.of(inspect.read());
+      default -> Optional.empty();
+    };
+  }
+
+  private static Outcome reply(StepPlan plan, Outcome[] outcomes) {
+    Optional<Assurance> weakest =
+        Arrays.stream(outcomes)
+            .filter(Outcome.Done.class::isInstance)
+            .map(done -> ((Outcome.Done) done).assurance())
+            .reduce(OutcomeCollector::weaker);
+    if (weakest.isEmpty()) {
+      return Arrays.stream(outcomes)
+          .filter(Outcome.Unknown.class::isInstance)
+          .findAny()
+          .orElse(outcomes[0]);
+    }
+    Arrays.setAll(
+        outcomes,
+        at ->
+            outcomes[at] instanceof Outcome.Done(Result.Failed(Refusal refusal), _)
+                ? new Outcome.Refused(refusal)
+                : outcomes[at]);
+    try {
+      var reply = plan.reply().apply(new StepAnswers(outcomes, 0, outcomes.length));
+      return new Outcome.Done(new Result.Replied(reply), weakest.get());
+    } catch (CommandException e) {
+      return e.outcome();
+    }
+  }
+}
