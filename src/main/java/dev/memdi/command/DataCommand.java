@@ -28,7 +28,8 @@ public record DataCommand(
     KeySpec keys,
     Set<Trait> traits,
     WaitRule waits,
-    Feature feature) {
+    Feature feature)
+    implements CommandInfo {
   /** What a command does. */
   public interface Action {
     /** Throws {@link CommandException}. */
@@ -145,7 +146,7 @@ public record DataCommand(
   }
 
   private void checkArity(List<Bytes> words) {
-    if (arity >= 0 ? words.size() != arity : words.size() < -arity) {
+    if (!takes(words.size())) {
       throw CommandException.arity(name);
     }
   }

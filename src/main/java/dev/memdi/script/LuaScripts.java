@@ -37,7 +37,6 @@ public final class LuaScripts {
 
   final ScriptHost host;
   final long replyBytes;
-  final RecentValues<Bytes> cursors = new RecentValues<>(CACHED_BYTES);
 
   private final RecentValues<CompiledScript> scripts = new RecentValues<>(CACHED_BYTES);
   private final RecentValues<FunctionLibrary> libraries = new RecentValues<>(CACHED_BYTES);

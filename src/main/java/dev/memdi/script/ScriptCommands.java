@@ -2,46 +2,38 @@ package dev.memdi.script;
 
 import dev.memdi.access.Verb;
 import dev.memdi.api.Bytes;
-import dev.memdi.api.CollectionType;
 import dev.memdi.api.CommandCall;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Step;
 import dev.memdi.command.CommandContext;
 import dev.memdi.command.CommandException;
+import dev.memdi.command.CommandInfo;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.KeySpec;
 import dev.memdi.command.OwnRefusals;
 import dev.memdi.command.Words;
 import dev.memdi.command.registry.DataCommands;
+import dev.memdi.command.scan.ScanCommands;
+import dev.memdi.script.ScriptHost.Subscribed;
 import dev.memdi.script.ScriptRights.Denial;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Finds, checks and runs the commands of a script. */
 final class ScriptCommands {
-  private enum Need {
-    NOTHING,
-    LISTING,
-    KEY,
-    FLUSHING,
-    CHANNEL,
-    SOME_SUBSCRIPTION,
-    SUBSCRIPTIONS
-  }
-
-  private interface Action {
+  /** What a command for connections does in a script. Its row is in the node's table. */
+  private interface Handler {
     ReplyValue run(ScriptRun run, Words in);
   }
 
-  /** A command that is not among the {@link DataCommands}. */
-  private record Row(int arity, Need need, Action action) {}
-
   private static final int LONGEST_NAME = 32;
+  private static final String WRONG_ARITY =
+      "ERR Wrong number of args calling Redis command from script";
 
   /**
    * Messages stay in memory until the commit. So they use up the steps that the scripts of one
@@ -49,126 +41,96 @@ final class ScriptCommands {
    */
   private static final int STEPS_PER_PUBLISHED_BYTE = 8;
 
-  private static final Map<String, Row> ROWS = new HashMap<>();
-
-  /** The commands of Redis and memdi that concern a connection or a server. */
-  private static final Set<String> FORBIDDEN =
-      Set.of(
-          ("acl asking auth bgrewriteaof bgsave client cluster command config debug discard eval"
-                  + " eval_ro evalsha evalsha_ro exec failover fcall fcall_ro function hello lastsave"
-                  + " latency module monitor multi psubscribe psync punsubscribe quit readonly"
-                  + " readwrite replconf replicaof reset role save script shutdown slaveof slowlog"
-                  + " ssubscribe subscribe sunsubscribe swapdb sync unsubscribe unwatch waitaof watch")
-              .split(" "));
-
-  /** Redis 7.4 runs these in scripts, and the {@code HELP} of {@link #WITH_HELP}. */
+  /** Redis 7.4 runs these in scripts, and no row of memdi has its flags for them. */
   private static final Set<String> ONLY_IN_REDIS =
       Set.of(
-          ("asking cluster command lastsave lolwut memory|doctor memory|malloc-stats memory|purge"
-                  + " memory|stats migrate pfdebug pfselftest readonly readwrite restore-asking"
-                  + " slowlog swapdb waitaof")
+          ("asking cluster lastsave lolwut memory|doctor memory|malloc-stats memory|purge"
+                  + " memory|stats migrate module|help pfdebug pfselftest restore-asking waitaof")
               .split(" "));
-
-  private static final Set<String> WITH_HELP =
-      Set.of(
-          "acl client config function latency memory module object pubsub script xgroup xinfo"
-              .split(" "));
-
-  static {
-    ROWS.put("ping", new Row(-1, Need.NOTHING, (_, in) -> ping(in)));
-    ROWS.put("echo", new Row(2, Need.NOTHING, (_, in) -> ReplyValue.bulk(in.word(1))));
-    ROWS.put("time", new Row(1, Need.NOTHING, (_, in) -> time(in.epochMillis())));
-    ROWS.put("select", new Row(2, Need.NOTHING, ScriptCommands::select));
-    ROWS.put("info", new Row(-1, Need.NOTHING, (_, _) -> info()));
-    ROWS.put("wait", new Row(3, Need.NOTHING, (_, in) -> waitForReplicas(in)));
-    ROWS.put("publish", new Row(3, Need.CHANNEL, (run, in) -> publish(run, in, false)));
-    ROWS.put("spublish", new Row(3, Need.CHANNEL, (run, in) -> publish(run, in, true)));
-    ROWS.put("pubsub|channels", channelQuery(ScriptHost.Subscribed.CHANNELS));
-    ROWS.put("pubsub|shardchannels", channelQuery(ScriptHost.Subscribed.SHARD_CHANNELS));
-    ROWS.put("pubsub|numsub", subscriberQuery(ScriptHost.Subscribed.CHANNELS));
-    ROWS.put("pubsub|shardnumsub", subscriberQuery(ScriptHost.Subscribed.SHARD_CHANNELS));
-    ROWS.put("pubsub|numpat", new Row(2, Need.NOTHING, (run, _) -> ScriptChannels.patterns(run)));
-    ROWS.put("keys", new Row(2, Need.LISTING, (run, in) -> new ScriptScans(run).keys(in)));
-    ROWS.put("scan", new Row(-2, Need.LISTING, (run, in) -> new ScriptScans(run).scan(in)));
-    ROWS.put("dbsize", new Row(1, Need.LISTING, (run, _) -> new ScriptScans(run).size()));
-    ROWS.put("randomkey", new Row(1, Need.LISTING, (run, _) -> new ScriptScans(run).randomKey()));
-    ROWS.put("flushdb", new Row(-1, Need.FLUSHING, (run, in) -> new ScriptScans(run).flush(in)));
-    ROWS.put("flushall", new Row(-1, Need.FLUSHING, (run, in) -> new ScriptScans(run).flush(in)));
-    ROWS.put("hscan", elementScan(CollectionType.HASH));
-    ROWS.put("sscan", elementScan(CollectionType.SET));
-    ROWS.put("zscan", elementScan(CollectionType.SORTED_SET));
-  }
 
   private ScriptCommands() {}
 
-  private static Row channelQuery(ScriptHost.Subscribed kind) {
-    return new Row(-2, Need.SOME_SUBSCRIPTION, (run, in) -> ScriptChannels.names(run, in, kind));
-  }
-
-  private static Row subscriberQuery(ScriptHost.Subscribed kind) {
-    return new Row(-2, Need.SUBSCRIPTIONS, (run, in) -> ScriptChannels.subscribers(run, in, kind));
-  }
-
-  private static Row elementScan(CollectionType type) {
-    return new Row(-3, Need.KEY, (run, in) -> new ScriptScans(run).elements(in, type));
+  private static @Nullable Handler handler(String name) {
+    return switch (name) {
+      case "ping" -> (_, in) -> ping(in);
+      case "echo" -> (_, in) -> ReplyValue.bulk(in.word(1));
+      case "time" -> (_, in) -> time(in.epochMillis());
+      case "select" -> ScriptCommands::select;
+      case "info" -> (_, _) -> info();
+      case "wait" -> (_, in) -> waitForReplicas(in);
+      case "publish" -> (run, in) -> publish(run, in, false);
+      case "spublish" -> (run, in) -> publish(run, in, true);
+      case "pubsub|channels" -> (run, in) -> ScriptChannels.names(run, in, Subscribed.CHANNELS);
+      case "pubsub|shardchannels" ->
+          (run, in) -> ScriptChannels.names(run, in, Subscribed.SHARD_CHANNELS);
+      case "pubsub|numsub" -> (run, in) -> ScriptChannels.subscribers(run, in, Subscribed.CHANNELS);
+      case "pubsub|shardnumsub" ->
+          (run, in) -> ScriptChannels.subscribers(run, in, Subscribed.SHARD_CHANNELS);
+      case "pubsub|numpat" -> (run, _) -> ScriptChannels.patterns(run);
+      default -> null;
+    };
   }
 
   /** Throws {@link CommandException} for an error that the script may catch. */
   static ReplyValue run(ScriptRun run, List<Bytes> words) {
     run.lua.step(50);
-    String name = name(words);
-    Row row = ROWS.get(name);
-    if (row == null) {
-      return onKeys(run, name, words);
+    CommandInfo row = find(run, words);
+    if (row instanceof DataCommand command) {
+      return command.action() instanceof ScanCommands.Paged paged
+          ? outsideShards(run, row, words, (_, in) -> new ScriptPages(run, in).run(paged))
+          : onKeys(run, command, words);
     }
-    ScriptTally.Calls calls = run.tally.tried(name);
-    checkArity(row.arity(), words);
-    checkCommand(run, name);
-    checkRights(run, refuse(run.request.rights(), row.need(), words));
-    checkWrite(run, row.need() == Need.CHANNEL || row.need() == Need.FLUSHING, words);
-    if (row.need() == Need.FLUSHING) {
-      run.requireReplicas();
+    Handler handler = row == null ? null : handler(row.name());
+    if (row == null || handler == null) {
+      throw notInScripts(row, words);
     }
-    var context = new CommandContext.InShard(run.database, run.request.epochMillis(), 0);
-    calls.started++;
-    ReplyValue reply = row.action().run(run, new Words(name, words, context));
-    calls.done++;
-    return reply;
+    return outsideShards(run, row, words, handler);
   }
 
   /** For {@code acl_check_cmd}. Words that name no key need no right. */
   static boolean isAllowed(ScriptRun run, List<Bytes> words) {
     run.lua.step(100);
-    String name = name(words);
-    Row row = ROWS.get(name);
-    if (row != null || FORBIDDEN.contains(name)) {
-      return row != null
-          && run.request.rights().commands().allow(name)
-          && refuse(run.request.rights(), row.need(), words).isEmpty();
+    CommandInfo row = find(run, words);
+    if (row == null) {
+      throw new CommandException("ERR Invalid command passed to redis.acl_check_cmd()");
     }
-    DataCommand command = find(words);
-    if (!run.request.rights().commands().allow(command.name())) {
-      return false;
-    }
-    List<Integer> positions =
-        command.keys().find(words).stream().map(use -> use.position()).toList();
-    return positions.isEmpty()
-        || run.request
-            .rights()
-            .refuse(new CommandCall(words, positions, run.database, 0, 0, 0))
-            .isEmpty();
+    return (row instanceof DataCommand || handler(row.name()) != null)
+        && run.request.rights().commands().allow(row.name())
+        && refuse(run, row, words).isEmpty();
   }
 
-  private static ReplyValue onKeys(ScriptRun run, String name, List<Bytes> words) {
-    DataCommand command;
-    try {
-      command = DataCommands.of(words);
-    } catch (CommandException unknown) {
-      throw notInScripts(name, words);
+  private static @Nullable CommandInfo find(ScriptRun run, List<Bytes> words) {
+    if (words.getFirst().length() > LONGEST_NAME) {
+      return null;
     }
-    ScriptTally.Calls calls = run.tally.tried(command.name());
-    checkArity(command.arity(), words);
-    checkCommand(run, command.name());
+    // no subcommand is long, and looking for one would cost more than the script pays
+    List<Bytes> name =
+        words.size() > 1 && words.get(1).length() > LONGEST_NAME
+            ? List.of(words.getFirst(), Bytes.EMPTY)
+            : words;
+    DataCommand command = DataCommands.find(name);
+    return command != null ? command : run.scripts.host.command(name).orElse(null);
+  }
+
+  private static ReplyValue outsideShards(
+      ScriptRun run, CommandInfo row, List<Bytes> words, Handler handler) {
+    ScriptTally.Calls calls = admit(run, row, words);
+    checkRights(run, refuse(run, row, words));
+    boolean flushes = row instanceof DataCommand command && command.has(DataCommand.Trait.WRITE);
+    checkWrite(run, flushes || row.name().endsWith("publish"), words);
+    if (flushes) {
+      run.requireReplicas();
+    }
+    long seed = row instanceof DataCommand ? run.random.nextLong() : 0;
+    var context = new CommandContext.InShard(run.database, run.request.epochMillis(), seed);
+    calls.started++;
+    ReplyValue reply = handler.run(run, new Words(row.name(), words, context));
+    calls.done++;
+    return reply;
+  }
+
+  private static ReplyValue onKeys(ScriptRun run, DataCommand command, List<Bytes> words) {
+    ScriptTally.Calls calls = admit(run, command, words);
     Step.Call step =
         command.step(words, run.database, run.request.epochMillis(), run.random.nextLong());
     checkRights(run, run.request.rights().refuse(step.call()));
@@ -180,7 +142,7 @@ final class ScriptCommands {
       run.requireRoom();
     }
     calls.started++;
-    if (name.startsWith("xread")) {
+    if (command.name().startsWith("xread")) {
       checkNoBlock(words);
     }
     ReplyValue reply = run.step(step).replied(0);
@@ -194,69 +156,69 @@ final class ScriptCommands {
   }
 
   /** A script expects no error from a command that Redis runs, so it is undone. */
-  private static RuntimeException notInScripts(String name, List<Bytes> words) {
-    String first = name(words.subList(0, 1));
-    String second = words.size() > 1 ? name(words.subList(1, 2)) : "";
+  private static RuntimeException notInScripts(@Nullable CommandInfo row, List<Bytes> words) {
+    String first = lower(words.getFirst());
+    String second = words.size() > 1 ? lower(words.get(1)) : "";
     if (ONLY_IN_REDIS.contains(first)
         || ONLY_IN_REDIS.contains(first + "|" + second)
-        || (WITH_HELP.contains(first) && second.equals("help"))) {
+        || (row != null && !row.isNoScript() && row.takes(words.size()))) {
       return new ScriptAbort(
           Refusal.Invalid.ofCommand(
               "ERR the script calls '%s', which memdi does not run in scripts%s"
-                  .formatted(name, OwnRefusals.SCRIPT_LIMIT)));
+                  .formatted(first, OwnRefusals.SCRIPT_LIMIT)));
     }
     return new CommandException(
-        FORBIDDEN.contains(name)
-            ? "ERR This Redis command is not allowed from script"
-            : "ERR Unknown Redis command called from script");
+        row == null
+            ? "ERR Unknown Redis command called from script"
+            : row.isNoScript() ? "ERR This Redis command is not allowed from script" : WRONG_ARITY);
   }
 
-  private static String name(List<Bytes> words) {
-    String name =
-        words.getFirst().length() > LONGEST_NAME
-            ? ""
-            : Words.latin1(words.getFirst()).toLowerCase(Locale.ROOT);
-    return name.equals("pubsub") && words.size() > 1
-        ? name + "|" + name(words.subList(1, 2))
-        : name.replace('|', ' ');
+  private static String lower(Bytes word) {
+    return word.length() > LONGEST_NAME ? "" : Words.latin1(word).toLowerCase(Locale.ROOT);
   }
 
-  private static DataCommand find(List<Bytes> words) {
-    try {
-      return DataCommands.of(words);
-    } catch (CommandException e) {
-      throw new CommandException("ERR Invalid command passed to redis.acl_check_cmd()");
+  private static Optional<Denial> refuse(ScriptRun run, CommandInfo row, List<Bytes> words) {
+    ScriptRights rights = run.request.rights();
+    if (row instanceof DataCommand command) {
+      if (command.action() instanceof ScanCommands.OfKeys) {
+        return command.has(DataCommand.Trait.WRITE)
+            ? needsAny(Verb.WRITE, rights.changeable())
+            : needsAny(Verb.READ, rights.read().inOrder());
+      }
+      if (command.action() instanceof ScanCommands.OfElements) {
+        return needsEach(rights, Verb.READ, command.keys().of(words).stream());
+      }
+      List<Integer> keys = command.keys().find(words).stream().map(KeySpec.Use::position).toList();
+      return keys.isEmpty()
+          ? Optional.empty()
+          : rights.refuse(new CommandCall(words, keys, run.database, 0, 0, 0));
     }
+    return switch (row.name()) {
+      case "publish", "spublish" ->
+          needsEach(rights, Verb.PUBLISH, words.stream().skip(1).limit(1));
+      case "pubsub|numsub", "pubsub|shardnumsub" ->
+          needsEach(rights, Verb.SUBSCRIBE, words.stream().skip(2));
+      case "pubsub|channels", "pubsub|shardchannels" ->
+          needsAny(Verb.SUBSCRIBE, rights.terms().subscribe().inOrder());
+      default -> Optional.empty();
+    };
   }
 
-  private static Optional<Denial> refuse(ScriptRights rights, Need need, List<Bytes> words) {
-    return switch (need) {
-      case NOTHING -> Optional.empty();
-      case LISTING -> needsAny(Verb.READ, rights.read().inOrder());
-      case FLUSHING -> needsAny(Verb.WRITE, rights.changeable());
-      case KEY -> words.size() < 2 ? Optional.empty() : rights.refuse(Verb.READ, words.get(1));
-      case CHANNEL ->
-          words.size() < 2 ? Optional.empty() : rights.refuse(Verb.PUBLISH, words.get(1));
-      case SOME_SUBSCRIPTION -> needsAny(Verb.SUBSCRIBE, rights.terms().subscribe().inOrder());
-      case SUBSCRIPTIONS ->
-          words.stream()
-              .skip(2)
-              .flatMap(name -> rights.refuse(Verb.SUBSCRIBE, name).stream())
-              .findFirst();
-    };
+  private static Optional<Denial> needsEach(ScriptRights rights, Verb verb, Stream<Bytes> names) {
+    return names.flatMap(name -> rights.refuse(verb, name).stream()).findFirst();
   }
 
   private static Optional<Denial> needsAny(Verb verb, List<Bytes> prefixes) {
     return prefixes.isEmpty() ? Optional.of(new Denial(verb, Bytes.utf8("*"))) : Optional.empty();
   }
 
-  private static void checkArity(int arity, List<Bytes> words) {
-    if (arity >= 0 ? words.size() != arity : words.size() < -arity) {
-      throw new CommandException("ERR Wrong number of args calling Redis command from script");
+  /** Counts a command, and checks its number of words and the user's right to it. */
+  private static ScriptTally.Calls admit(ScriptRun run, CommandInfo row, List<Bytes> words) {
+    String name = row.name();
+    ScriptTally.Calls calls = run.tally.tried(name);
+    if (!row.takes(words.size())) {
+      throw new CommandException(WRONG_ARITY);
     }
-  }
-
-  private static void checkCommand(ScriptRun run, String name) {
     if (!run.request.rights().commands().allow(name)) {
       run.audit.denied(name, Bytes.EMPTY);
       throw new CommandException(
@@ -264,6 +226,7 @@ final class ScriptCommands {
               + name
               + "' command");
     }
+    return calls;
   }
 
   private static void checkRights(ScriptRun run, Optional<Denial> denial) {
@@ -284,7 +247,7 @@ final class ScriptCommands {
 
   private static void checkNoBlock(List<Bytes> words) {
     for (int at = 1; at < words.size(); at++) {
-      switch (name(words.subList(at, at + 1))) {
+      switch (lower(words.get(at))) {
         case "group" -> at += 2;
         case "streams" -> at = words.size();
         case "block" ->

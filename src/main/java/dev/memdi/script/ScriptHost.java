@@ -3,6 +3,9 @@ package dev.memdi.script;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Step;
+import dev.memdi.command.CommandInfo;
+import dev.memdi.command.scan.Cursors;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -15,6 +18,11 @@ public interface ScriptHost {
     SHARD_CHANNELS,
     PATTERNS
   }
+
+  /** The row of a command in the table of the node. */
+  Optional<? extends CommandInfo> command(List<Bytes> words);
+
+  Cursors cursors();
 
   /** The refusal of a step that is over a limit of the node, such as the length of keys. */
   Optional<Refusal> refuse(Step step);

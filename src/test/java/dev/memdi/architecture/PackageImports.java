@@ -160,6 +160,7 @@ record PackageImports(String name, List<String> mayImport) {
               "config",
               "durable",
               "edge.http",
+              "edge.resp", // scripts find commands in its table
               "leaderless",
               "leaderless.core",
               "link",

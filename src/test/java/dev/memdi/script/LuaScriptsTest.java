@@ -8,6 +8,8 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.command.CommandException;
+import dev.memdi.edge.resp.StandardCommands;
+import dev.memdi.edge.resp.dispatch.Command;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -227,6 +229,50 @@ class LuaScriptsTest {
             shard.call(
                 "#!lua name=x\nlocal s for i = 1, 7e5 do end " + register, "FCALL", "f", "0"))
         .endsWith("FUNCTION LOAD timeout");
+  }
+
+  @Test
+  void flagOfItsRowForbidsACommand() {
+    int forbidden = 0;
+    for (Command row : StandardCommands.table().all()) {
+      if (row.has(Command.Flag.NOSCRIPT) && !row.name().equals("waitaof")) {
+        forbidden++;
+        assertThat(shard.eval("return redis.pcall(unpack(ARGV))", row.name().split("\\|")))
+            .as(row.name())
+            .isEqualTo("-ERR This Redis command is not allowed from script");
+      }
+    }
+    assertThat(forbidden).isGreaterThan(50);
+  }
+
+  @Test
+  void commandThatOnlyRedisRunsInScriptsUndoesTheScript() {
+    for (String line :
+        List.of("lastsave", "slowlog get", "object help", "memory doctor", "waitaof 0 0 0")) {
+      assertThat(shard.eval("redis.pcall(unpack(ARGV))", line.split(" ")))
+          .startsWith("refused ERR the script calls");
+    }
+    assertThat(shard.eval("return redis.pcall('object', 'nothing')")).startsWith("-ERR Unknown");
+  }
+
+  @Test
+  void unknownCursorUndoesTheScript() {
+    for (String words : List.of("'scan', 5", "'hscan', 'h', 5")) {
+      assertThat(shard.eval("redis.pcall(" + words + ")"))
+          .isEqualTo("refused ERR this node does not know the cursor 5: start again with 0");
+    }
+  }
+
+  @Test
+  void listingsAndFlushesGoOverSeveralPages() {
+    String script =
+        """
+        for i = 1, 2500 do redis.call('set', 'k' .. i, 1) end
+        local before = #redis.call('keys', 'k*')
+        redis.call('flushall')
+        return {before, redis.call('dbsize')}
+        """;
+    assertThat(shard.eval(script)).isEqualTo("*2 :2500 :0");
   }
 
   @Test

@@ -10,8 +10,11 @@ import dev.memdi.api.Step;
 import dev.memdi.api.WriteBounds;
 import dev.memdi.api.codec.BurstEncoder;
 import dev.memdi.command.CommandException;
+import dev.memdi.command.CommandInfo;
 import dev.memdi.command.ScriptKeys;
 import dev.memdi.command.registry.DataCommands;
+import dev.memdi.command.scan.Cursors;
+import dev.memdi.edge.resp.StandardCommands;
 import dev.memdi.edge.resp.protocol.ReplyWriter;
 import dev.memdi.lua.LuaLimits;
 import dev.memdi.store.StateMachine;
@@ -35,6 +38,7 @@ final class ScriptedShard implements ScriptKeys, ScriptHost {
   final List<Runnable> afterCommit = new ArrayList<>();
   final List<String> published = new ArrayList<>();
   final LuaScripts scripts;
+  final Cursors cursors = new Cursors(1 << 20);
   ScriptRights rights = ScriptRights.ALL;
   Function<Step, Optional<Refusal>> check = _ -> Optional.empty();
   long seed = 7;
@@ -101,6 +105,16 @@ final class ScriptedShard implements ScriptKeys, ScriptHost {
     } catch (CompletionException e) {
       throw e.getCause() instanceof RuntimeException cause ? cause : e;
     }
+  }
+
+  @Override
+  public Optional<? extends CommandInfo> command(List<Bytes> words) {
+    return StandardCommands.table().find(words);
+  }
+
+  @Override
+  public Cursors cursors() {
+    return cursors;
   }
 
   @Override

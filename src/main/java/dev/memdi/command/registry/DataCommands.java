@@ -27,6 +27,7 @@ import dev.memdi.command.key.KeyCommands;
 import dev.memdi.command.key.MemoryCommands;
 import dev.memdi.command.key.ObjectCommands;
 import dev.memdi.command.list.ListCommands;
+import dev.memdi.command.scan.ScanCommands;
 import dev.memdi.command.set.SetAlgebraCommands;
 import dev.memdi.command.set.SetTypeCommands;
 import dev.memdi.command.sort.SortCommand;
@@ -43,6 +44,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** All commands on keys. A new group of commands needs a line here. */
 public final class DataCommands {
@@ -83,6 +85,11 @@ public final class DataCommands {
     add("memdi", "stream", List.of(StreamPieces.row()));
     add("sorted-set", "sortedset", SortedSetCommands.rows());
     add("geo", "geo", GeoCommands.rows());
+    add("generic", "keyspace", ScanCommands.keyRows());
+    add("server", "keyspace", ScanCommands.serverRows());
+    add("hash", "hash", ScanCommands.hashRows());
+    add("set", "set", ScanCommands.setRows());
+    add("sorted-set", "sortedset", ScanCommands.sortedSetRows());
   }
 
   private DataCommands() {}
@@ -95,25 +102,39 @@ public final class DataCommands {
     }
   }
 
-  public static List<Group> groups() {
+  public static List<Group> all() {
     return List.copyOf(GROUPS);
   }
 
-  /** The command or subcommand of a request. Throws {@link CommandException} if there is none. */
+  /** The groups whose commands a shard runs. */
+  public static List<Group> groups() {
+    return GROUPS.stream()
+        .filter(group -> !(group.commands().getFirst().action() instanceof ScanCommands.Paged))
+        .toList();
+  }
+
+  /**
+   * The command of a request, which a shard runs. Throws {@link CommandException} if there is none.
+   */
   public static DataCommand of(List<Bytes> words) {
+    DataCommand found = find(words);
+    if (found == null || found.action() instanceof ScanCommands.Paged) {
+      throw new CommandException("ERR unknown command '%s'".formatted(words.getFirst()));
+    }
+    return found;
+  }
+
+  /** Like {@link #of}, but it also finds the scans and flushes; null if there is none. */
+  public static @Nullable DataCommand find(List<Bytes> words) {
     DataCommand found = NAMED.get(words.getFirst());
     if (found != null) {
       return found;
     }
     String name = lower(words.getFirst());
     found = NAMED.get(Bytes.utf8(name));
-    if (found == null && words.size() > 1) {
-      found = NAMED.get(Bytes.utf8(name + "|" + lower(words.get(1))));
-    }
-    if (found == null) {
-      throw new CommandException("ERR unknown command '%s'".formatted(words.getFirst()));
-    }
-    return found;
+    return found == null && words.size() > 1
+        ? NAMED.get(Bytes.utf8(name + "|" + lower(words.get(1))))
+        : found;
   }
 
   /** The operation that runs a command in its shard. Throws {@link CommandException}. */

@@ -15,7 +15,6 @@ import dev.memdi.command.sortedset.Scores;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 
 /**
  * The options of {@code SCAN} and of the scans of collections.
@@ -62,24 +61,20 @@ public record ScanOptions(Glob match, long count, String type, boolean withValue
     return new ScanOptions(match, count, type, withValues);
   }
 
-  public boolean accepts(String typeOfKey) {
-    return type.isEmpty() || type.equalsIgnoreCase(typeOfKey);
-  }
-
   /** The step that reads a page of at most {@code most} elements. */
   public Step page(Key key, CollectionType kind, Optional<Bytes> after, int most) {
     int limit = (int) Math.min(Math.max(count, SMALL), most);
     return new Step.Inspect(new Operation.Elements(key, kind, new ElementQuery.Page(after, limit)));
   }
 
-  /** The reply to a {@link #page}. {@code cursor} gives the cursor for its last name. */
-  public ReplyValue reply(
-      CollectionType kind, StepAnswers answers, Function<Bytes, String> cursor) {
+  /** The reply to a {@link #page}. */
+  public ReplyValue reply(CollectionType kind, StepAnswers answers, KeyPages pages, long seed) {
     List<Element> page = answers.elements(0);
-    String next = answers.hasMore(0) ? cursor.apply(page.getLast().name()) : "0";
+    String next =
+        answers.hasMore(0) ? pages.cursors().afterElement(page.getLast().name(), seed) : "0";
     List<ReplyValue> replies = new ArrayList<>();
     for (Element element : page) {
-      if (match.matches(element.name())) {
+      if (pages.matches(match, element.name())) {
         replies.add(ReplyValue.bulk(element.name()));
         if (kind != CollectionType.SET && withValues) {
           Bytes value = element.value();

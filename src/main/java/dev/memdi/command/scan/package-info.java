@@ -1,4 +1,4 @@
-/** The patterns and options of scans, which the Redis protocol and scripts share. */
+/** The scans and flushes, which the Redis protocol and scripts share. */
 @NullMarked
 package dev.memdi.command.scan;
 

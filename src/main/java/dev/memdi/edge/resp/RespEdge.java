@@ -20,7 +20,6 @@ import dev.memdi.edge.resp.cluster.Redirection;
 import dev.memdi.edge.resp.cluster.Topology;
 import dev.memdi.edge.resp.dispatch.AclUsers;
 import dev.memdi.edge.resp.dispatch.CommandStatistics;
-import dev.memdi.edge.resp.dispatch.Cursors;
 import dev.memdi.edge.resp.dispatch.DenialLog;
 import dev.memdi.edge.resp.dispatch.Monitors;
 import dev.memdi.edge.resp.dispatch.NodeParameters;
@@ -34,6 +33,7 @@ import dev.memdi.pubsub.Channels;
 import dev.memdi.routing.Administration;
 import dev.memdi.routing.ClientMemory;
 import dev.memdi.routing.LeaderDirectory;
+import dev.memdi.routing.NodeCursors;
 import dev.memdi.routing.Routers;
 import dev.memdi.statistics.NodeStatistics;
 import dev.memdi.tls.ClientTls;
@@ -88,9 +88,6 @@ public final class RespEdge {
 
   /** How long clients get to read the final replies after the deadline. */
   private static final Duration LAST_MOMENT = Duration.ofMillis(300);
-
-  /** Holds about 30,000 cursors with short names. */
-  private static final int CURSOR_BYTES = 4 << 20;
 
   private static final String NEEDS_TLS =
       "-ERR this port needs TLS: connect with it, as redis-cli --tls does\r\n";
@@ -168,7 +165,7 @@ public final class RespEdge {
             new KeyspaceEvents(routers.home(resp.keyspace()), subscriptions),
             new Tracking(routers, threads.next()),
             new NodeParameters(),
-            new Cursors(CURSOR_BYTES, self.incarnation()),
+            NodeCursors.of(system),
             new SessionNumbers(
                 new SecureRandom(), AdmissionStatus.of(system).seals(), clock.nanos()),
             new ConcurrentHashMap<>());

@@ -2,8 +2,6 @@ package dev.memdi.edge.resp;
 
 import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.command.data.DataCommandRows;
-import dev.memdi.edge.resp.command.data.ElementScans;
-import dev.memdi.edge.resp.command.data.KeyspaceCommands;
 import dev.memdi.edge.resp.command.data.ScriptCommandRows;
 import dev.memdi.edge.resp.command.data.VersionCommands;
 import dev.memdi.edge.resp.command.memdi.MemdiCommands;
@@ -34,6 +32,8 @@ import java.util.Set;
 
 /** Lists all commands of memdi. A new group of commands needs a line here. */
 public final class StandardCommands {
+  private static final CommandTable TABLE = new CommandTable(new StandardCommands().commands);
+
   private final Properties summaries = summaries();
   private final List<Command> commands = new ArrayList<>();
 
@@ -50,9 +50,7 @@ public final class StandardCommands {
     add(CommandCommands.rows(), "server", Category.CONNECTION);
     add(AclCommands.rows(), "server");
     commands.addAll(DataCommandRows.commands());
-    add(ElementScans.rows(), "generic");
     add(VersionCommands.rows(), "memdi", Category.STRING);
-    add(KeyspaceCommands.rows(), "generic", Category.KEYSPACE);
     add(TransactionCommands.rows(), "transactions", Category.TRANSACTION);
     add(PubSubCommands.rows(), "pubsub");
     add(ScriptCommandRows.rows(), "scripting", Category.SCRIPTING);
@@ -61,7 +59,7 @@ public final class StandardCommands {
   }
 
   public static CommandTable table() {
-    return new CommandTable(new StandardCommands().commands);
+    return TABLE;
   }
 
   /**

@@ -1,6 +1,5 @@
 package dev.memdi.node.embedded;
 
-import dev.memdi.routing.FeatureCheck;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Changes;
 import dev.memdi.api.Copies;
@@ -17,6 +16,7 @@ import dev.memdi.config.RequestDefaults;
 import dev.memdi.routing.Administration;
 import dev.memdi.routing.BlockingCall;
 import dev.memdi.routing.CommandSubmission;
+import dev.memdi.routing.FeatureCheck;
 import dev.memdi.routing.QuorumRead;
 import dev.memdi.routing.Router;
 import java.time.Duration;

@@ -4,18 +4,28 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Clock;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Step;
+import dev.memdi.command.CommandInfo;
+import dev.memdi.command.scan.Cursors;
 import dev.memdi.config.LiveSettings;
+import dev.memdi.edge.resp.StandardCommands;
 import dev.memdi.pubsub.Channels;
 import dev.memdi.routing.guard.SizeCheck;
 import dev.memdi.script.ScriptHost;
 import dev.memdi.statistics.NodeStatistics;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Gives scripts the limits, the channels and the statistics of this node. */
-record NodeScriptHost(LiveSettings live, Channels channels, NodeStatistics statistics, Clock clock)
+/** Gives scripts the commands, limits, channels, cursors and statistics of this node. */
+record NodeScriptHost(
+    LiveSettings live, Channels channels, NodeStatistics statistics, Clock clock, Cursors cursors)
     implements ScriptHost {
+  @Override
+  public Optional<? extends CommandInfo> command(List<Bytes> words) {
+    return StandardCommands.table().find(words);
+  }
+
   @Override
   public Optional<Refusal> refuse(Step step) {
     return SizeCheck.refuse(step, live.get().limits());

@@ -22,6 +22,7 @@ import dev.memdi.raft.environment.ExecListener;
 import dev.memdi.raft.environment.MovePace;
 import dev.memdi.raft.environment.ReplicaEnvironment;
 import dev.memdi.raft.environment.RevisionClock;
+import dev.memdi.routing.NodeCursors;
 import dev.memdi.routing.ShardSession;
 import dev.memdi.script.KeyspaceScripts;
 import dev.memdi.script.LuaScripts;
@@ -82,7 +83,11 @@ public final class ShardSpawner {
                 .withSteps(parts.settings().scripts().maxSteps()),
             parts.settings().limits().sessionPendingBytes(),
             new NodeScriptHost(
-                parts.live(), channels, NodeStatistics.of(context.getSystem()), parts.clock()));
+                parts.live(),
+                channels,
+                NodeStatistics.of(context.getSystem()),
+                parts.clock(),
+                NodeCursors.of(context.getSystem())));
     this.revisions = new RevisionClock(parts.clock());
     this.pace =
         new MovePace(

@@ -2,7 +2,21 @@ package dev.memdi.edge.resp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.api.Ack;
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Consistency;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Refusal;
+import dev.memdi.api.ReplyValue;
+import dev.memdi.api.Request;
+import dev.memdi.api.Result;
+import dev.memdi.command.CommandException;
+import dev.memdi.routing.CommandSubmission;
+import dev.memdi.routing.Router;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -38,5 +52,71 @@ class LeaderlessHomeTest {
         assertThat(listener.read()).isEqualTo("[message, __keyspace@0__:a, " + event + "]");
       }
     }
+  }
+
+  private static final String COMMANDS =
+      """
+      GET a; SET a 1; SET a 2 NX; SET a 3 XX GET; INCR a; APPEND a x; INCR a; STRLEN a; GETSET a 5
+      MSET a 1 b 2 c 3; MSETNX a 1 d 2; HSET h f 1 g 2; MGET a h b none; GET h; EXISTS a h none
+      HGETALL h; HINCRBY h f 2; HDEL h g; SADD s x; SMEMBERS s; SPOP s; TYPE h; EXPIRE b 1000
+      PERSIST b; TTL b; RENAME a b; RENAME {t}a {t}b; GETDEL c; DEL a b none; LPUSH l 1; SET a
+      SET a 1 EX 0; ZCARD z; OBJECT FREQ a; INCRBYFLOAT n 0.5; SETNX n 1; COPY n m; UNLINK h n
+      """;
+
+  /** HTTP and gRPC submit their commands in this way. */
+  @Test
+  void otherEdgesReplyAsTheRedisProtocolDoes() {
+    String config =
+        """
+        memdi.keyspaces = [
+          { name = default }, { name = one, mode = leaderless }, { name = two, mode = leaderless }
+        ]
+        memdi.node.resp.keyspace = one
+        """;
+    try (RespNode nodes = RespNode.start(1, config);
+        RawRespClient client = nodes.raw(0)) {
+      Router router = nodes.cluster().node(0).routers().home("two");
+      for (String line : COMMANDS.split("; |\n")) {
+        assertThat(submit(router, line))
+            .as(line)
+            .isEqualTo(client.call(line.split(" ")).replace("keyspace one", "keyspace two"));
+      }
+    }
+  }
+
+  private static String submit(Router router, String line) {
+    CompletableFuture<Outcome> done = new CompletableFuture<>();
+    var _ =
+        CommandSubmission.submit(
+            router,
+            Stream.of(line.split(" ")).map(Bytes::utf8).toList(),
+            System.currentTimeMillis(),
+            1,
+            operation ->
+                new Request(operation, Ack.QUORUM, Consistency.LOCAL, Duration.ofMinutes(1)),
+            100,
+            done::complete);
+    return done.join() instanceof Outcome.Refused(Refusal why)
+        ? "-" + CommandException.line(why)
+        : show(((Result.Replied) ((Outcome.Done) done.join()).result()).value());
+  }
+
+  private static String show(ReplyValue reply) {
+    return switch (reply) {
+      case ReplyValue.Simple(String line) -> "+" + line;
+      case ReplyValue.Int(long number) -> ":" + number;
+      case ReplyValue.Bulk(Bytes bytes) -> bytes.utf8();
+      case ReplyValue.Null _ -> "nil";
+      case ReplyValue.Aggregate all ->
+          all.elements().stream()
+              .flatMap(item ->
+                  item instanceof ReplyValue.Aggregate pair
+                      ? pair.elements().stream()
+                      : Stream.of(item))
+              .map(LeaderlessHomeTest::show)
+              .toList()
+              .toString();
+      default -> reply.toString();
+    };
   }
 }

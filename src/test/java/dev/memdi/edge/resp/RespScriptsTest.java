@@ -69,6 +69,21 @@ class RespScriptsTest {
   }
 
   @Test
+  void scriptsAndConnectionsOfANodeShareTheirCursors() {
+    try (RawRespClient alone = RespNode.sharedOne().raw(0)) {
+      alone.call("MSET", "a", "1", "b", "2", "c", "3");
+      String first = alone.call("SCAN", "0", "COUNT", "1");
+      String second = alone.call("EVAL", ANY, "0", "SCAN", cursorOf(first), "COUNT", "1");
+      assertThat(second).endsWith(", [b]]");
+      assertThat(alone.call("SCAN", cursorOf(second))).isEqualTo("[0, [c]]");
+    }
+  }
+
+  private static String cursorOf(String page) {
+    return page.substring(1, page.indexOf(','));
+  }
+
+  @Test
   void transactionLoadsAndRunsAScript() {
     client.write("MULTI\r\nSET b 5\r\nSCRIPT LOAD \"return 1\"\r\n");
     client.send("EVALSHA", "e0e1f9fabfc9d4800c877a703b823ac0578ff8db", "1", "a");

@@ -1,6 +1,7 @@
 package dev.memdi.edge.resp.dispatch;
 
 import dev.memdi.access.Need;
+import dev.memdi.command.CommandInfo;
 import dev.memdi.command.KeySpec;
 import dev.memdi.edge.resp.plan.Plan;
 import java.util.Collections;
@@ -31,7 +32,8 @@ public record Command(
     Set<Category> categories,
     String summary,
     Mode mode,
-    Action action) {
+    Action action)
+    implements CommandInfo {
   // Each request asks these sets. A wrapper around the fields would make the calls megamorphic.
 
   @Override
@@ -93,8 +95,9 @@ public record Command(
     Plan plan(Call call);
   }
 
-  public boolean takes(int words) {
-    return arity >= 0 ? words == arity : words >= -arity;
+  @Override
+  public boolean isNoScript() {
+    return has(Flag.NOSCRIPT) || group.equals("memdi");
   }
 
   public boolean has(Flag flag) {

@@ -5,6 +5,7 @@ import dev.memdi.access.User;
 import dev.memdi.api.Clock;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.feature.Feature;
+import dev.memdi.command.scan.Cursors;
 import dev.memdi.config.LiveSettings;
 import dev.memdi.config.Settings;
 import dev.memdi.edge.resp.client.Client;

@@ -11,6 +11,7 @@ import static io.grpc.Status.Code.INVALID_ARGUMENT;
 import static io.grpc.Status.Code.NOT_FOUND;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.api.Key;
 import dev.memdi.edge.grpc.GrpcEdgeFixture;
@@ -34,6 +35,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -98,7 +100,18 @@ class DataServicesClusterTest {
   }
 
   @Test
-  void leaderlessKeyspaceRefusesCommands() {
+  void leaderlessKeyspaceRunsCommandsThatMerge() {
+    RunCommandRequest request =
+        RunCommandRequest.newBuilder()
+            .setKeyspace("spread")
+            .addAllWords(
+                Stream.of("HSET", "merges", "f", "1").map(ByteString::copyFromUtf8).toList())
+            .build();
+    assertThat(store(0).runCommand(request).getReply().getInteger()).isEqualTo(1);
+  }
+
+  @Test
+  void leaderlessKeyspaceRefusesOtherCommands() {
     RunCommandRequest request =
         RunCommandRequest.newBuilder()
             .setKeyspace("spread")

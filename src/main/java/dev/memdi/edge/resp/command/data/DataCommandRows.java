@@ -5,6 +5,7 @@ import dev.memdi.api.Step;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.StepPlan;
 import dev.memdi.command.registry.DataCommands;
+import dev.memdi.command.scan.ScanCommands;
 import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.dispatch.Call;
 import dev.memdi.edge.resp.dispatch.Category;
@@ -27,7 +28,7 @@ public final class DataCommandRows {
   public static List<Command> commands() {
     List<Command> commands = new ArrayList<>();
     Set<String> parents = new HashSet<>();
-    for (DataCommands.Group group : DataCommands.groups()) {
+    for (DataCommands.Group group : DataCommands.all()) {
       Set<Category> category =
           group.category().isEmpty()
               ? Set.of()
@@ -49,12 +50,26 @@ public final class DataCommandRows {
   }
 
   private static CommandRow row(DataCommand command) {
-    Command.Action action = call -> plan(command, call);
+    Command.Action action =
+        switch (command.action()) {
+          case ScanCommands.OfKeys keys -> call -> walk(keys, call);
+          case ScanCommands.OfElements elements ->
+              call -> {
+                call.require(command.feature());
+                return keyed(elements.plan(call.in(), new ConnectionPages(call)));
+              };
+          case DataCommand.AsksLeader _ ->
+              call -> atLeader(call.plan(command, call.words()).steps().getFirst(), call);
+          default -> call -> keyed(call.plan(command, call.words()));
+        };
     CommandRow row =
         command.has(DataCommand.Trait.WRITE)
             ? CommandRow.write(command.name(), command.arity(), action)
             : CommandRow.read(command.name(), command.arity(), action);
     row = command.action() instanceof DataCommand.AsksLeader ? row.alone() : row;
+    if (command.action() instanceof ScanCommands.OfKeys) {
+      row = command.has(DataCommand.Trait.WRITE) ? row.noMulti() : row.alone();
+    }
     for (DataCommand.Trait trait : command.traits()) {
       row =
           trait == DataCommand.Trait.DANGEROUS
@@ -65,11 +80,13 @@ public final class DataCommandRows {
         .keys(command.keys());
   }
 
-  private static Plan plan(DataCommand command, Call call) {
-    StepPlan plan = call.plan(command, call.words());
-    return command.action() instanceof DataCommand.AsksLeader
-        ? atLeader(plan.steps().getFirst(), call)
-        : new Plan.Keyed(plan.steps(), plan.reply());
+  private static Plan keyed(StepPlan plan) {
+    return new Plan.Keyed(plan.steps(), plan.reply());
+  }
+
+  private static Plan walk(ScanCommands.OfKeys action, Call call) {
+    ConnectionPages pages = new ConnectionPages(call);
+    return pages.later(action.plan(call.in(), pages));
   }
 
   /** In a batch, the read could become part of a write, or go to a follower. */

@@ -16,7 +16,6 @@ import dev.memdi.command.key.TtlUnit;
 import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.dispatch.Call;
 import dev.memdi.edge.resp.plan.Plan;
-import dev.memdi.edge.resp.protocol.Reply;
 import dev.memdi.edge.resp.protocol.WireRequest;
 import java.util.List;
 
@@ -33,12 +32,15 @@ public final class VersionCommands {
 
   private static Plan vget(Call call) {
     Operation read = new Operation.GetVersions(call.key(1));
-    return KeyspaceCommands.later(call, read, result -> versions((Result.Versions) result));
+    ConnectionPages pages = new ConnectionPages(call);
+    return pages.later(
+        () -> pages.read(read, result -> pages.reply(versions((Result.Versions) result))));
   }
 
-  private static Reply versions(Result.Versions all) {
-    List<Reply> values = all.versions().stream().map(one -> Reply.bulk(one.value())).toList();
-    return Reply.array(List.of(Reply.bulk(all.context().text()), Reply.array(values)));
+  private static ReplyValue versions(Result.Versions all) {
+    List<ReplyValue> values =
+        all.versions().stream().map(one -> ReplyValue.bulk(one.value())).toList();
+    return ReplyValue.array(ReplyValue.text(all.context().text()), ReplyValue.array(values));
   }
 
   private static Plan vset(Call call) {

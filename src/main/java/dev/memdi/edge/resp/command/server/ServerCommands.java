@@ -6,6 +6,8 @@ import dev.memdi.access.Need;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.KeyspaceSize;
 import dev.memdi.api.Status;
+import dev.memdi.command.CommandException;
+import dev.memdi.command.KeySpec;
 import dev.memdi.edge.resp.client.Client;
 import dev.memdi.edge.resp.client.ClientStats;
 import dev.memdi.edge.resp.client.Clients;
@@ -50,7 +52,19 @@ public final class ServerCommands {
   public static List<CommandRow> rows() {
     return List.of(
         server("info", -1, ServerCommands::info).alone().also(Category.DANGEROUS),
-        server("time", 1, ServerCommands::time).fast());
+        server("time", 1, ServerCommands::time).fast(),
+        CommandRow.write("swapdb", 3, ServerCommands::swap)
+            .keys(KeySpec.NONE)
+            .fast()
+            .also(Category.KEYSPACE)
+            .also(Category.DANGEROUS));
+  }
+
+  private static Plan swap(Call call) {
+    throw call.redirects()
+        ? CommandException.inClusterMode("SWAPDB")
+        : CommandException.own(
+            "SWAPDB is not supported, since it would rewrite all keys of both databases: use SELECT or MOVE");
   }
 
   private static Plan time(Call call) {

@@ -7,7 +7,7 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.Result;
 import dev.memdi.api.codec.CollectionPart;
 import dev.memdi.command.CommandException;
-import dev.memdi.edge.resp.command.KeyList;
+import dev.memdi.command.scan.KeyList;
 import dev.memdi.edge.resp.dispatch.Call;
 import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Reply;
@@ -47,15 +47,15 @@ record SlotKeys(
     if (!isSlot(slot) || limit < 0) {
       throw new CommandException("ERR Invalid slot or number of keys");
     }
-    KeyList keys = new KeyList(call);
+    KeyList keys = new KeyList(call.backend().settings().limits().sessionPendingBytes());
     if (limit == 0) {
-      return Plan.now(keys.reply());
+      return Plan.now(Reply.of(keys.reply()));
     }
     return plan(
         call,
         slot,
         key -> keys.add(key) && keys.size() < limit,
-        () -> keys.fits() ? keys.reply() : keys.tooLarge("ask for fewer"));
+        () -> Reply.of(keys.fits() ? keys.reply() : keys.tooLarge("ask for fewer")));
   }
 
   private static Plan plan(

@@ -1,10 +1,9 @@
-package dev.memdi.edge.resp.command;
+package dev.memdi.command.scan;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.ReplyValue;
 import dev.memdi.command.CommandException;
-import dev.memdi.edge.resp.dispatch.Call;
-import dev.memdi.edge.resp.protocol.Reply;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -12,18 +11,18 @@ import java.util.List;
 public final class KeyList {
   private static final int OVERHEAD = 16;
 
-  private final List<Reply> keys = new ArrayList<>();
+  private final List<ReplyValue> keys = new ArrayList<>();
   private final long limit;
   private long bytes;
 
-  public KeyList(Call call) {
-    this.limit = call.backend().settings().limits().sessionPendingBytes();
+  public KeyList(long limit) {
+    this.limit = limit;
   }
 
   /** Adds a key; returns false if the reply is then too large. */
   public boolean add(Bytes key) {
     bytes += key.length() + OVERHEAD;
-    keys.add(Reply.bulk(key));
+    keys.add(ReplyValue.bulk(key));
     return fits();
   }
 
@@ -35,13 +34,13 @@ public final class KeyList {
     return keys.size();
   }
 
-  public Reply reply() {
-    return Reply.array(keys);
+  public ReplyValue reply() {
+    return ReplyValue.array(keys);
   }
 
   /** The error reply if the keys did not fit. */
-  public Reply tooLarge(String advice) {
+  public ReplyValue tooLarge(String advice) {
     Refusal refusal = new Refusal.TooLarge("the answer", bytes, limit);
-    return Reply.error(CommandException.line(refusal) + ": " + advice);
+    return new ReplyValue.Failure(CommandException.line(refusal) + ": " + advice);
   }
 }

@@ -1,10 +1,10 @@
-package dev.memdi.edge.resp.dispatch;
+package dev.memdi.command.scan;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.Numbers;
 import dev.memdi.command.OwnRefusals;
-import dev.memdi.edge.resp.protocol.WireRequest;
+import dev.memdi.command.Words;
 import java.util.LinkedHashMap;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -18,42 +18,44 @@ import org.jspecify.annotations.Nullable;
  * loses its cursor only if very many scans of its kind are begun and not finished.
  */
 public final class Cursors {
-  /**
-   * The largest integer that a double can hold exactly, since some clients store cursors in one.
-   */
-  private static final long LARGEST = 1L << 53;
+  /** Lua prints 14 digits of a number, and some clients store cursors in a double. */
+  private static final long LARGEST = 99_999_999_999_999L;
 
   /** The memory for a cursor besides its name. */
   private static final int OVERHEAD = 96;
 
-  private final SplittableRandom random;
   private final Latest ofKeys;
   private final Latest ofElements;
   private final Latest used; // a client may repeat a request
 
-  /**
-   * Creates three caches of {@code bytes} each. {@code seed} differs between nodes, so that their
-   * cursors do too.
-   */
-  public Cursors(long bytes, long seed) {
-    this.random = new SplittableRandom(seed);
+  /** Creates three caches of {@code bytes} each. */
+  public Cursors(long bytes) {
     this.ofKeys = new Latest(bytes);
     this.ofElements = new Latest(bytes);
     this.used = new Latest(bytes);
   }
 
-  /** A cursor of {@code SCAN}. */
-  public String afterKey(Bytes key) {
-    return add(ofKeys, key);
+  /**
+   * A cursor of {@code SCAN}. A script that runs again has the same seed, and gets the same one.
+   */
+  public String afterKey(Bytes key, long seed) {
+    return add(ofKeys, key, seed);
   }
 
-  /** A cursor of {@code HSCAN} or {@code SSCAN}. */
-  public String afterElement(Bytes name) {
-    return add(ofElements, name);
+  /** Like {@link #afterKey}, for the scan of a collection. */
+  public String afterElement(Bytes name, long seed) {
+    return add(ofElements, name, seed);
   }
 
-  private synchronized String add(Latest latest, Bytes name) {
-    long number = random.nextLong(1, LARGEST);
+  private synchronized String add(Latest latest, Bytes name, long seed) {
+    SplittableRandom random = new SplittableRandom(seed);
+    long number;
+    Bytes known;
+    do {
+      number = random.nextLong(1, LARGEST);
+      known = find(number);
+    } while (known != null && !known.equals(name));
+    forget(number);
     latest.put(number, name);
     return Long.toString(number);
   }
@@ -63,7 +65,7 @@ public final class Cursors {
    * an unknown cursor.
    */
   public Optional<Bytes> resolve(Bytes cursor) {
-    String text = WireRequest.text(cursor);
+    String text = Words.latin1(cursor);
     if (!text.matches("[0-9]{1,20}")) {
       throw new CommandException("ERR invalid cursor");
     }
@@ -79,14 +81,23 @@ public final class Cursors {
   }
 
   private synchronized Optional<Bytes> use(long number) {
-    for (Latest latest : new Latest[] {ofKeys, ofElements, used}) {
-      Bytes name = latest.remove(number);
-      if (name != null) {
-        used.put(number, name);
-        return Optional.of(name);
-      }
+    Bytes name = find(number);
+    if (name != null) {
+      forget(number);
+      used.put(number, name);
     }
-    return Optional.empty();
+    return Optional.ofNullable(name);
+  }
+
+  private @Nullable Bytes find(long number) {
+    return ofKeys.names.getOrDefault(
+        number, ofElements.names.getOrDefault(number, used.names.get(number)));
+  }
+
+  private void forget(long number) {
+    ofKeys.remove(number);
+    ofElements.remove(number);
+    used.remove(number);
   }
 
   /** A cache of the latest cursors, limited in bytes. It always keeps the newest one. */
@@ -102,16 +113,15 @@ public final class Cursors {
       names.put(number, name);
       free -= OVERHEAD + name.length();
       while (free < 0 && names.size() > 1) {
-        var _ = remove(names.firstEntry().getKey());
+        remove(names.firstEntry().getKey());
       }
     }
 
-    @Nullable Bytes remove(long number) {
+    void remove(long number) {
       Bytes name = names.remove(number);
       if (name != null) {
         free += OVERHEAD + name.length();
       }
-      return name;
     }
   }
 }

@@ -1,0 +1,53 @@
+package dev.memdi.command.scan;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Key;
+import dev.memdi.api.ReplyValue;
+import dev.memdi.api.Result;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+
+/**
+ * The keys that the user of one {@linkplain ScanCommands scan or flush} may read, page by page. A
+ * source that fails ends the command with the error, and does not call {@code next}.
+ */
+public interface KeyPages {
+  Cursors cursors();
+
+  /** The most keys or elements of a page. */
+  int largestPage();
+
+  /** The most bytes of a list of keys. */
+  long replyBytes();
+
+  /** The first keys of a database whose names have a prefix, in order. */
+  void names(
+      int database, Bytes prefix, Optional<Key> after, int limit, Consumer<Result.Page> next);
+
+  void count(int database, LongConsumer next);
+
+  /** The type of a key in a page, as {@code TYPE} names it. */
+  String typeOf(Result.Entry entry);
+
+  /** A source whose work is bounded counts the comparisons. */
+  default boolean matches(Glob glob, Bytes name) {
+    return glob.matches(name);
+  }
+
+  /** Whether the keyspace has more databases than 0. */
+  default boolean hasDatabases() {
+    return true;
+  }
+
+  /** The prefixes of the names that the user may read and write. Throws if there are none. */
+  List<Bytes> beginFlush();
+
+  void delete(List<Key> keys, Runnable next);
+
+  void endFlush();
+
+  /** Ends the command. */
+  void reply(ReplyValue reply);
+}

@@ -1,0 +1,260 @@
+package dev.memdi.command.scan;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.CollectionType;
+import dev.memdi.api.Database;
+import dev.memdi.api.Key;
+import dev.memdi.api.ReplyValue;
+import dev.memdi.api.Result;
+import dev.memdi.api.feature.Feature;
+import dev.memdi.command.CommandException;
+import dev.memdi.command.DataCommand;
+import dev.memdi.command.DataCommand.Trait;
+import dev.memdi.command.KeySpec;
+import dev.memdi.command.Keys;
+import dev.memdi.command.StepPlan;
+import dev.memdi.command.Words;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+
+/** The scans and flushes. They run outside the shards, on a source of {@link KeyPages}. */
+public final class ScanCommands {
+  /** An action that needs {@link KeyPages}. Its words never go to a shard. */
+  public sealed interface Paged extends DataCommand.Action {
+    @Override
+    default ReplyValue run(Words in, Keys keys) {
+      throw new IllegalStateException("no shard runs " + in.command());
+    }
+  }
+
+  /** A command on all keys. */
+  public non-sealed interface OfKeys extends Paged {
+    /** Checks the words, and returns the work. That ends with {@link KeyPages#reply}. */
+    Runnable plan(Words in, KeyPages pages);
+  }
+
+  /** A command that reads one page of a collection. */
+  public record OfElements(CollectionType type) implements Paged {
+    public StepPlan plan(Words in, KeyPages pages) {
+      Optional<Bytes> after = pages.cursors().resolve(in.word(2));
+      ScanOptions options = ScanOptions.parse(in, 3);
+      return StepPlan.one(
+          options.page(in.key(1), type, after, pages.largestPage()),
+          answers -> options.reply(type, answers, pages, in.context().seed()));
+    }
+  }
+
+  private static final int PAGE = 1000;
+  private static final int SAMPLE = 64;
+  private static final String AT_ONE_NODE = ". A cursor is valid only at the node that returned it";
+  private static final String IN_BATCHES =
+      " that the user may read and write, in batches; not atomic";
+
+  private final Words in;
+  private final KeyPages pages;
+  private final int database;
+
+  private ScanCommands(Words in, KeyPages pages) {
+    this.in = in;
+    this.pages = pages;
+    this.database = in.context().database();
+  }
+
+  public static List<DataCommand> keyRows() {
+    return List.of(
+        read(
+            "scan",
+            -2,
+            ScanCommands::scan,
+            "Iterates over the keys; MATCH, COUNT, TYPE" + AT_ONE_NODE),
+        read(
+                "keys",
+                2,
+                ScanCommands::keys,
+                "Returns all keys that match a pattern; not a consistent snapshot")
+            .with(Trait.DANGEROUS),
+        read(
+            "randomkey",
+            1,
+            ScanCommands::randomKey,
+            "Returns a random key; some keys are more likely than others"));
+  }
+
+  public static List<DataCommand> serverRows() {
+    return List.of(
+        read("dbsize", 1, ScanCommands::size, "Returns the number of keys").fast(),
+        flushRow("flushdb", "Deletes the keys of one database" + IN_BATCHES),
+        flushRow("flushall", "Deletes the keys of all databases" + IN_BATCHES));
+  }
+
+  public static List<DataCommand> hashRows() {
+    return row("hscan", CollectionType.HASH, "fields of a hash; MATCH, COUNT, NOVALUES");
+  }
+
+  public static List<DataCommand> setRows() {
+    return row("sscan", CollectionType.SET, "members of a set; MATCH, COUNT");
+  }
+
+  public static List<DataCommand> sortedSetRows() {
+    return row(
+        "zscan",
+        CollectionType.SORTED_SET,
+        "members of a sorted set with their scores; MATCH, COUNT");
+  }
+
+  private static List<DataCommand> row(String name, CollectionType type, String what) {
+    return List.of(
+        DataCommand.read(name, -3, new OfElements(type), "Iterates over the " + what + AT_ONE_NODE)
+            .since(type.needsCommands() ? Feature.COMMANDS : Feature.COLLECTIONS));
+  }
+
+  private static DataCommand read(
+      String name, int arity, Function<ScanCommands, Runnable> plan, String summary) {
+    OfKeys action = (in, pages) -> plan.apply(new ScanCommands(in, pages));
+    return DataCommand.read(name, arity, action, summary).keys(KeySpec.NONE).since(Feature.STRINGS);
+  }
+
+  private static DataCommand flushRow(String name, String summary) {
+    return read(name, -1, ScanCommands::flush, summary).with(Trait.WRITE).with(Trait.DANGEROUS);
+  }
+
+  private Runnable scan() {
+    Optional<Key> after = pages.cursors().resolve(in.word(1)).map(Key::new);
+    ScanOptions options = ScanOptions.parse(in, 2);
+    Bytes prefix = prefixOf(options.match());
+    int limit = (int) Math.min(options.count(), pages.largestPage());
+    return () ->
+        pages.names(database, prefix, after, limit, page -> pages.reply(scanned(options, page)));
+  }
+
+  private ReplyValue scanned(ScanOptions options, Result.Page page) {
+    List<ReplyValue> found = new ArrayList<>();
+    for (Result.Entry entry : page.entries()) {
+      Bytes name = Database.name(entry.key());
+      if ((options.type().isEmpty() || options.type().equalsIgnoreCase(pages.typeOf(entry)))
+          && pages.matches(options.match(), name)) {
+        found.add(ReplyValue.bulk(name));
+      }
+    }
+    String next =
+        lastKey(page)
+            .map(key -> pages.cursors().afterKey(key.bytes(), in.context().seed()))
+            .orElse("0");
+    return ReplyValue.array(ReplyValue.text(next), ReplyValue.array(found));
+  }
+
+  private Runnable keys() {
+    Glob glob = Glob.of(in.word(1));
+    Bytes prefix = prefixOf(glob);
+    return () -> collect(glob, prefix, Optional.empty(), new KeyList(pages.replyBytes()));
+  }
+
+  private void collect(Glob glob, Bytes prefix, Optional<Key> after, KeyList found) {
+    pages.names(
+        database,
+        prefix,
+        after,
+        Math.min(PAGE, pages.largestPage()),
+        page -> {
+          for (Result.Entry entry : page.entries()) {
+            Bytes name = Database.name(entry.key());
+            if (pages.matches(glob, name) && !found.add(name)) {
+              pages.reply(found.tooLarge("use SCAN"));
+              return;
+            }
+          }
+          if (lastKey(page).isPresent()) {
+            collect(glob, prefix, lastKey(page), found);
+          } else {
+            pages.reply(found.reply());
+          }
+        });
+  }
+
+  private Runnable size() {
+    return () -> pages.count(database, count -> pages.reply(ReplyValue.integer(count)));
+  }
+
+  private Runnable randomKey() {
+    SplittableRandom random = new SplittableRandom(in.context().seed());
+    byte[] anywhere = new byte[2];
+    random.nextBytes(anywhere);
+    return () -> pick(Optional.of(Database.key(database, Bytes.wrap(anywhere))), random);
+  }
+
+  /** Picks one of the next keys, or one of the first keys if none follows. */
+  private void pick(Optional<Key> after, SplittableRandom random) {
+    pages.names(
+        database,
+        Bytes.EMPTY,
+        after,
+        SAMPLE,
+        page -> {
+          List<Result.Entry> some = page.entries();
+          if (!some.isEmpty()) {
+            Key key = some.get(random.nextInt(some.size())).key();
+            pages.reply(ReplyValue.bulk(Database.name(key)));
+          } else if (after.isPresent()) {
+            pick(Optional.empty(), random);
+          } else {
+            pages.reply(ReplyValue.NULL);
+          }
+        });
+  }
+
+  private Runnable flush() {
+    if (in.size() > 2 || (in.size() == 2 && !in.option(1).matches("A?SYNC"))) {
+      throw CommandException.syntax();
+    }
+    List<Bytes> prefixes = pages.beginFlush();
+    boolean all = in.command().equals("flushall") && pages.hasDatabases();
+    List<Range> ranges =
+        (all ? IntStream.range(0, Database.COUNT) : IntStream.of(database))
+            .boxed()
+            .flatMap(number -> prefixes.stream().map(prefix -> new Range(number, prefix)))
+            .toList();
+    return () -> delete(ranges, 0, Optional.empty());
+  }
+
+  private record Range(int database, Bytes prefix) {}
+
+  /** Deletes page by page. Keys that are added before the current position in the meantime stay. */
+  private void delete(List<Range> ranges, int at, Optional<Key> after) {
+    if (at == ranges.size()) {
+      pages.endFlush();
+      pages.reply(ReplyValue.OK);
+      return;
+    }
+    pages.names(
+        ranges.get(at).database(),
+        ranges.get(at).prefix(),
+        after,
+        Math.min(PAGE, pages.largestPage()),
+        page -> {
+          Optional<Key> last = lastKey(page);
+          Runnable next = () -> delete(ranges, last.isPresent() ? at : at + 1, last);
+          if (page.entries().isEmpty()) {
+            next.run();
+          } else {
+            pages.delete(page.entries().stream().map(Result.Entry::key).toList(), next);
+          }
+        });
+  }
+
+  /** Throws if the keys with this prefix are those of another database. */
+  private Bytes prefixOf(Glob glob) {
+    var _ = in.context().keyOf(database, glob.prefix());
+    return glob.prefix();
+  }
+
+  /** The key after which the next page starts; empty if this page is the last. */
+  private static Optional<Key> lastKey(Result.Page page) {
+    return page.more() && !page.entries().isEmpty()
+        ? Optional.of(page.entries().getLast().key())
+        : Optional.empty();
+  }
+}

@@ -1,0 +1,149 @@
+package dev.memdi.edge.resp.command.data;
+
+import dev.memdi.access.AuditLog;
+import dev.memdi.access.Verb;
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Consistency;
+import dev.memdi.api.Database;
+import dev.memdi.api.Key;
+import dev.memdi.api.Operation;
+import dev.memdi.api.ReplyValue;
+import dev.memdi.api.Request;
+import dev.memdi.api.Result;
+import dev.memdi.api.Step;
+import dev.memdi.api.feature.Feature;
+import dev.memdi.command.CommandException;
+import dev.memdi.command.StepAnswers;
+import dev.memdi.command.key.KeyCommands;
+import dev.memdi.command.scan.Cursors;
+import dev.memdi.command.scan.KeyPages;
+import dev.memdi.edge.resp.dispatch.Call;
+import dev.memdi.edge.resp.plan.CommandBatch;
+import dev.memdi.edge.resp.plan.Errors;
+import dev.memdi.edge.resp.plan.Plan;
+import dev.memdi.edge.resp.protocol.Reply;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+
+/** The pages for one command of a connection. Each is a request of its own, outside a batch. */
+final class ConnectionPages implements KeyPages {
+  private final Call call;
+  private Consistency consistency;
+  private Consumer<AuditLog.Outcome> audit = _ -> {};
+  private Consumer<Reply> whenDone = _ -> {};
+  private boolean hasTypes; // whether the last page has types in place of values
+
+  ConnectionPages(Call call) {
+    this.call = call;
+    this.consistency = call.client().options().consistency();
+  }
+
+  /** The plan for work that ends with {@link #reply}. */
+  Plan later(Runnable work) {
+    return new Plan.Later(replies -> {
+      whenDone = replies;
+      work.run();
+    });
+  }
+
+  @Override
+  public Cursors cursors() {
+    return call.backend().cursors();
+  }
+
+  @Override
+  public int largestPage() {
+    return call.backend().settings().limits().scan();
+  }
+
+  @Override
+  public long replyBytes() {
+    return call.backend().settings().limits().sessionPendingBytes();
+  }
+
+  @Override
+  public void names(
+      int database, Bytes prefix, Optional<Key> after, int limit, Consumer<Result.Page> next) {
+    Bytes stored = Database.prefix(database).concat(prefix);
+    hasTypes = call.has(Feature.COLLECTIONS);
+    read(
+        hasTypes
+            ? new Operation.Names(stored, after, limit)
+            : new Operation.Scan(stored, after, limit),
+        result -> next.accept((Result.Page) result));
+  }
+
+  @Override
+  public void count(int database, LongConsumer next) {
+    read(
+        new Operation.Count(Database.prefix(database)),
+        result -> next.accept(((Result.Counted) result).keys()));
+  }
+
+  @Override
+  public String typeOf(Result.Entry entry) {
+    return hasTypes ? KeyCommands.typeOf(entry.value()) : "string";
+  }
+
+  @Override
+  public boolean hasDatabases() {
+    return !call.router().keyspace().isLeaderless();
+  }
+
+  @Override
+  public List<Bytes> beginFlush() {
+    List<Bytes> prefixes = call.client().router().changeable().inOrder();
+    audit = call.client().router().auditOfFlush(call.command().name(), call.database());
+    if (prefixes.isEmpty()) {
+      audit.accept(AuditLog.Outcome.DENIED);
+      throw Errors.of(call.client().node().user().denied(Verb.READ, ""));
+    }
+    consistency =
+        call.router().keyspace().isLeaderless() ? Consistency.LOCAL : Consistency.LINEARIZABLE;
+    return prefixes;
+  }
+
+  @Override
+  public void delete(List<Key> keys, Runnable next) {
+    CommandBatch batch = new CommandBatch(call.router(), call.client().options());
+    int all =
+        batch.add(keys.stream().<Step>map(key -> new Step.Make(Operation.Delete.of(key))).toList());
+    batch.submit(() -> ifDone(batch.answers(all), next));
+  }
+
+  @Override
+  public void endFlush() {
+    call.backend().tracking().flushed(call.client());
+  }
+
+  @Override
+  public void reply(ReplyValue reply) {
+    audit.accept(
+        reply instanceof ReplyValue.Failure ? AuditLog.Outcome.UNKNOWN : AuditLog.Outcome.DONE);
+    whenDone.accept(Reply.of(reply));
+  }
+
+  /** Passes the result of a read to {@code next}, or replies with the error. */
+  void read(Operation read, Consumer<Result> next) {
+    CommandBatch.Options options = call.client().options();
+    call.router()
+        .submit(
+            new Request(read, options.ack(), consistency, options.timeout()),
+            outcome -> {
+              StepAnswers answer = new StepAnswers(outcome);
+              ifDone(answer, () -> next.accept(answer.result(0)));
+            });
+  }
+
+  private void ifDone(StepAnswers answers, Runnable next) {
+    try {
+      answers.checkAllDone();
+    } catch (CommandException e) {
+      reply(new ReplyValue.Failure(e.line()));
+      return;
+    }
+    next.run();
+  }
+}

@@ -1,0 +1,159 @@
+package dev.memdi.script;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Database;
+import dev.memdi.api.Key;
+import dev.memdi.api.Operation;
+import dev.memdi.api.ReplyValue;
+import dev.memdi.api.Result;
+import dev.memdi.api.Revision;
+import dev.memdi.api.Step;
+import dev.memdi.command.CommandException;
+import dev.memdi.command.OwnRefusals;
+import dev.memdi.command.StepPlan;
+import dev.memdi.command.Words;
+import dev.memdi.command.scan.Cursors;
+import dev.memdi.command.scan.Glob;
+import dev.memdi.command.scan.KeyPages;
+import dev.memdi.command.scan.ScanCommands;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** The pages for one command of a script, which pays for each key with steps and memory. */
+final class ScriptPages implements KeyPages {
+  private static final int PAGE = 1000;
+
+  private final ScriptRun run;
+  private final Words in;
+  private @Nullable Runnable rest; // run in a loop, so that the stack does not grow with the pages
+  private ReplyValue reply = ReplyValue.NULL;
+
+  ScriptPages(ScriptRun run, Words in) {
+    this.run = run;
+    this.in = in;
+  }
+
+  ReplyValue run(ScanCommands.Paged action) {
+    try {
+      switch (action) {
+        case ScanCommands.OfKeys keys -> rest = keys.plan(in, this);
+        case ScanCommands.OfElements elements -> {
+          StepPlan plan = elements.plan(in, this);
+          reply = plan.reply().apply(run.step(plan.steps().getFirst()));
+        }
+      }
+    } catch (CommandException e) { // Redis knows each cursor, so no script expects that error
+      throw OwnRefusals.contains(e.refusal()) ? new ScriptAbort(e.refusal()) : e;
+    }
+    while (rest != null) {
+      Runnable next = rest;
+      rest = null;
+      next.run();
+    }
+    return reply;
+  }
+
+  @Override
+  public Cursors cursors() {
+    return run.scripts.host.cursors();
+  }
+
+  @Override
+  public int largestPage() {
+    return PAGE;
+  }
+
+  /** The memory of the script bounds it. */
+  @Override
+  public long replyBytes() {
+    return Long.MAX_VALUE;
+  }
+
+  @Override
+  public void names(
+      int database, Bytes prefix, Optional<Key> after, int limit, Consumer<Result.Page> next) {
+    List<Result.Entry> page = new ArrayList<>();
+    walk(
+        database,
+        prefix,
+        after,
+        limit + 1L,
+        key -> page.add(new Result.Entry(key, Bytes.EMPTY, Revision.NONE, Optional.empty())));
+    boolean more = page.size() > limit;
+    rest = () -> next.accept(new Result.Page(more ? page.subList(0, limit) : page, more));
+  }
+
+  @Override
+  public void count(int database, LongConsumer next) {
+    next.accept(walk(database, Bytes.EMPTY, Optional.empty(), Long.MAX_VALUE, _ -> {}));
+  }
+
+  /** Visits at most {@code most} readable keys with a prefix in order, and counts them. */
+  private long walk(
+      int database, Bytes within, Optional<Key> after, long most, Consumer<Key> visitor) {
+    long count = 0;
+    for (Bytes name : run.request.rights().read().within(within).inOrder()) {
+      Bytes prefix = Database.key(database, name).bytes();
+      Optional<Key> last = after;
+      while (count < most) {
+        Optional<Key> from = last;
+        int limit = (int) Math.min(most - count, PAGE + 1);
+        List<Key> page = run.charged(() -> run.keys.names(prefix, from, limit));
+        for (Key key : page) {
+          run.lua.allocateString(key.bytes().length());
+          run.lua.step(20);
+          if (Database.of(key) == database) {
+            count++;
+            visitor.accept(key);
+          }
+        }
+        if (page.size() < limit) {
+          break;
+        }
+        last = Optional.of(page.getLast());
+      }
+    }
+    return count;
+  }
+
+  @Override
+  public String typeOf(Result.Entry entry) {
+    List<Bytes> words = List.of(Bytes.utf8("type"), Database.name(entry.key()));
+    return ((ReplyValue.Simple) ScriptCommands.run(run, words)).line();
+  }
+
+  @Override
+  public boolean matches(Glob glob, Bytes name) {
+    run.lua.step(glob.work(name));
+    return glob.matches(name);
+  }
+
+  @Override
+  public List<Bytes> beginFlush() {
+    return run.request.rights().changeable();
+  }
+
+  @Override
+  public void delete(List<Key> keys, Runnable next) {
+    for (Key key : keys) {
+      run.retain(List.of(key.bytes()));
+      run.step(new Step.Make(Operation.Delete.of(key))).checkAllDone();
+      run.audit.wrote(Database.name(key));
+    }
+    next.run();
+  }
+
+  @Override
+  public void endFlush() {
+    run.flushed(in.command());
+  }
+
+  @Override
+  public void reply(ReplyValue value) {
+    reply = value;
+  }
+}
