@@ -810,7 +810,10 @@ paths:
       operationId: runCommand
       tags: [many]
       summary: Run a Redis command on keys
-      description: All or nothing. A blocking command waits until the request's timeout at most, and then replies with null.
+      description: >-
+        All or nothing where there are leaders. A leaderless keyspace runs the commands on keys that
+        it runs in the Redis protocol. A blocking command waits until the request's timeout at most,
+        and then replies with null.
       parameters:
         - $ref: '#/components/parameters/keyspace'
         - $ref: '#/components/parameters/ack'

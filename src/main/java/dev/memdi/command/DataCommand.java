@@ -61,33 +61,31 @@ public record DataCommand(
 
   /** A command that reads the key in its first argument. */
   public static DataCommand read(String name, int arity, Action action, String summary) {
-    return new DataCommand(
-        name,
-        arity,
-        action,
-        summary,
-        KeySpec.at(1, KeySpec.Access.READ),
-        EnumSet.noneOf(Trait.class),
-        WaitRule.ALONE,
-        Feature.COMMANDS);
+    return of(name, arity, action, summary, KeySpec.Access.READ);
   }
 
   /** A command that changes the key in its first argument, and returns none of its data. */
   public static DataCommand write(String name, int arity, Action action, String summary) {
-    return new DataCommand(
-        name,
-        arity,
-        action,
-        summary,
-        KeySpec.at(1, KeySpec.Access.WRITE),
-        EnumSet.of(Trait.WRITE),
-        WaitRule.ALONE,
-        Feature.COMMANDS);
+    return of(name, arity, action, summary, KeySpec.Access.WRITE).with(Trait.WRITE);
   }
 
   /** A command that changes the key in its first argument, and returns data of it. */
   public static DataCommand update(String name, int arity, Action action, String summary) {
     return write(name, arity, action, summary).keys(KeySpec.ONE);
+  }
+
+  private static DataCommand of(
+      String name, int arity, Action action, String summary, KeySpec.Access access) {
+    Set<Trait> none = EnumSet.noneOf(Trait.class);
+    return new DataCommand(
+        name,
+        arity,
+        action,
+        summary,
+        KeySpec.at(1, access),
+        none,
+        WaitRule.ALONE,
+        Feature.COMMANDS);
   }
 
   public DataCommand keys(KeySpec other) {

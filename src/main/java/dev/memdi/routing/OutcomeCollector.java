@@ -146,7 +146,7 @@ public final class OutcomeCollector {
     return new Result.Many(Arrays.asList(joined));
   }
 
-  static Assurance weaker(Assurance a, Assurance b) {
+  public static Assurance weaker(Assurance a, Assurance b) {
     if (a instanceof Assurance.Acknowledged x && b instanceof Assurance.Acknowledged y) {
       return x.reached().compareTo(y.reached()) <= 0 ? x : y;
     }

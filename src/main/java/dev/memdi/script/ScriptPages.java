@@ -150,6 +150,7 @@ final class ScriptPages implements KeyPages {
   @Override
   public void endFlush() {
     run.flushed(in.command());
+    reply = ReplyValue.OK;
   }
 
   @Override

@@ -46,6 +46,7 @@ public interface KeyPages {
 
   void delete(List<Key> keys, Runnable next);
 
+  /** Ends a flush with OK. */
   void endFlush();
 
   /** Ends the command. */

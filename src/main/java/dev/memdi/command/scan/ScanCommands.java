@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 
@@ -86,7 +87,7 @@ public final class ScanCommands {
 
   public static List<DataCommand> serverRows() {
     return List.of(
-        read("dbsize", 1, ScanCommands::size, "Returns the number of keys").fast(),
+        read("dbsize", 1, command -> command::count, "Returns the number of keys").fast(),
         flushRow("flushdb", "Deletes the keys of one database" + IN_BATCHES),
         flushRow("flushall", "Deletes the keys of all databases" + IN_BATCHES));
   }
@@ -149,34 +150,24 @@ public final class ScanCommands {
 
   private Runnable keys() {
     Glob glob = Glob.of(in.word(1));
-    Bytes prefix = prefixOf(glob);
-    return () -> collect(glob, prefix, Optional.empty(), new KeyList(pages.replyBytes()));
-  }
-
-  private void collect(Glob glob, Bytes prefix, Optional<Key> after, KeyList found) {
-    pages.names(
-        database,
-        prefix,
-        after,
-        Math.min(PAGE, pages.largestPage()),
-        page -> {
-          for (Result.Entry entry : page.entries()) {
-            Bytes name = Database.name(entry.key());
+    List<Range> range = List.of(new Range(database, prefixOf(glob)));
+    KeyList found = new KeyList(pages.replyBytes());
+    Visitor collect =
+        (keys, next) -> {
+          for (Key key : keys) {
+            Bytes name = Database.name(key);
             if (pages.matches(glob, name) && !found.add(name)) {
               pages.reply(found.tooLarge("use SCAN"));
               return;
             }
           }
-          if (lastKey(page).isPresent()) {
-            collect(glob, prefix, lastKey(page), found);
-          } else {
-            pages.reply(found.reply());
-          }
-        });
+          next.run();
+        };
+    return () -> walk(range, Optional.empty(), collect, () -> pages.reply(found.reply()));
   }
 
-  private Runnable size() {
-    return () -> pages.count(database, count -> pages.reply(ReplyValue.integer(count)));
+  private void count() {
+    pages.count(database, count -> pages.reply(ReplyValue.integer(count)));
   }
 
   private Runnable randomKey() {
@@ -217,32 +208,30 @@ public final class ScanCommands {
             .boxed()
             .flatMap(number -> prefixes.stream().map(prefix -> new Range(number, prefix)))
             .toList();
-    return () -> delete(ranges, 0, Optional.empty());
+    return () -> walk(ranges, Optional.empty(), pages::delete, pages::endFlush);
   }
 
   private record Range(int database, Bytes prefix) {}
 
-  /** Deletes page by page. Keys that are added before the current position in the meantime stay. */
-  private void delete(List<Range> ranges, int at, Optional<Key> after) {
-    if (at == ranges.size()) {
-      pages.endFlush();
-      pages.reply(ReplyValue.OK);
+  private interface Visitor {
+    void visit(List<Key> keys, Runnable next);
+  }
+
+  /** Visits page by page. It misses keys that are added before its position in the meantime. */
+  private void walk(List<Range> ranges, Optional<Key> after, Visitor visitor, Runnable end) {
+    if (ranges.isEmpty()) {
+      end.run();
       return;
     }
-    pages.names(
-        ranges.get(at).database(),
-        ranges.get(at).prefix(),
-        after,
-        Math.min(PAGE, pages.largestPage()),
+    Consumer<Result.Page> visit =
         page -> {
           Optional<Key> last = lastKey(page);
-          Runnable next = () -> delete(ranges, last.isPresent() ? at : at + 1, last);
-          if (page.entries().isEmpty()) {
-            next.run();
-          } else {
-            pages.delete(page.entries().stream().map(Result.Entry::key).toList(), next);
-          }
-        });
+          List<Range> rest = last.isPresent() ? ranges : ranges.subList(1, ranges.size());
+          List<Key> keys = page.entries().stream().map(Result.Entry::key).toList();
+          visitor.visit(keys, () -> walk(rest, last, visitor, end));
+        };
+    Range range = ranges.getFirst();
+    pages.names(range.database, range.prefix, after, Math.min(PAGE, pages.largestPage()), visit);
   }
 
   /** Throws if the keys with this prefix are those of another database. */

@@ -15,10 +15,10 @@ import dev.memdi.config.LiveSettings;
 import dev.memdi.config.RequestDefaults;
 import dev.memdi.routing.Administration;
 import dev.memdi.routing.BlockingCall;
-import dev.memdi.routing.CommandSubmission;
 import dev.memdi.routing.FeatureCheck;
 import dev.memdi.routing.QuorumRead;
 import dev.memdi.routing.Router;
+import dev.memdi.routing.command.CommandSubmission;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -51,7 +51,7 @@ public record EmbeddedBackend(
       boolean reads,
       Function<Operation, Request> options,
       Consumer<Outcome> whenDone) {
-    if (router.keyspace().isLeaderless()) { // as for a remote client, which repeats its calls
+    if (router.keyspace().isLeaderless()) { // as for a remote client, which sends the words
       whenDone.accept(new Outcome.Refused(FeatureCheck.CANNOT_MERGE));
       return () -> {};
     }

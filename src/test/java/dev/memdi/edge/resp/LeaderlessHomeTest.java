@@ -2,17 +2,24 @@ package dev.memdi.edge.resp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.access.AuditLog;
+import dev.memdi.access.Caller;
+import dev.memdi.access.FixedAccess;
+import dev.memdi.access.Origin;
 import dev.memdi.api.Ack;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Consistency;
+import dev.memdi.api.Key;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.command.CommandException;
-import dev.memdi.routing.CommandSubmission;
+import dev.memdi.config.Limits;
 import dev.memdi.routing.Router;
+import dev.memdi.routing.command.CommandSubmission;
+import dev.memdi.routing.guard.GuardedRouter;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -81,6 +88,15 @@ class LeaderlessHomeTest {
             .as(line)
             .isEqualTo(client.call(line.split(" ")).replace("keyspace one", "keyspace two"));
       }
+
+      FixedAccess access = new FixedAccess().withAnonymous("read,write two/x");
+      Caller caller = access.anonymous(new Origin("http", "127.0.0.1"));
+      Router guarded =
+          new GuardedRouter(
+              router, caller, AuditLog.NONE, () -> new Limits(99, 99, 99, 99, 1 << 20, 1 << 30));
+      assertThat(router.shardOf(Key.utf8("x"))).isNotEqualTo(router.shardOf(Key.utf8("y")));
+      assertThat(submit(guarded, "MSET x 1 y 2")).startsWith("-NOPERM");
+      assertThat(submit(guarded, "GET x")).isEqualTo("nil");
     }
   }
 

@@ -14,7 +14,7 @@ import dev.memdi.edge.http.route.RequestContext;
 import dev.memdi.edge.http.route.Responses;
 import dev.memdi.edge.http.route.Route;
 import dev.memdi.edge.http.route.Utf8;
-import dev.memdi.routing.CommandSubmission;
+import dev.memdi.routing.command.CommandSubmission;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

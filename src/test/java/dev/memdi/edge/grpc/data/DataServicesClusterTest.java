@@ -101,23 +101,23 @@ class DataServicesClusterTest {
 
   @Test
   void leaderlessKeyspaceRunsCommandsThatMerge() {
-    RunCommandRequest request =
-        RunCommandRequest.newBuilder()
-            .setKeyspace("spread")
-            .addAllWords(
-                Stream.of("HSET", "merges", "f", "1").map(ByteString::copyFromUtf8).toList())
-            .build();
-    assertThat(store(0).runCommand(request).getReply().getInteger()).isEqualTo(1);
+    RunCommandRequest.Builder set = inSpread("HSET", "merges", "f", "1").setAck(Ack.ACK_ALL);
+    assertThat(store(0).runCommand(set.build()).getReply().getInteger()).isEqualTo(1);
+    for (int node = 0; node < 4; node++) { // one of them has no replica
+      var got = store(node).runCommand(inSpread("HGET", "merges", "f").build());
+      assertThat(got.getReply().getValue()).isEqualTo(copyFromUtf8("1"));
+    }
+  }
+
+  private static RunCommandRequest.Builder inSpread(String... words) {
+    return RunCommandRequest.newBuilder()
+        .setKeyspace("spread")
+        .addAllWords(Stream.of(words).map(ByteString::copyFromUtf8).toList());
   }
 
   @Test
   void leaderlessKeyspaceRefusesOtherCommands() {
-    RunCommandRequest request =
-        RunCommandRequest.newBuilder()
-            .setKeyspace("spread")
-            .addWords(copyFromUtf8("LPOP"))
-            .addWords(copyFromUtf8("a"))
-            .build();
+    RunCommandRequest request = inSpread("LPOP", "a").build();
     assertThat(GrpcEdgeFixture.failure(() -> store(0).runCommand(request)).getMessage())
         .startsWith("FAILED_PRECONDITION")
         .contains("can't merge");

@@ -107,6 +107,10 @@ final class ConnectionPages implements KeyPages {
 
   @Override
   public void delete(List<Key> keys, Runnable next) {
+    if (keys.isEmpty()) {
+      next.run();
+      return;
+    }
     CommandBatch batch = new CommandBatch(call.router(), call.client().options());
     int all =
         batch.add(keys.stream().<Step>map(key -> new Step.Make(Operation.Delete.of(key))).toList());
@@ -116,6 +120,7 @@ final class ConnectionPages implements KeyPages {
   @Override
   public void endFlush() {
     call.backend().tracking().flushed(call.client());
+    reply(ReplyValue.OK);
   }
 
   @Override

@@ -1,4 +1,4 @@
-package dev.memdi.routing;
+package dev.memdi.routing.command;
 
 import dev.memdi.api.Assurance;
 import dev.memdi.api.Bytes;
@@ -14,6 +14,10 @@ import dev.memdi.command.StepAnswers;
 import dev.memdi.command.StepPlan;
 import dev.memdi.command.registry.DataCommands;
 import dev.memdi.command.registry.ScriptCommand;
+import dev.memdi.routing.FeatureCheck;
+import dev.memdi.routing.OutcomeCollector;
+import dev.memdi.routing.PacedCallback;
+import dev.memdi.routing.Router;
 import dev.memdi.routing.guard.GuardedRouter;
 import java.util.Arrays;
 import java.util.List;

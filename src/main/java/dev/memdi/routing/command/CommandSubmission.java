@@ -1,4 +1,4 @@
-package dev.memdi.routing;
+package dev.memdi.routing.command;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Operation;
@@ -11,6 +11,10 @@ import dev.memdi.api.Step;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.registry.Commands;
 import dev.memdi.command.registry.DataCommands;
+import dev.memdi.routing.BlockingCall;
+import dev.memdi.routing.FeatureCheck;
+import dev.memdi.routing.PacedCallback;
+import dev.memdi.routing.Router;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;

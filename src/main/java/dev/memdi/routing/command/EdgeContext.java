@@ -1,4 +1,4 @@
-package dev.memdi.routing;
+package dev.memdi.routing.command;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
@@ -12,6 +12,8 @@ import dev.memdi.command.Planner;
 import dev.memdi.command.StepPlan;
 import dev.memdi.command.Words;
 import dev.memdi.command.registry.DataCommands;
+import dev.memdi.routing.FeatureCheck;
+import dev.memdi.routing.Router;
 import java.util.List;
 
 /** The context of a command that an edge plans, before any shard has seen it. */

@@ -1,4 +1,4 @@
-package dev.memdi.routing;
+package dev.memdi.routing.command;
 
 import dev.memdi.command.scan.Cursors;
 import org.apache.pekko.actor.typed.ActorSystem;
