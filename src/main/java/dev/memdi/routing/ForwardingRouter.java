@@ -1,5 +1,6 @@
 package dev.memdi.routing;
 
+import dev.memdi.api.feature.Feature;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Changes;
 import dev.memdi.api.Consistency;
@@ -94,6 +95,16 @@ public abstract class ForwardingRouter implements Router {
   @Override
   public int level() {
     return delegate().level();
+  }
+
+  @Override
+  public boolean has(Feature feature) {
+    return delegate().has(feature);
+  }
+
+  @Override
+  public boolean allowsCollections() {
+    return delegate().allowsCollections();
   }
 
   @Override

@@ -18,7 +18,7 @@ import java.util.Set;
  * @param keys the positions of the keys
  * @param group the group in Redis' documentation
  * @param categories the ACL categories in Redis
- * @param summary a sentence for {@code COMMAND DOCS}, {@code HELP} and docs/redis.md
+ * @param summary a sentence for {@code COMMAND DOCS}, {@code HELP} and docs/redis-commands.md
  * @param mode whether it can run in a batch with other commands
  * @param action what it does; a command with only subcommands does nothing
  */

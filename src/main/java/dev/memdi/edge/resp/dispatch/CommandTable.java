@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Finds commands by name, for the dispatcher, {@code COMMAND} and docs/redis.md. */
+/** Finds commands by name, for the dispatcher, {@code COMMAND} and docs/redis-commands.md. */
 public final class CommandTable {
   private final TreeMap<String, Command> commands = new TreeMap<>();
 
