@@ -28,6 +28,7 @@ public final class CommandSubmission {
    * Submits a command. If it is done, its result is a {@link Result.Replied} that is not blocked.
    *
    * @param options makes the request for an operation
+   * @param whenDone a {@link PacedCallback} if the command may wait for the memory of clients
    * @return the call if the command may wait; the edge must end it after its request's timeout
    */
   public static Optional<BlockingCall> submit(
@@ -62,7 +63,7 @@ public final class CommandSubmission {
       router.block(call);
       return Optional.of(call);
     } else {
-      router.submit(request, PacedCallback.of(answer));
+      router.submit(request, PacedCallback.like(whenDone, answer));
     }
     return Optional.empty();
   }

@@ -71,17 +71,19 @@ record LeaderlessCommand(Router router, List<Key> keys, long epochMillis, long s
     for (List<Integer> numbers : byShard.values()) {
       router.submit(
           options.apply(operation(numbers.stream().map(steps::get).toList())),
-          PacedCallback.of(outcome -> {
-            for (int i = 0; i < numbers.size(); i++) {
-              outcomes[numbers.get(i)] =
-                  outcome instanceof Outcome.Done(Result.Many(var results), Assurance assurance)
-                      ? new Outcome.Done(results.get(i), assurance)
-                      : outcome;
-            }
-            if (waiting.decrementAndGet() == 0) {
-              whenDone.accept(reply(plan, outcomes));
-            }
-          }));
+          PacedCallback.like(
+              whenDone,
+              outcome -> {
+                for (int i = 0; i < numbers.size(); i++) {
+                  outcomes[numbers.get(i)] =
+                      outcome instanceof Outcome.Done(Result.Many(var results), Assurance assurance)
+                          ? new Outcome.Done(results.get(i), assurance)
+                          : outcome;
+                }
+                if (waiting.decrementAndGet() == 0) {
+                  whenDone.accept(reply(plan, outcomes));
+                }
+              }));
     }
   }
 

@@ -281,6 +281,19 @@ class RespEdgeTest {
   }
 
   @Test
+  void writeOfAnEmbeddingProgramDoesNotOvertakeItsLargeGetdel() {
+    try (RespNode tight = RespNode.start(1, "memdi.node.client-memory = 1MiB");
+        RawRespClient client = tight.raw(0)) {
+      client.call("SET", "k", "v".repeat(100_000));
+      var old = tight.cluster().keyValues(0).call("GETDEL", "k").toCompletableFuture();
+      tight.cluster().keyValues(0).call("SET", "k", "new").toCompletableFuture().join();
+      old.join();
+
+      assertThat(client.call("GET", "k")).isEqualTo("new");
+    }
+  }
+
+  @Test
   void requestsBeforeAProtocolErrorAreAnswered() {
     try (RawRespClient client = nodes.raw(0)) {
       client.write("SET k v\r\n*1\r\n$-9\r\nGET k\r\n");

@@ -27,6 +27,7 @@ import dev.memdi.grpc.v1.ScanRequest;
 import dev.memdi.grpc.v1.ScanResponse;
 import dev.memdi.grpc.v1.SetRequest;
 import dev.memdi.grpc.v1.SetResponse;
+import dev.memdi.routing.PacedCallback;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.command.CommandSubmission;
 import java.util.List;
@@ -112,7 +113,7 @@ public final class KeyValueService {
             ThreadLocalRandom.current().nextLong(),
             operation -> request(call, router, operation, request.getAck(), request.getRead()),
             call.limits().batchOperations(),
-            response)
+            PacedCallback.of(response))
         .ifPresent(waiting -> {
           var timer =
               call.loop()

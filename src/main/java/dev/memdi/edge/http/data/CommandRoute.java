@@ -14,6 +14,7 @@ import dev.memdi.edge.http.route.RequestContext;
 import dev.memdi.edge.http.route.Responses;
 import dev.memdi.edge.http.route.Route;
 import dev.memdi.edge.http.route.Utf8;
+import dev.memdi.routing.PacedCallback;
 import dev.memdi.routing.command.CommandSubmission;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -76,7 +77,7 @@ public final class CommandRoute {
             ThreadLocalRandom.current().nextLong(),
             sending::request,
             context.limits().batchOperations(),
-            sending.completing(done))
+            PacedCallback.of(sending.completing(done)))
         .ifPresent(call -> {
           HttpBackend backend = context.backend();
           Cancellable timer =
