@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Tests the checks: memdi with one broken rule must fail them. Each bug is one that a replicated
- * store really had; {@code docs/internals/verification.md} names the sources.
+ * store really had; {@code docs/internals/planted-bugs.md} names the sources.
  */
 @Execution(ExecutionMode.CONCURRENT)
 class DeliberateBugsTest {
