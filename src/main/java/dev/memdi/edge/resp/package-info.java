@@ -11,7 +11,7 @@
  *                │  command.*: the command's own code, such as SetCommand, makes that plan
  *                ├─ a read that this node may answer from its own state: replied at once
  *                ▼
- *            plan.CommandBatch.submit: the steps of the other commands, grouped by shard
+ *            CommandBatch.submit: the steps of the other commands, grouped by shard
  *                │ one Operation for each shard          ▲ one Outcome for each
  *                ▼                                       │
  *            routing's Router ───────────────────────────┘

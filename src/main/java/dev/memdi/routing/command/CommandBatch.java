@@ -1,4 +1,4 @@
-package dev.memdi.edge.resp.plan;
+package dev.memdi.routing.command;
 
 import dev.memdi.api.Ack;
 import dev.memdi.api.Assurance;
