@@ -16,7 +16,7 @@ import java.util.function.UnaryOperator;
  * @param parser returns the value of {@code CONFIG SET} as {@code CONFIG GET} shows it, or throws
  *     an {@link IllegalArgumentException} with Redis' reason
  * @param reader the configured value; empty where it depends on a client's keyspace
- * @param feature what all nodes must have before {@code CONFIG SET} changes the catalog
+ * @param feature what all nodes must have before the catalog stores a value
  * @param needsStatus whether {@code CONFIG GET} shows it only with the right {@code status}
  */
 public record SettingRow(

@@ -110,9 +110,17 @@ public final class SettingTable {
     return ROWS.stream().filter(row -> row.names().contains(name)).findFirst();
   }
 
+  /** What all nodes must have before the catalog stores a value for a key. */
+  public static Feature featureOf(String key) {
+    return withKey(key).map(SettingRow::feature).orElse(Feature.STRINGS);
+  }
+
   static Optional<String> belowMinimum(Config config, String key) {
-    Optional<SettingRow> row = ROWS.stream().filter(it -> it.key().equals(key)).findFirst();
-    return row.flatMap(SettingRow::minimum).flatMap(minimum -> minimum.problem(config, key));
+    return withKey(key).flatMap(SettingRow::minimum).flatMap(least -> least.problem(config, key));
+  }
+
+  private static Optional<SettingRow> withKey(String key) {
+    return ROWS.stream().filter(row -> row.key().equals(key)).findFirst();
   }
 
   static Stream<SettingRow> in(Scope... scopes) {

@@ -31,6 +31,7 @@ import dev.memdi.catalog.entry.SettingEntries;
 import dev.memdi.catalog.rebuild.Generations;
 import dev.memdi.config.ClusterSettings;
 import dev.memdi.config.LiveSettings;
+import dev.memdi.config.SettingTable;
 import dev.memdi.routing.Administration;
 import dev.memdi.routing.Administration.Verdict;
 import dev.memdi.routing.ClusterHealth;
@@ -179,8 +180,9 @@ public final class CatalogAdministration implements CommandExecutor {
       return impossible(problem.get());
     }
     boolean evicts = value.flatMap(EvictionPolicy::of).filter(EvictionPolicy::evicts).isPresent();
-    if (evicts && !Feature.EVICTION.isIn(parts.level().getAsInt())) {
-      return KeyspaceChanges.needsUpgrade(parts.level(), Feature.EVICTION);
+    Feature needed = evicts ? Feature.EVICTION : SettingTable.featureOf(key);
+    if (value.isPresent() && needed != Feature.STRINGS && !needed.isIn(parts.level().getAsInt())) {
+      return KeyspaceChanges.needsUpgrade(parts.level(), needed);
     }
     Key entry = SettingEntries.keyOf(key);
     Verdict done =

@@ -16,6 +16,7 @@ import dev.memdi.api.ReplicaMove;
 import dev.memdi.api.Request;
 import dev.memdi.api.Revision;
 import dev.memdi.api.Status;
+import dev.memdi.api.feature.Feature;
 import dev.memdi.catalog.CatalogWriter;
 import dev.memdi.catalog.entry.CachedCatalog;
 import dev.memdi.catalog.entry.CatalogEntry;
@@ -55,6 +56,10 @@ class CatalogAdministrationTest {
   }
 
   private Administration administration(ClusterCatalog copy) {
+    return administration(copy, ClusterView.Node.LATEST);
+  }
+
+  private Administration administration(ClusterCatalog copy, int level) {
     return new CatalogAdministration(
         new OneReplica(),
         new CatalogAdministration.Parts(
@@ -64,7 +69,7 @@ class CatalogAdministrationTest {
             router,
             LiveSettings.of(ConfigFactory.empty()),
             Settings.from(ConfigFactory.empty()).cluster(),
-            () -> ClusterView.Node.LATEST,
+            () -> level,
             new EngineSupport() {},
             new MachineClock()));
   }
@@ -86,6 +91,28 @@ class CatalogAdministrationTest {
       command.get().toCompletableFuture().join();
       assertThat(router.lastTimeout()).isBetween(Duration.ofSeconds(30), Duration.ofSeconds(60));
     }
+  }
+
+  @Test
+  void aSettingIsRefusedWhileANodeLacksTheFeatureOfItsRow() {
+    Feature times = Feature.CONNECTION_TIMES;
+    Administration mixed = administration(CatalogClients.AHEAD, times.level() - 1);
+    Administration upgraded = administration(CatalogClients.AHEAD, times.level());
+
+    for (String key : List.of("memdi.node.resp.idle-timeout", "memdi.node.resp.tcp-keepalive")) {
+      assertThat(set(mixed, key, Optional.of("9s")))
+          .isEqualTo(new Administration.Verdict.Impossible(times.refusal().message()));
+      assertThat(set(upgraded, key, Optional.of("9s")))
+          .isInstanceOf(Administration.Verdict.Accepted.class);
+      assertThat(set(mixed, key, Optional.empty()))
+          .isInstanceOf(Administration.Verdict.Accepted.class);
+    }
+    assertThat(set(mixed, "memdi.requests.timeout", Optional.of("9s")))
+        .isInstanceOf(Administration.Verdict.Accepted.class);
+  }
+
+  private static Administration.Verdict set(Administration at, String key, Optional<String> value) {
+    return at.changeSetting(key, value).toCompletableFuture().join();
   }
 
   @Test
