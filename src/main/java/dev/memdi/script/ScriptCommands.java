@@ -3,6 +3,7 @@ package dev.memdi.script;
 import dev.memdi.access.Verb;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.CommandCall;
+import dev.memdi.api.Database;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Step;
@@ -14,6 +15,7 @@ import dev.memdi.command.KeySpec;
 import dev.memdi.command.OwnRefusals;
 import dev.memdi.command.Words;
 import dev.memdi.command.registry.DataCommands;
+import dev.memdi.command.registry.KeyUses;
 import dev.memdi.command.scan.ScanCommands;
 import dev.memdi.script.ScriptHost.Subscribed;
 import dev.memdi.script.ScriptRights.Denial;
@@ -147,9 +149,14 @@ final class ScriptCommands {
     }
     ReplyValue reply = run.step(step).replied(0);
     if (step.writes() && run.audit.includesWrites()) {
-      DataCommands.uses(step.call()).stream()
-          .filter(use -> use.access() != KeySpec.Access.READ)
-          .forEach(use -> run.audit.wrote(words.get(use.position())));
+      KeyUses.find(
+          step,
+          (key, use) -> {
+            if (use == KeyUses.Use.WRITE) {
+              run.audit.wrote(Database.name(key));
+            }
+            return null;
+          });
     }
     calls.done++;
     return reply;

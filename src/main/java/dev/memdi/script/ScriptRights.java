@@ -7,10 +7,12 @@ import dev.memdi.access.Verb;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.CommandCall;
 import dev.memdi.api.Database;
+import dev.memdi.api.Key;
 import dev.memdi.api.Step;
-import dev.memdi.command.registry.DataCommands;
+import dev.memdi.command.registry.KeyUses;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a script may do: the keys, channels and commands of its user, in each database alike.
@@ -47,10 +49,12 @@ public record ScriptRights(
   Optional<Denial> refuse(CommandCall call) {
     return read.isAll() && write.isAll()
         ? Optional.empty()
-        : DataCommands.firstDenial(
-            call,
-            key -> refuse(Verb.READ, Database.name(key)),
-            key -> refuse(Verb.WRITE, Database.name(key)));
+        : Optional.ofNullable(KeyUses.find(call, this::denial));
+  }
+
+  private @Nullable Denial denial(Key key, KeyUses.Use use) {
+    Verb verb = use == KeyUses.Use.WRITE ? Verb.WRITE : Verb.READ;
+    return refuse(verb, Database.name(key)).orElse(null);
   }
 
   Optional<Denial> refuse(Verb verb, Bytes name) {

@@ -3,7 +3,6 @@ package dev.memdi.command.registry;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.CommandCall;
 import dev.memdi.api.Database;
-import dev.memdi.api.HashSlot;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
@@ -13,7 +12,6 @@ import dev.memdi.api.Step;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.KeySpec;
-import dev.memdi.command.OwnRefusals;
 import dev.memdi.command.Words;
 import dev.memdi.command.bitmap.BitmapCommands;
 import dev.memdi.command.dump.DumpCommands;
@@ -42,8 +40,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** All commands on keys. A new group of commands needs a line here. */
@@ -169,30 +165,12 @@ public final class DataCommands {
   }
 
   /** The keys as the command's row finds them. An unknown command fails without using any. */
-  public static List<KeySpec.Use> uses(CommandCall call) {
+  static List<KeySpec.Use> uses(CommandCall call) {
     try {
       return of(call.words()).keys().find(call.words());
     } catch (CommandException unknown) {
       return List.of();
     }
-  }
-
-  /** Checks each right that a call needs, for its keys and for its {@link #prefixes}. */
-  public static <D> Optional<D> firstDenial(
-      CommandCall call, Function<Key, Optional<D>> reading, Function<Key, Optional<D>> writing) {
-    for (KeySpec.Use use : uses(call)) {
-      Key key = call.key(use.position());
-      Optional<D> denial =
-          switch (use.access()) {
-            case READ -> reading.apply(key);
-            case WRITE -> writing.apply(key);
-            case READ_WRITE -> writing.apply(key).or(() -> reading.apply(key));
-          };
-      if (denial.isPresent()) {
-        return denial;
-      }
-    }
-    return prefixes(call).stream().map(reading).flatMap(Optional::stream).findFirst();
   }
 
   /** The prefixes of the keys that a call may read besides those that it names. */
@@ -206,17 +184,6 @@ public final class DataCommands {
     } catch (CommandException unknown) {
       return List.of();
     }
-  }
-
-  /** The refusal of a call whose patterns may lead to another of that many shards. */
-  public static Optional<Refusal> refusePatterns(CommandCall call, int shards) {
-    for (Key prefix : shards == 1 ? List.<Key>of() : prefixes(call)) {
-      if (!HashSlot.isShared(prefix.bytes())
-          || HashSlot.of(prefix) != HashSlot.of(call.keys().getFirst())) {
-        return Optional.of(Refusal.Invalid.ofCommand(OwnRefusals.PATTERN_LEAVES_SHARD));
-      }
-    }
-    return Optional.empty();
   }
 
   private static String lower(Bytes word) {

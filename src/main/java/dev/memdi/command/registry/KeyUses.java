@@ -148,7 +148,7 @@ public final class KeyUses {
   }
 
   /** The log has the positions of the keys. The command's row adds only how each is used. */
-  private static <R> @Nullable R find(CommandCall call, Finder<R> finder) {
+  public static <R> @Nullable R find(CommandCall call, Finder<R> finder) {
     List<Integer> positions = call.keyPositions();
     List<KeySpec.Use> uses = DataCommands.uses(call);
     boolean agree = uses.size() == positions.size();

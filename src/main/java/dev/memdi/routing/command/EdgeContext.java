@@ -1,6 +1,8 @@
 package dev.memdi.routing.command;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.CommandCall;
+import dev.memdi.api.HashSlot;
 import dev.memdi.api.Key;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Step;
@@ -8,6 +10,7 @@ import dev.memdi.api.feature.Feature;
 import dev.memdi.command.CommandContext;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
+import dev.memdi.command.OwnRefusals;
 import dev.memdi.command.Planner;
 import dev.memdi.command.StepPlan;
 import dev.memdi.command.Words;
@@ -35,9 +38,18 @@ public interface EdgeContext extends CommandContext {
     require(command.feature());
     if (!allowsAnyKeys()) {
       requireTogether(step.keys());
-      CommandException.throwIf(DataCommands.refusePatterns(step.call(), router().shards()));
+      requirePatternsInSlot(step.call());
     }
     return StepPlan.one(step, answers -> answers.replied(0));
+  }
+
+  private void requirePatternsInSlot(CommandCall call) {
+    for (Key prefix : router().shards() == 1 ? List.<Key>of() : DataCommands.prefixes(call)) {
+      if (!HashSlot.isShared(prefix.bytes())
+          || HashSlot.of(prefix) != HashSlot.of(call.keys().getFirst())) {
+        throw new CommandException(Refusal.Invalid.ofCommand(OwnRefusals.PATTERN_LEAVES_SHARD));
+      }
+    }
   }
 
   @Override
