@@ -4,14 +4,6 @@ package dev.memdi.rdb;
 public record StreamId(long millis, long sequence) {
   public static final StreamId MIN = new StreamId(0, 0);
 
-  /** Parses an ID as Redis prints it, such as {@code 5-1}. */
-  public static StreamId parse(String text) {
-    int dash = text.indexOf('-');
-    return new StreamId(
-        Long.parseUnsignedLong(text.substring(0, dash)),
-        Long.parseUnsignedLong(text.substring(dash + 1)));
-  }
-
   boolean isAfter(StreamId other) {
     return millis == other.millis
         ? Long.compareUnsigned(sequence, other.sequence) > 0

@@ -54,12 +54,7 @@ public final class NodeStatistics implements Extension {
       long hits,
       long misses,
       long expired,
-      long evicted) {
-    /** The latencies of all protocols together. */
-    public Latencies.Counts all() {
-      return latencies.values().stream().reduce(Latencies.Counts::plus).orElseThrow();
-    }
-  }
+      long evicted) {}
 
   private final Map<Protocol, Latencies> latencies = new EnumMap<>(Protocol.class);
   private final LongAdder hits = new LongAdder();

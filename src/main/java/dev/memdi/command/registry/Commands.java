@@ -20,10 +20,12 @@ public final class Commands {
         : DataCommands.step(words, database, epochMillis, seed);
   }
 
-  /** The operation for one {@link #step}. */
+  /**
+   * The operation for one {@link #step}. A script's reply has no revisions, so it shares its batch.
+   */
   public static Operation operation(Step step) {
     return step instanceof Step.Call call
         ? DataCommands.operation(call)
-        : ScriptCommand.operation(step);
+        : new Operation.Exec(new Operation.Steps(List.of(), List.of(step)), false);
   }
 }

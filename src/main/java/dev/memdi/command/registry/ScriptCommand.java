@@ -3,7 +3,6 @@ package dev.memdi.command.registry;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Database;
 import dev.memdi.api.Key;
-import dev.memdi.api.Operation;
 import dev.memdi.api.Step;
 import dev.memdi.command.CommandContext;
 import dev.memdi.command.CommandException;
@@ -168,10 +167,5 @@ public enum ScriptCommand {
       keys.add(context.keyOf(database, words.get(use.position())));
     }
     return new Step.Script(words, keys, database, context.epochMillis(), context.seed());
-  }
-
-  /** The operation for one such step. A reply has no revisions, so it shares its batch. */
-  public static Operation operation(Step step) {
-    return new Operation.Exec(new Operation.Steps(List.of(), List.of(step)), false);
   }
 }

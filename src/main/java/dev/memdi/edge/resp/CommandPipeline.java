@@ -4,6 +4,7 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Step;
+import dev.memdi.api.feature.Feature;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.StepAnswers;
 import dev.memdi.edge.resp.client.Client;
@@ -346,7 +347,7 @@ final class CommandPipeline {
   /** A client that accepts stale reads gets {@code MGET} and {@code EXISTS} shard by shard. */
   private boolean needsCoordinator(List<Step> steps) {
     return ExecRouting.isNeededFor(steps, client.router())
-        && backend.usesCoordinators(client)
+        && client.router().has(Feature.TRANSACTIONS)
         && (client.readsAtLeaders() || !CommandBatch.arePlainReads(steps));
   }
 

@@ -394,7 +394,7 @@ public final class CommandBatch {
         : readEach(reads);
   }
 
-  private static Operation readEach(List<Step> reads) {
+  static Operation readEach(List<Step> reads) {
     return new Operation.ReadEach(
         reads.stream().map(CommandBatch::readOf).map(Objects::requireNonNull).toList());
   }

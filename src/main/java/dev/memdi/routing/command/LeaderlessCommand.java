@@ -5,7 +5,6 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
-import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
@@ -59,7 +58,10 @@ record LeaderlessCommand(Router router, List<Key> keys, long epochMillis, long s
     return plan;
   }
 
-  /** Sends each shard its steps. */
+  /**
+   * Sends each shard its steps. A {@link CommandBatch} would lose the assurance of a step whose
+   * condition fails, and the reply needs one.
+   */
   void submit(StepPlan plan, Function<Operation, Request> options, Consumer<Outcome> whenDone) {
     List<Step> steps = plan.steps();
     var byShard =
@@ -88,19 +90,9 @@ record LeaderlessCommand(Router router, List<Key> keys, long epochMillis, long s
   }
 
   private static Operation operation(List<Step> steps) {
-    List<Operation.Read> reads = steps.stream().flatMap(step -> readOf(step).stream()).toList();
-    return reads.size() == steps.size()
-        ? new Operation.ReadEach(reads)
+    return steps.stream().allMatch(CommandBatch::isRead)
+        ? CommandBatch.readEach(steps)
         : new Operation.Steps(List.of(), steps);
-  }
-
-  private static Optional<Operation.Read> readOf(Step step) {
-    return switch (step) {
-      case Step.Look look -> Optional.of(new Operation.Get(look.key()));
-      case Step.Peek peek -> Optional.of(new Operation.Contains(peek.key()));
-      case Step.Inspect inspect -> Optional.of(inspect.read());
-      default -> Optional.empty();
-    };
   }
 
   private static Outcome reply(StepPlan plan, Outcome[] outcomes) {
@@ -118,8 +110,8 @@ record LeaderlessCommand(Router router, List<Key> keys, long epochMillis, long s
     Arrays.setAll(
         outcomes,
         at ->
-            outcomes[at] instanceof Outcome.Done(Result.Failed(Refusal refusal), _)
-                ? new Outcome.Refused(refusal)
+            outcomes[at] instanceof Outcome.Done(Result result, Assurance assurance)
+                ? CommandBatch.outcomeOf(result, assurance)
                 : outcomes[at]);
     try {
       var reply = plan.reply().apply(new StepAnswers(outcomes, 0, outcomes.length));

@@ -4,6 +4,7 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Database;
 import dev.memdi.api.Key;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.feature.Feature;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.Numbers;
 import dev.memdi.command.Words;
@@ -54,7 +55,7 @@ public record Call(
   /** Clients of Redis Cluster expect that a command stays in its slot. */
   @Override
   public boolean allowsAnyKeys() {
-    return !redirects() && backend.usesCoordinators(client);
+    return !redirects() && has(Feature.TRANSACTIONS);
   }
 
   @Override

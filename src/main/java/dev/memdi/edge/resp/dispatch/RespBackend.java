@@ -4,11 +4,9 @@ import dev.memdi.access.Access;
 import dev.memdi.access.User;
 import dev.memdi.api.Clock;
 import dev.memdi.api.NodeId;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.command.scan.Cursors;
 import dev.memdi.config.LiveSettings;
 import dev.memdi.config.Settings;
-import dev.memdi.edge.resp.client.Client;
 import dev.memdi.edge.resp.client.Clients;
 import dev.memdi.edge.resp.client.SessionNumbers;
 import dev.memdi.edge.resp.client.Tracking;
@@ -60,10 +58,5 @@ public record RespBackend(
   /** The current settings. */
   public Settings settings() {
     return live.get();
-  }
-
-  /** Whether work over several shards goes to a coordinator. */
-  public boolean usesCoordinators(Client client) {
-    return client.router().has(Feature.TRANSACTIONS);
   }
 }

@@ -11,6 +11,7 @@ import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
+import dev.memdi.api.feature.Feature;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.OwnRefusals;
 import dev.memdi.command.StepAnswers;
@@ -232,7 +233,7 @@ public final class TransactionRun {
     }
     Operation.Steps all = new Operation.Steps(checks, steps);
     boolean coordinated =
-        backend.usesCoordinators(client) && ExecRouting.isNeededFor(all, client.router());
+        client.router().has(Feature.TRANSACTIONS) && ExecRouting.isNeededFor(all, client.router());
     CommandBatch.Options options = client.options();
     Request request =
         new Request(
