@@ -377,11 +377,7 @@ public final class StateMachine implements WaitedKeys.Source {
     if (snapshot.index() <= appliedIndex && rules.keepsNewerState()) {
       return false;
     }
-    if (rules.installReplacesAll()) {
-      table.restore(snapshot.table());
-    } else {
-      table.add(snapshot.table());
-    }
+    table.restore(snapshot.table());
     restoreSessions(snapshot);
     if (snapshot.usesCommands()) {
       executor.transaction().noteCommands();

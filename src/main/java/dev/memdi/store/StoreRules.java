@@ -130,11 +130,6 @@ public interface StoreRules extends CommitRules {
     return true;
   }
 
-  /** An installed snapshot replaces the whole state: keys that it lacks are gone. */
-  default boolean installReplacesAll() {
-    return true;
-  }
-
   /** After an installed snapshot, the history claims no earlier changes. */
   default boolean historyRestartsAtInstall() {
     return true;

@@ -118,27 +118,6 @@ public abstract class Table implements WritableTable {
     nextDeadline = deadlines.next();
   }
 
-  /** Adds the contents of a view; keys that are in both get its values. */
-  public void add(View view) {
-    byte[] first = {};
-    view.keys()
-        .scan(
-            first,
-            null,
-            stored -> {
-              put(stored);
-              return true;
-            });
-    view.elements()
-        .scan(
-            first,
-            null,
-            stored -> {
-              elements().put(stored);
-              return true;
-            });
-  }
-
   @Override
   public long nextDeadline() {
     return nextDeadline;

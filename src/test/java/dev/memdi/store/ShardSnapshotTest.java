@@ -150,6 +150,18 @@ class ShardSnapshotTest {
   }
 
   @Test
+  void installedSnapshotRemovesTheKeysThatItLacks() {
+    TestShard behind = new TestShard();
+    behind.apply(set("a", "1"));
+    TestShard ahead = new TestShard();
+    ahead.apply(set("a", "1"));
+    ahead.apply(Operation.Delete.of(key("a")));
+
+    assertThat(behind.state.install(ahead.capture(100))).isTrue();
+    assertThat(behind.get("a")).isNull();
+  }
+
+  @Test
   void snapshotThatIsNoNewerIsNotInstalled() {
     ShardSnapshot snapshot = shard.capture(500);
     assertThat(shard.state.install(snapshot)).isFalse();

@@ -387,30 +387,6 @@ class StoreRulesTest {
   }
 
   @Test
-  void installReplacesAll() {
-    StoreRules bent =
-        new StoreRules() {
-          @Override
-          public boolean installReplacesAll() {
-            return false;
-          }
-        };
-    differ(
-        bent,
-        null,
-        "1",
-        rules -> {
-          TestShard behind = new TestShard(rules);
-          behind.apply(set("a", "1"));
-          TestShard ahead = new TestShard(rules);
-          ahead.apply(set("a", "1"));
-          ahead.apply(Operation.Delete.of(key("a")));
-          behind.state.install(ahead.capture(100));
-          return behind.get("a");
-        });
-  }
-
-  @Test
   void historyRestartsAtInstall() {
     StoreRules bent =
         new StoreRules() {
