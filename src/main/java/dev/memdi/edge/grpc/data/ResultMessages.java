@@ -169,7 +169,8 @@ public final class ResultMessages {
   static RunCommandResponse command(Outcome.Done done) {
     RunCommandResponse.Builder response =
         RunCommandResponse.newBuilder().setReply(reply(((Result.Replied) done.result()).value()));
-    if (done.assurance() instanceof Assurance.Acknowledged) {
+    if (done.assurance() instanceof Assurance.Acknowledged
+        || done.assurance() instanceof Assurance.Copies) {
       response.setAck(ack(done.assurance()));
     } else {
       freshness(done).ifPresent(response::setFreshness);

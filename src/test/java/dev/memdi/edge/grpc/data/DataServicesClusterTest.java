@@ -102,7 +102,10 @@ class DataServicesClusterTest {
   @Test
   void leaderlessKeyspaceRunsCommandsThatMerge() {
     RunCommandRequest.Builder set = inSpread("HSET", "merges", "f", "1").setAck(Ack.ACK_ALL);
-    assertThat(store(0).runCommand(set.build()).getReply().getInteger()).isEqualTo(1);
+    var written = store(0).runCommand(set.build());
+    assertThat(written.getReply().getInteger()).isEqualTo(1);
+    assertThat(written.getAck()).isEqualTo(Ack.ACK_ALL);
+    assertThat(written.hasFreshness()).isFalse();
     for (int node = 0; node < 4; node++) { // one of them has no replica
       var got = store(node).runCommand(inSpread("HGET", "merges", "f").build());
       assertThat(got.getReply().getValue()).isEqualTo(copyFromUtf8("1"));
