@@ -61,19 +61,11 @@ public final class Latencies {
       return LongStream.of(counts).limit(indexOf(micros)).sum();
     }
 
-    public Counts plus(Counts other) {
-      return with(other, 1);
-    }
-
     /** The answers since an earlier reading. */
     public Counts since(Counts earlier) {
-      return with(earlier, -1);
-    }
-
-    private Counts with(Counts other, int sign) {
-      long[] sums = new long[counts.length];
-      Arrays.setAll(sums, i -> counts[i] + sign * other.counts[i]);
-      return new Counts(sums, nanos + sign * other.nanos);
+      long[] added = new long[counts.length];
+      Arrays.setAll(added, i -> counts[i] - earlier.counts[i]);
+      return new Counts(added, nanos - earlier.nanos);
     }
 
     /** The latency at a quantile, such as 0.99; zero if there are no answers. */
