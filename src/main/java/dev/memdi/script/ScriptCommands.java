@@ -50,6 +50,12 @@ final class ScriptCommands {
                   + " memory|stats migrate module|help pfdebug pfselftest restore-asking waitaof")
               .split(" "));
 
+  /** Redis forbids these in scripts, and memdi has no row for them. */
+  private static final Set<String> FORBIDDEN_IN_REDIS =
+      Set.of(
+          "bgrewriteaof bgsave debug failover module psync replconf replicaof role shutdown slaveof sync"
+              .split(" "));
+
   private ScriptCommands() {}
 
   private static @Nullable Handler handler(String name) {
@@ -93,6 +99,9 @@ final class ScriptCommands {
   static boolean isAllowed(ScriptRun run, List<Bytes> words) {
     run.lua.step(100);
     CommandInfo row = find(run, words);
+    if (row == null && FORBIDDEN_IN_REDIS.contains(lower(words.getFirst()))) {
+      return false;
+    }
     if (row == null) {
       throw new CommandException("ERR Invalid command passed to redis.acl_check_cmd()");
     }
@@ -123,8 +132,7 @@ final class ScriptCommands {
     if (flushes) {
       run.requireReplicas();
     }
-    long seed = row instanceof DataCommand ? run.random.nextLong() : 0;
-    var context = new CommandContext.InShard(run.database, run.request.epochMillis(), seed);
+    var context = new CommandContext.InShard(run.database, run.request.epochMillis(), 0);
     calls.started++;
     ReplyValue reply = handler.run(run, new Words(row.name(), words, context));
     calls.done++;
@@ -174,10 +182,11 @@ final class ScriptCommands {
               "ERR the script calls '%s', which memdi does not run in scripts%s"
                   .formatted(first, OwnRefusals.SCRIPT_LIMIT)));
     }
+    if (row == null ? FORBIDDEN_IN_REDIS.contains(first) : row.isNoScript()) {
+      return new CommandException("ERR This Redis command is not allowed from script");
+    }
     return new CommandException(
-        row == null
-            ? "ERR Unknown Redis command called from script"
-            : row.isNoScript() ? "ERR This Redis command is not allowed from script" : WRONG_ARITY);
+        row == null ? "ERR Unknown Redis command called from script" : WRONG_ARITY);
   }
 
   private static String lower(Bytes word) {

@@ -117,6 +117,8 @@ class LuaScriptsTest {
           .startsWith("-ERR ACL failure in script");
       assertThat(shard.eval("return redis.acl_check_cmd(" + denied + ")")).isEqualTo("$-1");
     }
+    assertThat(shard.eval("return redis.acl_check_cmd('shutdown')")).isEqualTo("$-1");
+    assertThat(shard.eval("return redis.pcall('shutdown')")).contains("not allowed from script");
     assertThat(
             shard.eval(
                 "return {redis.acl_check_cmd('set', 'w:1', 1), redis.call('incr', 'both:1'), redis.call('dbsize'), redis.call('keys', '*1')}"))
@@ -253,6 +255,16 @@ class LuaScriptsTest {
           .startsWith("refused ERR the script calls");
     }
     assertThat(shard.eval("return redis.pcall('object', 'nothing')")).startsWith("-ERR Unknown");
+  }
+
+  @Test
+  void scriptsThatReadTheSamePageShareItsCursor() {
+    shard.eval("redis.call('mset', 'a', 1, 'b', 1, 'c', 1)");
+    String firstPage = "return redis.call('scan', 0, 'count', 1)[1]";
+    String cursor = shard.eval(firstPage);
+    shard.seed++;
+
+    assertThat(shard.eval(firstPage)).isEqualTo(cursor);
   }
 
   @Test

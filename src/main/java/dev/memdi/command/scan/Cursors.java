@@ -8,6 +8,7 @@ import dev.memdi.command.Words;
 import java.util.LinkedHashMap;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,7 +37,7 @@ public final class Cursors {
   }
 
   /**
-   * A cursor of {@code SCAN}. A script that runs again has the same seed, and gets the same one.
+   * A cursor of {@code SCAN}. Scripts all have one seed, so their runs share the cursor of a key.
    */
   public String afterKey(Bytes key, long seed) {
     return add(ofKeys, key, seed);
@@ -48,7 +49,9 @@ public final class Cursors {
   }
 
   private synchronized String add(Latest latest, Bytes name, long seed) {
-    SplittableRandom random = new SplittableRandom(seed);
+    CRC32C hash = new CRC32C();
+    hash.update(name.array());
+    SplittableRandom random = new SplittableRandom(seed + hash.getValue());
     long number;
     Bytes known;
     do {
