@@ -14,7 +14,6 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.Revision;
 import dev.memdi.api.WriteBounds.Room;
-import dev.memdi.api.feature.Feature;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -95,16 +94,6 @@ public abstract class ForwardingRouter implements Router {
   @Override
   public int level() {
     return delegate().level();
-  }
-
-  @Override
-  public boolean has(Feature feature) {
-    return delegate().has(feature);
-  }
-
-  @Override
-  public boolean allowsCollections() {
-    return delegate().allowsCollections();
   }
 
   @Override

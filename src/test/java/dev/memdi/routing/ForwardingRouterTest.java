@@ -13,9 +13,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class ForwardingRouterTest {
+  /** These follow from the level, so a router that changes its level needs no second override. */
+  private static final List<String> DERIVED = List.of("has", "allowsCollections");
+
   static Stream<Method> methods() {
     return Stream.of(Router.class.getMethods())
-        .filter(method -> !Modifier.isStatic(method.getModifiers()));
+        .filter(method -> !Modifier.isStatic(method.getModifiers()))
+        .filter(method -> !DERIVED.contains(method.getName()));
   }
 
   @ParameterizedTest
