@@ -1,8 +1,8 @@
 package dev.memdi.documents;
 
-import static dev.memdi.documents.Pages.files;
-import static dev.memdi.documents.Pages.pages;
-import static dev.memdi.documents.Pages.prose;
+import static dev.memdi.documents.MarkdownPages.files;
+import static dev.memdi.documents.MarkdownPages.pages;
+import static dev.memdi.documents.MarkdownPages.prose;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;

@@ -72,8 +72,8 @@ class InlineCodeTest {
 
   @BeforeAll
   static void readPages() throws IOException {
-    for (Path page : Pages.pages()) {
-      for (String code : firstGroups(SPAN, String.join("\n", Pages.prose(page)))) {
+    for (Path page : MarkdownPages.pages()) {
+      for (String code : firstGroups(SPAN, String.join("\n", MarkdownPages.prose(page)))) {
         SPANS.add(new Span(page, code.replaceAll("\\s+", " ")));
       }
     }
@@ -223,7 +223,7 @@ class InlineCodeTest {
   private static Set<String> capitalsInCode() throws IOException {
     Pattern capitals = Pattern.compile("([A-Z](?<![A-Za-z_].)[A-Z]{2,}+)(?![a-z_])");
     Set<String> words = new HashSet<>();
-    for (Path file : Pages.files(Path.of("src/main/java"), ".java")) {
+    for (Path file : MarkdownPages.files(Path.of("src/main/java"), ".java")) {
       for (String line : Files.readAllLines(file)) {
         String code = line.strip();
         if (!code.startsWith("import ") && !code.startsWith("*") && !code.startsWith("/")) {

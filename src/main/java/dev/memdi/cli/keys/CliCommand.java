@@ -124,9 +124,9 @@ public final class CliCommand implements Callable<Integer>, CommandEnvironment {
         new CollectionCommands.AddMembers(),
         new CollectionCommands.RemoveMembers(),
         new CallCommand(),
-        new ScanCommands.Scan(),
-        new ScanCommands.Match(),
-        new ScanCommands.Count(),
+        new ListingCommands.Scan(),
+        new ListingCommands.Match(),
+        new ListingCommands.Count(),
         new WatchKeysCommand(),
         new BatchKeysCommand());
   }

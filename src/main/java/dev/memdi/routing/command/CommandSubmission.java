@@ -9,7 +9,7 @@ import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
 import dev.memdi.command.CommandException;
-import dev.memdi.command.registry.Commands;
+import dev.memdi.command.registry.CommandSteps;
 import dev.memdi.command.registry.DataCommands;
 import dev.memdi.routing.BlockingCall;
 import dev.memdi.routing.FeatureCheck;
@@ -41,7 +41,7 @@ public final class CommandSubmission {
       Consumer<Outcome> whenDone) {
     Step step;
     try {
-      step = Commands.step(words, 0, epochMillis, seed);
+      step = CommandSteps.step(words, 0, epochMillis, seed);
       checkKeys(step.keys().size(), mostKeys);
       if (router.keyspace().isLeaderless()) {
         var command = new LeaderlessCommand(router, step.keys(), epochMillis, seed);
@@ -52,7 +52,7 @@ public final class CommandSubmission {
       whenDone.accept(e.outcome());
       return Optional.empty();
     }
-    Request request = options.apply(Commands.operation(step));
+    Request request = options.apply(CommandSteps.operation(step));
     Optional<Refusal> refusal = FeatureCheck.ofCluster(router, request.operation());
     Consumer<Outcome> answer = outcome -> whenDone.accept(unblocked(DataCommands.outcome(outcome)));
     if (refusal.isPresent()) {

@@ -29,7 +29,7 @@ import dev.memdi.api.Request;
 import dev.memdi.api.Step;
 import dev.memdi.api.WriteNumber;
 import dev.memdi.command.PlainShard;
-import dev.memdi.command.registry.Commands;
+import dev.memdi.command.registry.CommandSteps;
 import dev.memdi.config.Limits;
 import dev.memdi.routing.PlainRouter;
 import dev.memdi.routing.Router;
@@ -159,7 +159,7 @@ class GuardedRouterTest {
     List<Bytes> words = Stream.of("EVAL", "return 1", "0").map(Bytes::utf8).toList();
     Request eval =
         new Request(
-            Commands.operation(new Step.Script(words, List.of(), 0, 0, 0)),
+            CommandSteps.operation(new Step.Script(words, List.of(), 0, 0, 0)),
             Ack.QUORUM,
             Consistency.LINEARIZABLE,
             Duration.ofSeconds(1));

@@ -14,7 +14,7 @@ import dev.memdi.api.codec.OperationCodec;
 import dev.memdi.api.codec.OutcomeCodec;
 import dev.memdi.api.feature.Feature;
 import dev.memdi.command.CommandException;
-import dev.memdi.command.registry.Commands;
+import dev.memdi.command.registry.CommandSteps;
 import dev.memdi.edge.http.route.Problem;
 import dev.memdi.edge.http.route.ProblemType;
 import dev.memdi.edge.http.route.Rejection;
@@ -97,9 +97,9 @@ public final class ImportRoute {
     return switch (step) {
       case Step.Make _, Step.Look _ -> step;
       case Step.Call(CommandCall call, _) ->
-          Commands.step(call.words(), call.database(), now, seed);
+          CommandSteps.step(call.words(), call.database(), now, seed);
       case Step.Script script when script.database() < Database.COUNT ->
-          Commands.step(script.words(), script.database(), now, seed);
+          CommandSteps.step(script.words(), script.database(), now, seed);
       default -> throw Rejection.invalid("an import has no such step");
     };
   }

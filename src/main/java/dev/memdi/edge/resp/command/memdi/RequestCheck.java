@@ -11,7 +11,7 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.Step;
 import dev.memdi.command.CommandException;
-import dev.memdi.command.registry.Commands;
+import dev.memdi.command.registry.CommandSteps;
 import dev.memdi.command.registry.DataCommands;
 import dev.memdi.config.Limits;
 import dev.memdi.config.RequestDefaults;
@@ -43,10 +43,10 @@ record RequestCheck(Limits limits) {
               reads.stream().map(read -> (Operation.Read) rebuilt(read, epochMillis)).toList());
       case Operation.Steps(var checks, List<Step> steps)
           when steps.size() == 1 && steps.getFirst() instanceof Step.Call(CommandCall call, _) -> {
-        Step step = Commands.step(call.words(), call.database(), epochMillis, seed());
+        Step step = CommandSteps.step(call.words(), call.database(), epochMillis, seed());
         // a client has no table of commands, so it may send a read as a write
         yield checks.isEmpty()
-            ? Commands.operation(step)
+            ? CommandSteps.operation(step)
             : new Operation.Steps(checks, List.of(step));
       }
       case Operation.Exec exec -> rebuilt(exec.steps(), epochMillis); // checked like any steps

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Optional;
 
 /** Turns the words of a {@link ScriptCommand} or of {@link DataCommands} into a request. */
-public final class Commands {
-  private Commands() {}
+public final class CommandSteps {
+  private CommandSteps() {}
 
   /** The step that carries the words to where they run. Throws {@link CommandException}. */
   public static Step step(List<Bytes> words, int database, long epochMillis, long seed) {

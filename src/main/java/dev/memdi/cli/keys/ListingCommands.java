@@ -13,8 +13,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The commands that list or count keys by their prefix or a pattern. */
-final class ScanCommands {
-  private ScanCommands() {}
+final class ListingCommands {
+  private ListingCommands() {}
 
   @Command(
       name = "scan",

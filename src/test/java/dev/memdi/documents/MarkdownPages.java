@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** Finds and reads the Markdown pages of the repository. */
-final class Pages {
-  private Pages() {}
+final class MarkdownPages {
+  private MarkdownPages() {}
 
   static List<Path> files(Path below, String ending) throws IOException {
     try (Stream<Path> all = Files.walk(below)) {
