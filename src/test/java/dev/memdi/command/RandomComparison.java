@@ -3,6 +3,7 @@ package dev.memdi.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.memdi.api.feature.Feature;
 import dev.memdi.edge.resp.RawRespClient;
 import dev.memdi.edge.resp.RespNode;
 import dev.memdi.edge.resp.dispatch.RedisServer;
@@ -44,9 +45,26 @@ public abstract class RandomComparison {
   /** The commands that {@link #next} must have sent without an error at least once. */
   protected abstract List<DataCommand> covers();
 
+  /** Whether the reference is Redis 8. For all commands that Redis 7.4 has, it is that one. */
+  protected boolean needsRedis8() {
+    return false;
+  }
+
+  private List<String> covered() {
+    return covers().stream()
+        .filter(row -> (row.feature() == Feature.REDIS_8) == needsRedis8())
+        .map(DataCommand::name)
+        .toList();
+  }
+
   /** Removes from a reply what Redis leaves open, such as the order of a set. */
   protected WireReply comparable(List<String> words, WireReply answer) {
     return answer;
+  }
+
+  /** Removes from the events of a key what is known to differ. */
+  protected List<String> comparable(List<String> events) {
+    return events;
   }
 
   /** One of the choices. */
@@ -79,9 +97,9 @@ public abstract class RandomComparison {
 
   protected void compare(String settings, int seeds) throws IOException {
     try (RespNode node = RespNode.start(1, settings);
-        RedisServer redis = RedisServer.start(directory)) {
-      assertThat(compare(node, redis, 0, seeds, false))
-          .containsAll(covers().stream().map(DataCommand::name).toList());
+        RedisServer redis =
+            needsRedis8() ? RedisServer.start8(directory) : RedisServer.start(directory)) {
+      assertThat(compare(node, redis, 0, seeds, false)).containsAll(covered());
     }
   }
 
@@ -147,14 +165,14 @@ public abstract class RandomComparison {
   /** Sends the same commands in every run. A type with more commands gets more seeds. */
   Transcript play(Supplier<RawRespClient> clients) {
     Transcript transcript = new Transcript(toString());
-    for (int seed = 1; seed <= 2 + covers().size() / 8; seed++) {
+    for (int seed = 1; seed <= (needsRedis8() ? 8 : 2) + covered().size() / 8; seed++) {
       Random random = new Random(seed * 0x9E3779B97F4A7C15L);
       try (Server server = new Server(clients.get(), clients.get(), 2 + seed % 2)) {
         for (int i = 0; i < COMMANDS_PER_SEED; i++) {
           List<String> words = next(random);
           transcript.add(words, comparable(words, server.client().exactly(words)));
         }
-        server.events().forEach(transcript::addEvents);
+        server.events().forEach((key, all) -> transcript.addEvents(key, comparable(all)));
       }
     }
     return transcript;
@@ -165,12 +183,14 @@ public abstract class RandomComparison {
     return getClass().getSimpleName().replace("ComparisonTest", "");
   }
 
-  private static void compareEvents(long seed, Server ours, Server theirs) {
+  private void compareEvents(long seed, Server ours, Server theirs) {
     Map<String, List<String>> expected = theirs.events();
     Map<String, List<String>> events = ours.events();
     assertThat(events.keySet()).as("keys with events, seed %d", seed).isEqualTo(expected.keySet());
     expected.forEach((key, all) ->
-        assertThat(events.get(key)).as("events of %s, seed %d", key, seed).isEqualTo(all));
+        assertThat(comparable(events.get(key)))
+            .as("events of %s, seed %d", key, seed)
+            .isEqualTo(comparable(all)));
   }
 
   /** An emptied server, with a client and a subscriber of its notifications. */

@@ -14,10 +14,11 @@ class RedisRecordingTest {
   @Test
   void redisAnswersAsRecorded(@TempDir Path directory) throws Exception {
     assumeTrue(RedisServer.isRecent(), "there is no redis-server 7.4 or newer here");
-    try (RedisServer redis = RedisServer.start(directory)) {
+    try (RedisServer redis = RedisServer.start(directory);
+        RedisServer redis8 = RedisServer.start8(directory)) {
       ComparisonScript.play(redis::raw).recordOrCheck();
       for (RandomComparison type : RandomComparison.all().toList()) {
-        type.play(redis::raw).recordOrCheck();
+        type.play(type.needsRedis8() ? redis8::raw : redis::raw).recordOrCheck();
       }
     }
   }

@@ -41,7 +41,26 @@ class CallLogTest {
   /** The level of these calls, whatever the latest one is. */
   private static final int LEVEL = 5;
 
-  private static final Map<String, Integer> LATER_LEVELS = Map.of("restore", 6, "xrestore", 6);
+  private static final Map<String, Integer> LATER_LEVELS =
+      Map.of(
+          "restore",
+          6,
+          "xrestore",
+          6,
+          "hgetdel",
+          8,
+          "hgetex",
+          8,
+          "hsetex",
+          8,
+          "msetex",
+          8,
+          "delex",
+          8,
+          "xdelex",
+          8,
+          "xackdel",
+          8);
 
   private final TwinShards twins = new TwinShards(new Random(1), FlushRules.SOUND);
 

@@ -36,7 +36,8 @@ public enum Feature {
   WHOLE_TRANSACTIONS(8, "undoing a transaction that meets a limit"),
   CLUSTER_SEALS(8, "sessions that name their cluster"),
   CONNECTION_TIMES(8, "settings for idle connections and TCP keepalive"),
-  SCRIPT_REPORTS(8, "audit reports of scripts");
+  SCRIPT_REPORTS(8, "audit reports of scripts"),
+  REDIS_8(8, "the commands of Redis 8", Mode.COMMANDS);
 
   private enum Mode {
     /** For all keyspaces. */

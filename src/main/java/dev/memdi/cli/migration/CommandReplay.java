@@ -40,16 +40,6 @@ final class CommandReplay implements RdbListener {
   /** These change only the caches of Redis. */
   private static final Set<String> CACHING = Set.of("PFCOUNT", "SCRIPT");
 
-  /** {@code HSET} that keeps the TTLs of its fields. */
-  private static final String KEEPING_HSET =
-      """
-      for i = 1, #ARGV, 2 do
-        local at = redis.call('hpexpiretime', KEYS[1], 'fields', 1, ARGV[i])[1]
-        redis.call('hset', KEYS[1], ARGV[i], ARGV[i + 1])
-        if at > 0 then redis.call('hpexpireat', KEYS[1], at, 'fields', 1, ARGV[i]) end
-      end\
-      """;
-
   private final ImportTarget target;
   private final KeyScope scope;
   private @Nullable List<List<Bytes>> transaction;
@@ -236,7 +226,6 @@ final class CommandReplay implements RdbListener {
           add(selected, words("PEXPIREAT", in.get(1), deadline(unit(name), in.get(2))));
       case "HEXPIRE", "HPEXPIRE", "HEXPIREAT", "HPEXPIREAT" ->
           expireFields(selected, optionsFirst(in, "FIELDS", 3, 1), unit(name.substring(1)));
-      case "HGETDEL" -> add(selected, words("HDEL", in.get(1), in.stream().skip(4).toList()));
       case "HSETEX" -> setFields(optionsFirst(in, "FIELDS", 2, 2));
       case "RESTORE", "RESTORE-ASKING" -> {
         boolean isAbsolute = indexOf("ABSTTL", in, 4) < in.size();
@@ -245,9 +234,7 @@ final class CommandReplay implements RdbListener {
         RdbReader.readDump(in.get(3), selected, in.get(1), at, this);
         keys--; // it counts as a command
       }
-      case "XADD", "XTRIM" -> changeStream(name, in);
-      case "XDELEX" -> changeStream(name, optionsFirst(in, "IDS", 2, 1));
-      case "XACKDEL" -> changeStream(name, optionsFirst(in, "IDS", 3, 1));
+      case "XADD", "XTRIM" -> changeStream(in);
       default -> add(selected, in);
     }
   }
@@ -307,35 +294,20 @@ final class CommandReplay implements RdbListener {
     add(database, words("HPEXPIREAT", in.get(1), at, in.subList(3, in.size())));
   }
 
-  /** {@code HSETEX} of Redis 8 and Valkey 9. */
+  /** {@code HSETEX} of Redis 8 and Valkey 9, without its conditions and with a held deadline. */
   private void setFields(List<Bytes> in) {
     int at = indexOf("FIELDS", in, 2);
-    List<Bytes> pairs = in.subList(at + 2, in.size());
     List<?> ttl = ttlOption(in.subList(2, at));
-    add(
-        selected,
-        ttl.size() == 1
-            ? words("EVAL", KEEPING_HSET, 1, in.get(1), pairs)
-            : words("HSET", in.get(1), pairs));
     if (ttl.size() == 2) {
-      List<Bytes> fields =
-          IntStream.range(0, pairs.size() / 2).mapToObj(i -> pairs.get(2 * i)).toList();
-      add(
-          selected,
-          words(
-              "HPEXPIREAT",
-              in.get(1),
-              Math.min((Long) ttl.get(1), LATEST_FIELD),
-              "FIELDS",
-              fields.size(),
-              fields));
+      ttl = List.of("PXAT", Math.min((Long) ttl.get(1), LATEST_FIELD));
     }
+    add(selected, words("HSETEX", in.get(1), ttl, in.subList(at, in.size())));
   }
 
-  /** Since Redis 8.2 these may name what happens to pending entries. memdi always keeps them. */
-  private void changeStream(String name, List<Bytes> in) {
+  /** Since Redis 8.2 trimming may name what happens to pending entries. memdi always keeps them. */
+  private void changeStream(List<Bytes> in) {
     List<Bytes> rest = new ArrayList<>(in);
-    int at = name.equals("XACKDEL") ? 3 : 2;
+    int at = 2;
     for (boolean isOption = true; isOption && at < rest.size(); ) {
       switch (upper(rest.get(at))) {
         case "DELREF", "ACKED" -> throw unsupported(in, "memdi has no option " + rest.get(at));
@@ -348,14 +320,7 @@ final class CommandReplay implements RdbListener {
         default -> isOption = false;
       }
     }
-    if (name.equals("XACKDEL")) {
-      add(selected, words("XACK", in.get(1), in.get(2), rest.stream().skip(at + 2L).toList()));
-    }
-    add(
-        selected,
-        name.contains("DEL")
-            ? words("XDEL", in.get(1), rest.stream().skip(at + 2L).toList())
-            : rest);
+    add(selected, rest);
   }
 
   /** Finds {@code KEEPTTL} or a TTL among options. Returns the latter as {@code PXAT}. */

@@ -31,6 +31,39 @@ public final class FieldTtlCommands {
   private static final int CHANGED = 1;
   private static final int DELETED = 2;
 
+  /**
+   * The end of a field, in shard time.
+   *
+   * @param earliest the next moment of the shard, whose clock may be ahead of the command's
+   */
+  record Deadline(long at, long earliest, boolean isPast) {
+    static Deadline parse(Words in, int position, Keys keys, long unit, boolean absolute) {
+      long given = in.integer(position);
+      if (given < 0) {
+        throw new CommandException("ERR invalid expire time, must be >= 0");
+      }
+      if (given > (LATEST - (absolute ? 0 : in.epochMillis())) / unit) {
+        throw new CommandException("ERR invalid expire time in '" + in.command() + "' command");
+      }
+      long ttl = given * unit - (absolute ? in.epochMillis() : 0);
+      long at = (absolute ? arrival(in, keys) : keys.shardTime()) + ttl;
+      return new Deadline(at, keys.shardTime() + 1, ttl <= 0);
+    }
+
+    /** The field must exist. A past deadline deletes it. */
+    void apply(CollectionView hash, Bytes field) {
+      if (isPast) {
+        delete(hash, field);
+      } else {
+        hash.setDeadline(field, Math.max(at, earliest));
+      }
+    }
+
+    Cause cause() {
+      return isPast ? Cause.HDEL : Cause.HEXPIRE;
+    }
+  }
+
   private FieldTtlCommands() {}
 
   public static List<DataCommand> rows() {
@@ -58,21 +91,13 @@ public final class FieldTtlCommands {
 
   private static ReplyValue expire(Words in, Keys keys, long unit, boolean absolute) {
     CollectionView hash = keys.collection(in.key(1), CollectionType.HASH);
-    long given = in.integer(2);
-    if (given < 0) {
-      throw new CommandException("ERR invalid expire time, must be >= 0");
-    }
-    if (given > (LATEST - (absolute ? 0 : in.epochMillis())) / unit) {
-      throw new CommandException("ERR invalid expire time in '" + in.command() + "' command");
-    }
-    long ttl = given * unit - (absolute ? in.epochMillis() : 0);
-    long deadline = (absolute ? arrival(in, keys) : keys.shardTime()) + ttl;
+    Deadline deadline = Deadline.parse(in, 2, keys, unit, absolute);
     LongPredicate condition =
         switch (in.option(3)) {
           case "NX" -> old -> old == NO_DEADLINE;
           case "XX" -> old -> old != NO_DEADLINE;
-          case "GT" -> old -> deadline > old;
-          case "LT" -> old -> deadline < old;
+          case "GT" -> old -> deadline.at > old;
+          case "LT" -> old -> deadline.at < old;
           default -> null;
         };
     List<Bytes> fields =
@@ -85,16 +110,11 @@ public final class FieldTtlCommands {
               if (condition != null && !condition.test(hash.deadline(field))) {
                 return UNMET;
               }
-              if (ttl > 0) {
-                hash.setDeadline(field, Math.max(deadline, keys.shardTime() + 1));
-                return CHANGED;
-              }
-              hash.setDeadline(field, NO_DEADLINE);
-              hash.part(0).remove(field);
-              return DELETED;
+              deadline.apply(hash, field);
+              return deadline.isPast ? DELETED : CHANGED;
             });
-    if (replies.contains(ReplyValue.integer(ttl > 0 ? CHANGED : DELETED))) {
-      hash.changed(ttl > 0 ? Cause.HEXPIRE : Cause.HDEL);
+    if (replies.contains(ReplyValue.integer(deadline.isPast ? DELETED : CHANGED))) {
+      hash.changed(deadline.cause());
     }
     return ReplyValue.array(replies);
   }
@@ -131,6 +151,11 @@ public final class FieldTtlCommands {
     return ReplyValue.array(replies);
   }
 
+  static void delete(CollectionView hash, Bytes field) {
+    hash.setDeadline(field, NO_DEADLINE);
+    hash.part(0).remove(field);
+  }
+
   /** The shard time at which the command arrived, by the rule of {@link Step.AsOf}. */
   public static long arrival(Words in, Keys keys) {
     long apart = Math.abs(in.epochMillis() - keys.shardTime());
@@ -147,7 +172,7 @@ public final class FieldTtlCommands {
     return replies;
   }
 
-  private static List<Bytes> fields(Words in) {
+  static List<Bytes> fields(Words in) {
     return fields(in, 2, "ERR Number of fields must be a positive integer");
   }
 

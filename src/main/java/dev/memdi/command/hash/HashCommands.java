@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Commands on hashes, such as {@code HSET}. */
 public final class HashCommands {
@@ -31,6 +32,10 @@ public final class HashCommands {
   private HashCommands() {}
 
   public static List<DataCommand> rows() {
+    return Stream.concat(planners().stream(), FieldValueCommands.rows().stream()).toList();
+  }
+
+  private static List<DataCommand> planners() {
     return List.of(
         write(
                 "hset",

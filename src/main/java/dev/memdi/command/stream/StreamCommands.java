@@ -58,6 +58,7 @@ public final class StreamCommands {
             StreamRead.rows(),
             ConsumerGroupCommands.rows(),
             PendingCommands.rows(),
+            EntryDeletion.rows(),
             StreamInfoCommands.rows())
         .flatMap(List::stream)
         .toList();

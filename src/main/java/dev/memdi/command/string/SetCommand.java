@@ -1,5 +1,6 @@
 package dev.memdi.command.string;
 
+import dev.memdi.api.Bytes;
 import dev.memdi.api.Condition;
 import dev.memdi.api.Expiry;
 import dev.memdi.api.Key;
@@ -103,7 +104,7 @@ final class SetCommand {
 
   private StepPlan plan() {
     Key key = in.key(1);
-    Step set = new Step.Make(change(key));
+    Step set = new Step.Make(change(key, in.word(2), ttl, keeps, condition));
     if (answersBefore) {
       return new StepPlan(
           List.of(new Step.Look(key), timed(in.onString(set))), StepAnswers::previousValue);
@@ -116,7 +117,8 @@ final class SetCommand {
   }
 
   /** The write to execute; a TTL that has already passed deletes the key. */
-  private Operation.Change change(Key key) {
+  static Operation.Change change(
+      Key key, Bytes value, Optional<Ttl> ttl, boolean keeps, Condition condition) {
     if (ttl.isPresent() && ttl.get().left().toMillis() < 1) {
       return new Operation.Delete(key, condition);
     }
@@ -124,6 +126,6 @@ final class SetCommand {
         ttl.map(Ttl::left)
             .<Expiry>map(Expiry.After::new)
             .orElse(keeps ? Expiry.KEEP : Expiry.NEVER);
-    return new Operation.Set(key, in.word(2), expiry, condition);
+    return new Operation.Set(key, value, expiry, condition);
   }
 }

@@ -72,6 +72,8 @@ public final class StringCommands {
         write("msetnx", -3, StringCommands::msetnx, "Sets keys if none of them exists")
             .keys(PAIRS)
             .denyOom(),
+        ConditionalCommands.msetex(),
+        ConditionalCommands.delex(),
         write(
                 "append",
                 3,

@@ -136,7 +136,7 @@ class ImportFilesTest {
             HSETEX h FIELDS 2 a 1 b 2 PXAT %d; HSETEX h FIELDS 1 a 3 KEEPTTL FXX
             HPEXPIREAT h %d FIELDS 1 b GT
             XADD s IDMP p i 1-0 f v; XADD s IDMPAUTO p 2-0 f v; XADD s 3-0 f v; XGROUP CREATE s g 0
-            XDELEX s IDS 1 1-0 KEEPREF; XACKDEL s g IDS 1 2-0 KEEPREF\
+            XCLAIM s g c 0 2-0 FORCE; XDELEX s IDS 1 1-0 DELREF; XACKDEL s g IDS 1 2-0 KEEPREF\
             """
                 .formatted(LATER, LATER + 1)));
 
@@ -144,7 +144,7 @@ class ImportFilesTest {
     contents.assertSameAs(
         new ServerContents(contents.values(), Map.of("0/h/a", LATER, "0/h/b", LATER + 1)));
     assertThat(memdi.call("XLEN", "s")).isEqualTo(":1");
-    assertThat(refused("--check", aof("XDELEX s IDS 1 3-0 DELREF"))).contains("no option DELREF");
+    assertThat(refused("--check", aof("XTRIM s DELREF MAXLEN 0"))).contains("no option DELREF");
   }
 
   @Test

@@ -94,6 +94,13 @@ class CommandRouteTest extends HttpEdgeFixture {
   }
 
   @Test
+  void conditionOfDelexNeedsTheRightToRead() {
+    access.withAnonymous("write");
+    run("", "DELEX guess").isJson(200, "{\"reply\":0}");
+    assertThat(run("", "DELEX guess IFEQ 1").text()).contains("read").doesNotContain("reply");
+  }
+
+  @Test
   void badCommandsAreRefused() {
     run("", "SET text 1").is(200);
     run("", "LLEN text").isProblem(422, "wrong-type", "refused", "holds a string");

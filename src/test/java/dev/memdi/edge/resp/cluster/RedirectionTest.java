@@ -76,6 +76,8 @@ class RedirectionTest {
       assertThat(client.call("MGET", "near", other)).isEqualTo(crossSlot);
       assertThat(client.call("MSET", "near", "1", other, "2")).isEqualTo(crossSlot);
       assertThat(client.call("MSET", "near", "1", "{near}2", "2")).isEqualTo("+OK");
+      assertThat(client.call("MSETEX", "2", "near", "1", other, "2")).isEqualTo(crossSlot);
+      assertThat(client.call("MSETEX", "2", "near", "1", "{near}2", "2", "XX")).isEqualTo(":1");
       assertThat(client.call("DEL", "near", "{near}2")).isEqualTo(":2");
     }
   }

@@ -3,6 +3,7 @@ package dev.memdi.edge.resp.dispatch;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.memdi.api.feature.Feature;
 import dev.memdi.command.ComparisonScript;
 import dev.memdi.command.SampleRequests;
 import dev.memdi.command.registry.DataCommands;
@@ -54,7 +55,9 @@ class RedisComparisonTest {
     List<List<String>> rejected = new ArrayList<>();
     List<String> differences = new ArrayList<>();
     try (RedisServer redis = RedisServer.start(directory);
+        RedisServer redis8 = RedisServer.start8(directory);
         RawRespClient theirs = redis.raw();
+        RawRespClient theirs8 = redis8.raw();
         RespNode node = RespNode.sharedOne();
         RawRespClient ours = node.raw(0)) {
       DataCommands.groups().stream()
@@ -65,7 +68,8 @@ class RedisComparisonTest {
             String[] words =
                 Stream.concat(Stream.of("COMMAND", "GETKEYSANDFLAGS"), request.stream())
                     .toArray(String[]::new);
-            String answer = theirs.call(words);
+            Feature feature = DataCommands.of(SampleRequests.bytes(request)).feature();
+            String answer = (feature == Feature.REDIS_8 ? theirs8 : theirs).call(words);
             if (answer.startsWith("-")) {
               rejected.add(request);
               return;

@@ -1,6 +1,7 @@
 package dev.memdi.edge.resp.dispatch;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.memdi.Ports;
 import dev.memdi.edge.resp.RawRespClient;
@@ -16,6 +17,8 @@ import java.util.regex.Pattern;
 
 /** A real Redis, for comparison. */
 public final class RedisServer implements AutoCloseable {
+  private static final String REDIS_8 = "redis8-server";
+
   private final Process process;
   private final int port;
 
@@ -26,15 +29,24 @@ public final class RedisServer implements AutoCloseable {
 
   /** Listens when it comes back. The property {@code test.redis-server} names another program. */
   public static RedisServer start(Path directory, String... options) throws IOException {
+    return start(System.getProperty("test.redis-server", "redis-server"), directory, options);
+  }
+
+  /** Starts Redis 8, and skips the test if it is not installed. */
+  public static RedisServer start8(Path directory) throws IOException {
+    try {
+      assumeTrue(RedisTools.isInstalled(REDIS_8), "there is no " + REDIS_8 + " here");
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IOException(e);
+    }
+    return start(REDIS_8, directory);
+  }
+
+  private static RedisServer start(String program, Path directory, String... options)
+      throws IOException {
     int port = Ports.free();
-    List<String> command =
-        new ArrayList<>(
-            List.of(
-                System.getProperty("test.redis-server", "redis-server"),
-                "--save",
-                "",
-                "--hz",
-                "500"));
+    List<String> command = new ArrayList<>(List.of(program, "--save", "", "--hz", "500"));
     command.addAll(List.of(options));
     command.addAll(List.of("--port", "" + port, "--bind", "127.0.0.1"));
     Process process =
