@@ -35,6 +35,7 @@
     <logback.version>1.6.10</logback.version>
     <jline.version>4.6.0</jline.version>
     <picocli.version>4.7.7</picocli.version>
+    <hash4j.version>0.31.0</hash4j.version>
     <zstd-jni.version>1.6.0-2</zstd-jni.version>
     <jcache.version>1.1.1</jcache.version>
     <spring.version>6.2.19</spring.version>
@@ -196,6 +197,12 @@
       <groupId>com.github.luben</groupId>
       <artifactId>zstd-jni</artifactId>
       <version>${zstd-jni.version}</version>
+    </dependency>
+    <!-- XXH3, for the digests that DELEX compares. -->
+    <dependency>
+      <groupId>com.dynatrace.hash4j</groupId>
+      <artifactId>hash4j</artifactId>
+      <version>${hash4j.version}</version>
     </dependency>
     <dependency>
       <groupId>org.apache.pekko</groupId>

@@ -78,13 +78,4 @@ class Redis8CommandsTest extends HttpEdgeFixture {
       assertThat(shard.run("HTTL " + key + " FIELDS 2 f g")).isEqualTo("[-1, -2]");
     }
   }
-
-  @Test
-  void digestsAreRefused() {
-    PlainShard shard = new PlainShard();
-    shard.run("SET a 1");
-
-    assertThat(shard.run("DELEX a IFDNE 0123456789abcdef")).contains("does not compare digests");
-    assertThat(shard.run("GET a")).isEqualTo("1");
-  }
 }

@@ -25,6 +25,9 @@ import org.junit.jupiter.api.io.TempDir;
 class Redis8ComparisonTest extends RandomComparison {
   private static final long FAR = 40_000_000_000L;
 
+  /** Those of 1 and 2, and a short one. */
+  private static final String[] DIGESTS = {"65cd25028f98f158", "FB95A7322F5DA314", "65cd"};
+
   private int entries;
 
   @Test
@@ -81,7 +84,7 @@ class Redis8ComparisonTest extends RandomComparison {
 
   private static String onStrings(Random random) {
     String key = any(random, "a", "a", "b", "b", "c", "i");
-    return switch (random.nextInt(8)) {
+    return switch (random.nextInt(9)) {
       case 0, 1, 2 ->
           counted(random, "MSETEX", "a 1", "a 2", "b 1", "c 2", "i 1")
               + anyOrder(
@@ -89,6 +92,7 @@ class Redis8ComparisonTest extends RandomComparison {
                   any(random, "", "", "NX", "xx"),
                   any(random, ttl(random), ttl(random), "KEEPTTL", ""));
       case 3, 4 -> "DELEX " + key + any(random, "", " IFEQ 1", " ifeq 2", " IFNE 1", " IF 1");
+      case 6 -> "DELEX " + key + any(random, " IFDEQ ", " ifdne ") + any(random, DIGESTS);
       case 5 -> "MGET a b c";
       default -> "TTL " + key;
     };

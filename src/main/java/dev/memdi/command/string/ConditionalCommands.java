@@ -1,5 +1,6 @@
 package dev.memdi.command.string;
 
+import com.dynatrace.hash4j.hashing.Hashing;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Condition;
 import dev.memdi.api.Key;
@@ -16,7 +17,9 @@ import dev.memdi.command.StepPlan;
 import dev.memdi.command.Words;
 import dev.memdi.command.key.Ttl;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /** {@code MSETEX} and {@code DELEX}, which write if a condition holds. */
@@ -34,7 +37,7 @@ final class ConditionalCommands {
   /** A condition lets a client guess the value, so it needs the right to read. */
   static DataCommand delex() {
     KeySpec plain = KeySpec.at(1, KeySpec.Access.WRITE);
-    String summary = "Deletes a key; IFEQ value, IFNE value";
+    String summary = "Deletes a key; IFEQ value, IFNE value, IFDEQ digest, IFDNE digest";
     return DataCommand.write("delex", -2, ConditionalCommands::delete, summary)
         .keys(
             new KeySpec(
@@ -107,13 +110,23 @@ final class ConditionalCommands {
     if (keys.collectionType(key) != null) {
       throw new CommandException("ERR Key should be of string type if conditions are specified");
     }
+    Bytes value = Objects.requireNonNull(keys.string(key));
     return switch (in.option(2)) {
-      case "IFEQ" -> in.word(3).equals(keys.string(key));
-      case "IFNE" -> !in.word(3).equals(keys.string(key));
-      case "IFDEQ", "IFDNE" ->
-          throw new CommandException("ERR memdi does not compare digests: use IFEQ or IFNE");
+      case "IFEQ" -> in.word(3).equals(value);
+      case "IFNE" -> !in.word(3).equals(value);
+      case "IFDEQ" -> hasDigest(value, in.word(3));
+      case "IFDNE" -> !hasDigest(value, in.word(3));
       default ->
           throw new CommandException("ERR Invalid condition. Use IFEQ, IFNE, IFDEQ, or IFDNE");
     };
+  }
+
+  /** A digest is the 64 bits of XXH3, in hexadecimal. */
+  private static boolean hasDigest(Bytes value, Bytes digest) {
+    String actual = HexFormat.of().toHexDigits(Hashing.xxh3_64().hashBytesToLong(value.array()));
+    if (digest.length() != actual.length()) {
+      throw new CommandException("ERR must be exactly 16 hexadecimal characters");
+    }
+    return actual.equalsIgnoreCase(Words.latin1(digest));
   }
 }
