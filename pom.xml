@@ -898,6 +898,11 @@
           </newVersion>
           <parameter>
             <onlyModified>true</onlyModified>
+            <!-- No release has API there, and japicmp takes some of their new classes for breaks. -->
+            <excludes>
+              <exclude>dev.memdi.command</exclude>
+              <exclude>dev.memdi.raft</exclude>
+            </excludes>
             <ignoreMissingClasses>true</ignoreMissingClasses>
             <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
             <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
