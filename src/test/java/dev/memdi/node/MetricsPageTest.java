@@ -115,7 +115,7 @@ class MetricsPageTest {
     try (HttpClient client = HttpClient.newHttpClient()) {
       Memdi node = Memdi.get(system);
       node.whenReady().toCompletableFuture().join();
-      node.serveResp().orElseThrow();
+      var _ = node.serveResp().orElseThrow();
       callGrpc(node.serveGrpc().orElseThrow().getPort());
       URI uri =
           URI.create("http://127.0.0.1:" + node.serveHttp().orElseThrow().getPort() + "/metrics");

@@ -9,9 +9,9 @@ import java.util.function.Predicate;
 
 /**
  * Decides which cluster ID the seals of clients' sessions name. A session must not fit another
- * cluster, which would execute a retried write again. Nodes below {@link
- * ClusterView.Node#CLUSTER_SEALS} only know seals without an ID, so those are valid during a
- * rolling upgrade and until its sessions have ended. Times are epoch milliseconds. Thread-safe.
+ * cluster, which would execute a retried write again. Nodes below {@link Feature#CLUSTER_SEALS}
+ * only know seals without an ID, so those are valid during a rolling upgrade and until its sessions
+ * have ended. Times are epoch milliseconds. Thread-safe.
  */
 public final class SealScope {
   private static final String NO_ID = "";
