@@ -132,7 +132,9 @@ final class ScriptCommands {
     if (flushes) {
       run.requireReplicas();
     }
-    var context = new CommandContext.InShard(run.database, run.request.epochMillis(), 0);
+    // scans have no seed, so all runs share the cursor of a page
+    long seed = row.name().equals("randomkey") ? run.random.nextLong() : 0;
+    var context = new CommandContext.InShard(run.database, run.request.epochMillis(), seed);
     calls.started++;
     ReplyValue reply = handler.run(run, new Words(row.name(), words, context));
     calls.done++;

@@ -268,6 +268,19 @@ class LuaScriptsTest {
   }
 
   @Test
+  void randomKeyVariesWithinAScript() {
+    String script =
+        """
+        for i = 1, 20 do redis.call('set', 'k' .. i, 1) end
+        local first = redis.call('randomkey')
+        for i = 1, 20 do if redis.call('randomkey') ~= first then return 1 end end
+        return 0
+        """;
+
+    assertThat(shard.eval(script)).isEqualTo(":1");
+  }
+
+  @Test
   void unknownCursorUndoesTheScript() {
     for (String words : List.of("'scan', 5", "'hscan', 'h', 5")) {
       assertThat(shard.eval("redis.pcall(" + words + ")"))
