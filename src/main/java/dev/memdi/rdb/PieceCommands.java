@@ -55,7 +55,8 @@ public final class PieceCommands {
     return commands;
   }
 
-  private static List<Bytes> words(Object... parts) {
+  /** The words of a command, from bytes, texts, numbers and lists of these. */
+  public static List<Bytes> words(Object... parts) {
     List<Bytes> words = new ArrayList<>(parts.length);
     append(words, parts);
     return words;

@@ -1,5 +1,7 @@
 package dev.memdi.cli.migration;
 
+import static dev.memdi.rdb.PieceCommands.words;
+
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Database;
 import dev.memdi.api.Key;
@@ -396,17 +398,6 @@ final class CommandReplay implements RdbListener {
     return ScriptCommand.of(words)
         .<Step>map(script -> script.step(words, new CommandContext.InShard(database, 0, 0)))
         .orElseGet(() -> DataCommands.step(words, database, 0, 0));
-  }
-
-  /** The words of a command, from bytes, texts, numbers and lists of these. */
-  static List<Bytes> words(Object... parts) {
-    List<Bytes> words = new ArrayList<>();
-    for (Object part : parts) {
-      for (Object word : part instanceof List<?> list ? list : List.of(part)) {
-        words.add(word instanceof Bytes bytes ? bytes : Bytes.utf8(word.toString()));
-      }
-    }
-    return words;
   }
 
   /** Returns the number of words if the option is not among them. */

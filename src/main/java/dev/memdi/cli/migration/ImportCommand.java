@@ -1,5 +1,7 @@
 package dev.memdi.cli.migration;
 
+import static dev.memdi.rdb.PieceCommands.words;
+
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Keyspace;
 import dev.memdi.cli.client.ClusterCa;
@@ -314,8 +316,8 @@ public final class ImportCommand implements Callable<Integer> {
 
   private static List<Bytes> signIn(String user, String password) {
     return user.isEmpty()
-        ? CommandReplay.words(password.isEmpty() ? List.of() : password)
-        : CommandReplay.words(user, password);
+        ? words(password.isEmpty() ? List.of() : password)
+        : words(user, password);
   }
 
   private String variable(String name) {

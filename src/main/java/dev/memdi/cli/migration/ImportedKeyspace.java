@@ -1,5 +1,7 @@
 package dev.memdi.cli.migration;
 
+import static dev.memdi.rdb.PieceCommands.words;
+
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Database;
 import dev.memdi.api.Element;
@@ -73,7 +75,7 @@ final class ImportedKeyspace implements ImportTarget {
       writer.takeOver();
       clear(scope); // before new markers, which need room
       if (scope.equals(KeyScope.ALL)) {
-        writer.add(CommandReplay.step(0, CommandReplay.words("FUNCTION", "FLUSH")));
+        writer.add(CommandReplay.step(0, words("FUNCTION", "FLUSH")));
       }
       existing = Existing.REFUSED;
     }
@@ -210,8 +212,7 @@ final class ImportedKeyspace implements ImportTarget {
             _ -> {
               Result result =
                   writer.read(
-                      CommandReplay.step(
-                          database, CommandReplay.words(kind + "PEXPIRETIME", name, field)));
+                      CommandReplay.step(database, words(kind + "PEXPIRETIME", name, field)));
               ReplyValue reply = ((Result.Replied) result).value();
               ReplyValue only =
                   reply instanceof ReplyValue.Aggregate all ? all.elements().getFirst() : reply;
@@ -221,8 +222,7 @@ final class ImportedKeyspace implements ImportTarget {
             });
     add(
         CommandReplay.step(
-            database,
-            CommandReplay.words(kind + "PEXPIREAT", name, time + left - ExpiryHold.SHIFT, field)));
+            database, words(kind + "PEXPIREAT", name, time + left - ExpiryHold.SHIFT, field)));
   }
 
   /** Notes that the import is complete, so that no later one takes its keys for leftovers. */

@@ -1,5 +1,7 @@
 package dev.memdi.cli.migration;
 
+import static dev.memdi.rdb.PieceCommands.words;
+
 import dev.memdi.api.Bytes;
 import dev.memdi.command.hyperloglog.HyperLogLog;
 import dev.memdi.rdb.Piece;
@@ -113,7 +115,7 @@ final class KeyDigests implements RdbListener {
   }
 
   private long hash(Object... parts) {
-    update(scratch, CommandReplay.words(parts));
+    update(scratch, words(parts));
     return ByteBuffer.wrap(scratch.digest()).getLong();
   }
 

@@ -1,5 +1,7 @@
 package dev.memdi.cli.migration;
 
+import static dev.memdi.rdb.PieceCommands.words;
+
 import dev.memdi.api.Bytes;
 import dev.memdi.cli.client.NodeUrl;
 import dev.memdi.rdb.RdbListener;
@@ -128,14 +130,14 @@ final class RedisConnection implements Closeable {
     whenReading = action;
   }
 
-  List<Bytes> call(Object... words) throws IOException {
-    send(List.of(CommandReplay.words(words)));
+  List<Bytes> call(Object... parts) throws IOException {
+    send(List.of(words(parts)));
     return in.reply();
   }
 
   /** Returns an empty reply if the server lacks or forbids the command. */
-  List<Bytes> callIfAllowed(Object... words) throws IOException {
-    send(List.of(CommandReplay.words(words)));
+  List<Bytes> callIfAllowed(Object... parts) throws IOException {
+    send(List.of(words(parts)));
     return replyIfAllowed();
   }
 

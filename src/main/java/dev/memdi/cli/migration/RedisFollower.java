@@ -1,5 +1,7 @@
 package dev.memdi.cli.migration;
 
+import static dev.memdi.rdb.PieceCommands.words;
+
 import dev.memdi.api.Bytes;
 import dev.memdi.cli.migration.RedisConnection.Server;
 import dev.memdi.cli.terminal.ProgressPrinter;
@@ -152,7 +154,7 @@ final class RedisFollower implements Closeable {
   private void acknowledge(RedisConnection link) {
     try {
       while (true) {
-        link.send(List.of(CommandReplay.words("REPLCONF", "ACK", committed)));
+        link.send(List.of(words("REPLCONF", "ACK", committed)));
         Thread.sleep(PAUSE);
       }
     } catch (IOException | InterruptedException e) {

@@ -1,5 +1,7 @@
 package dev.memdi.cli.migration;
 
+import static dev.memdi.rdb.PieceCommands.words;
+
 import dev.memdi.api.Bytes;
 import dev.memdi.rdb.RdbKey;
 import dev.memdi.rdb.RdbListener;
@@ -61,7 +63,7 @@ record RedisScan(RedisSource source, RedisConnection redis, RdbListener listener
 
   private void countDeadlines(List<Bytes> keys, Map<Long, Long> deadlines) throws IOException {
     long now = System.currentTimeMillis();
-    redis.send(keys.stream().map(it -> CommandReplay.words("PTTL", it)).toList());
+    redis.send(keys.stream().map(it -> words("PTTL", it)).toList());
     for (int left = keys.size(); left > 0; left--) {
       long ttl = CommandReplay.number(redis.in().reply().getFirst());
       deadlines.merge(
@@ -99,8 +101,7 @@ record RedisScan(RedisSource source, RedisConnection redis, RdbListener listener
   }
 
   private void readPage(int database, List<Bytes> keys) throws IOException {
-    redis.send(
-        keys.stream().map(it -> CommandReplay.words("MEMORY", "USAGE", it, "SAMPLES", 0)).toList());
+    redis.send(keys.stream().map(it -> words("MEMORY", "USAGE", it, "SAMPLES", 0)).toList());
     long[] sizes = new long[keys.size()];
     for (int at = 0; at < sizes.length; at++) {
       List<Bytes> size = redis.replyIfAllowed();
@@ -122,10 +123,7 @@ record RedisScan(RedisSource source, RedisConnection redis, RdbListener listener
 
   private void dump(int database, List<Bytes> keys) throws IOException {
     redis.send(
-        keys.stream()
-            .flatMap(
-                it -> Stream.of(CommandReplay.words("PTTL", it), CommandReplay.words("DUMP", it)))
-            .toList());
+        keys.stream().flatMap(it -> Stream.of(words("PTTL", it), words("DUMP", it))).toList());
     long now = System.currentTimeMillis();
     for (Bytes key : keys) {
       long ttl = CommandReplay.number(redis.in().reply().getFirst());
