@@ -45,7 +45,10 @@ public sealed interface Piece {
   record Score(Bytes member, double score) {}
 
   /** Without a TTL, it expires {@link RdbKey#NEVER}. */
-  record Field(Bytes name, Bytes value, long expiresAt) {}
+  record Field(Bytes name, Bytes value, long expiresAt) {
+    /** The latest time that {@code HPEXPIREAT} accepts. It is in the year 4199. */
+    public static final long LATEST = (1L << 46) - 1;
+  }
 
   /** When a pending entry was last delivered, and how often. */
   record Delivery(StreamId id, long time, long count) {}

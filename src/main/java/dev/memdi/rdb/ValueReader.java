@@ -12,9 +12,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Decodes the value of a key into pieces. */
 final class ValueReader {
-  /** The latest time that {@code HPEXPIREAT} accepts. It is in the year 4199. */
-  private static final long LATEST_FOR_FIELD = (1L << 46) - 1;
-
   // How a node of a list is stored.
   private static final int ONE_VALUE = 1;
   private static final int PACKED_VALUES = 2;
@@ -177,7 +174,7 @@ final class ValueReader {
   private void addField(Bytes name, Bytes value, long expiresAt) throws IOException {
     BadData.check(expiresAt >= RdbKey.NEVER, "the TTL of a field is out of range");
     fields.add(
-        new Piece.Field(name, value, Math.min(expiresAt, LATEST_FOR_FIELD)),
+        new Piece.Field(name, value, Math.min(expiresAt, Piece.Field.LATEST)),
         (long) name.length() + value.length());
   }
 }

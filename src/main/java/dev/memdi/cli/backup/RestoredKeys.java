@@ -1,5 +1,7 @@
 package dev.memdi.cli.backup;
 
+import static dev.memdi.config.RequestDefaults.LONGEST_TTL;
+
 import dev.memdi.api.Key;
 import dev.memdi.api.Result;
 import dev.memdi.api.codec.CopyStream;
@@ -12,9 +14,6 @@ import java.util.Map;
 
 /** Writes keys of a backup into a cluster. If a method throws, some of them may have been set. */
 public final class RestoredKeys {
-  /** The longest TTL that nodes accept. */
-  private static final Duration LONGEST = Duration.ofDays(36_500);
-
   private static final String PARAMETERS = "?ack=quorum&timeout=15s&keyspace=";
 
   private final NodeClient node;
@@ -71,7 +70,7 @@ public final class RestoredKeys {
   }
 
   private static String text(Duration ttl) {
-    Duration within = ttl.compareTo(LONGEST) > 0 ? LONGEST : ttl;
+    Duration within = ttl.compareTo(LONGEST_TTL) > 0 ? LONGEST_TTL : ttl;
     return Math.max(1, within.toMillis()) + "ms";
   }
 

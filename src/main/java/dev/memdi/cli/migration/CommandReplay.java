@@ -30,7 +30,6 @@ import org.jspecify.annotations.Nullable;
  * passes on only commands that had an effect, so their conditions held.
  */
 final class CommandReplay implements RdbListener {
-  private static final long LATEST_FIELD = (1L << 46) - 1;
   private static final Set<String> IGNORED =
       Set.of("PING", "REPLCONF", "PUBLISH", "SPUBLISH", "EXEC");
   private static final Set<String> WITHOUT_DATABASE =
@@ -292,7 +291,7 @@ final class CommandReplay implements RdbListener {
   }
 
   private void expireFields(long database, List<Bytes> in, String unit) {
-    long at = Math.min(deadline(unit, in.get(2)), LATEST_FIELD);
+    long at = Math.min(deadline(unit, in.get(2)), Piece.Field.LATEST);
     add(database, words("HPEXPIREAT", in.get(1), at, in.subList(3, in.size())));
   }
 
@@ -301,7 +300,7 @@ final class CommandReplay implements RdbListener {
     int at = indexOf("FIELDS", in, 2);
     List<?> ttl = ttlOption(in.subList(2, at));
     if (ttl.size() == 2) {
-      ttl = List.of("PXAT", Math.min((Long) ttl.get(1), LATEST_FIELD));
+      ttl = List.of("PXAT", Math.min((Long) ttl.get(1), Piece.Field.LATEST));
     }
     add(selected, words("HSETEX", in.get(1), ttl, in.subList(at, in.size())));
   }
