@@ -2,13 +2,16 @@ package dev.memdi.cli.backup;
 
 import static dev.memdi.config.RequestDefaults.LONGEST_TTL;
 
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.memdi.api.Key;
 import dev.memdi.api.Result;
 import dev.memdi.api.codec.CopyStream;
 import dev.memdi.cli.client.NodeClient;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Base64;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 
@@ -35,19 +38,15 @@ public final class RestoredKeys {
       set(keyspace, entries.getFirst(), Map.of());
       return;
     }
-    Base64.Encoder base64 = Base64.getEncoder();
-    StringBuilder json = new StringBuilder("{\"sets\":[");
+    ObjectNode body = JsonNodeFactory.instance.objectNode();
+    ArrayNode sets = body.putArray("sets");
     for (Result.Entry entry : entries) {
-      json.append(json.length() > "{\"sets\":[".length() ? "," : "")
-          .append("{\"keyBase64\":\"")
-          .append(base64.encodeToString(entry.key().bytes().array()))
-          .append("\",\"valueBase64\":\"")
-          .append(base64.encodeToString(entry.value().array()))
-          .append('"');
-      entry.ttl().ifPresent(ttl -> json.append(",\"ttl\":\"").append(text(ttl)).append('"'));
-      json.append('}');
+      ObjectNode set = sets.addObject();
+      set.put("keyBase64", entry.key().bytes().array());
+      set.put("valueBase64", entry.value().array());
+      entry.ttl().ifPresent(ttl -> set.put("ttl", text(ttl)));
     }
-    node.send("POST", "/mset" + PARAMETERS + keyspace, json.append("]}").toString());
+    node.send("POST", "/mset" + PARAMETERS + keyspace, body.toString());
   }
 
   /**
@@ -75,10 +74,6 @@ public final class RestoredKeys {
   }
 
   private static String path(Key key) {
-    StringBuilder path = new StringBuilder("/kv/");
-    for (byte b : key.bytes().array()) {
-      path.append("%%%02X".formatted(b & 0xFF));
-    }
-    return path.toString();
+    return "/kv/" + HexFormat.of().withPrefix("%").withUpperCase().formatHex(key.bytes().array());
   }
 }
