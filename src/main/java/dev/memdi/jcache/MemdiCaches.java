@@ -184,8 +184,7 @@ public final class MemdiCaches implements CacheManager {
   @Override
   @SuppressWarnings("unchecked") // as JCache wants it: the caller vouches for the types
   public <K, V> @Nullable Cache<K, V> getCache(String name) {
-    checkOpen();
-    return (Cache<K, V>) caches.get(Objects.requireNonNull(name, "name"));
+    return (Cache<K, V>) known(name);
   }
 
   @Override
@@ -197,9 +196,7 @@ public final class MemdiCaches implements CacheManager {
   /** Deletes the entries, also if only other programs have the cache open. */
   @Override
   public void destroyCache(String name) {
-    checkOpen();
-    Objects.requireNonNull(name, "name");
-    MemdiCache<?, ?> cache = caches.get(name);
+    MemdiCache<?, ?> cache = known(name);
     if (cache != null) {
       cache.close();
     }
