@@ -20,7 +20,6 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 import org.apache.pekko.actor.ExtendedActorSystem;
 
 /** Serializes {@link Administrator.Remote} messages. Registered in {@code reference.conf}. */
@@ -218,7 +217,7 @@ public final class AdministratorSerializer extends ActorMessageSerializer<Admini
   }
 
   private static List<String> readNames(ByteReader in) {
-    return Stream.generate(in::takeText).limit(in.takeCount("keyspaces")).toList();
+    return in.takeList("keyspaces", in::takeText);
   }
 
   private static Shortage readShortage(ByteReader in) {
@@ -236,7 +235,6 @@ public final class AdministratorSerializer extends ActorMessageSerializer<Admini
   }
 
   private static SortedSet<NodeId> readNodes(ByteReader in) {
-    return new TreeSet<>(
-        Stream.generate(() -> StatusCodec.readNodeId(in)).limit(in.takeCount("nodes")).toList());
+    return new TreeSet<>(in.takeList("nodes", () -> StatusCodec.readNodeId(in)));
   }
 }

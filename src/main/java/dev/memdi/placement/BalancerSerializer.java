@@ -8,9 +8,7 @@ import dev.memdi.placement.core.PlacementReport;
 import dev.memdi.placement.core.ShardReport;
 import dev.memdi.placement.core.Space;
 import java.io.NotSerializableException;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.apache.pekko.actor.ExtendedActorSystem;
 
 /** Serializes {@link Balancer.Remote} messages. Registered in {@code reference.conf}. */
@@ -99,21 +97,20 @@ public final class BalancerSerializer extends ActorMessageSerializer<Balancer.Re
     Space capacity = space(in);
     String node = in.takeText();
     Space used = space(in);
-    int count = in.takeCount("shards");
-    List<ShardReport> leads = new ArrayList<>();
-    for (int i = 0; i < count; i++) {
-      leads.add(
-          new ShardReport(
-              (int) in.takeUpTo(Integer.MAX_VALUE, "shard"),
-              in.takeVarint(),
-              space(in),
-              amount(in),
-              names(in),
-              names(in),
-              amount(in),
-              isLoadSteady(in)));
-    }
+    List<ShardReport> leads = in.takeList("shards", () -> shard(in));
     return new NodeDescription(zone, capacity, new PlacementReport(node, used, leads));
+  }
+
+  private static ShardReport shard(ByteReader in) {
+    return new ShardReport(
+        (int) in.takeUpTo(Integer.MAX_VALUE, "shard"),
+        in.takeVarint(),
+        space(in),
+        amount(in),
+        names(in),
+        names(in),
+        amount(in),
+        isLoadSteady(in));
   }
 
   private static boolean isLoadSteady(ByteReader in) {
@@ -131,6 +128,6 @@ public final class BalancerSerializer extends ActorMessageSerializer<Balancer.Re
   }
 
   private static List<String> names(ByteReader in) {
-    return Stream.generate(in::takeText).limit(in.takeCount("names")).toList();
+    return in.takeList("names", in::takeText);
   }
 }

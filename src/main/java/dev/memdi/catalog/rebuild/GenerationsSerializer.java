@@ -8,7 +8,6 @@ import dev.memdi.cluster.transport.ActorMessageSerializer;
 import dev.memdi.cluster.transport.RefCodec;
 import java.io.NotSerializableException;
 import java.util.List;
-import java.util.stream.Stream;
 import org.apache.pekko.actor.ExtendedActorSystem;
 
 /** Serializes {@link GenerationMessage} messages. Registered in {@code reference.conf}. */
@@ -103,9 +102,8 @@ public final class GenerationsSerializer extends ActorMessageSerializer<Generati
   }
 
   private static List<CreatedKeyspace.InitialVoter> initialVoters(ByteReader in) {
-    return Stream.generate(
-            () -> new CreatedKeyspace.InitialVoter(StatusCodec.readNodeId(in), in.takeText()))
-        .limit(in.takeCount("initial voters"))
-        .toList();
+    return in.takeList(
+        "initial voters",
+        () -> new CreatedKeyspace.InitialVoter(StatusCodec.readNodeId(in), in.takeText()));
   }
 }

@@ -8,7 +8,6 @@ import dev.memdi.api.codec.MalformedBytesException;
 import dev.memdi.durable.journal.Chunked;
 import java.io.NotSerializableException;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.CRC32C;
 import org.apache.pekko.actor.ExtendedActorSystem;
@@ -117,11 +116,7 @@ public final class ChunkedSerializer extends SerializerWithStringManifest {
     int serializer = (int) about.takeSigned();
     String manifest = about.takeText();
     Bytes head = in.takeBulk();
-    int count = about.takeCount("chunks");
-    List<Bytes> chunks = new ArrayList<>(count);
-    for (int i = 0; i < count; i++) {
-      chunks.add(in.takeBulk());
-    }
+    List<Bytes> chunks = about.takeList("chunks", in::takeBulk);
     in.expectEnd();
     return new Chunked(head(head, serializer, manifest), new Listed(chunks));
   }

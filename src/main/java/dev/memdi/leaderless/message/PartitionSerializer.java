@@ -18,7 +18,6 @@ import dev.memdi.leaderless.core.version.DotSet;
 import dev.memdi.leaderless.wire.DotSetCodec;
 import dev.memdi.leaderless.wire.StatesCodec;
 import java.io.NotSerializableException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -243,12 +242,7 @@ public final class PartitionSerializer extends ActorMessageSerializer<PartitionM
   }
 
   private static List<Key> readKeys(ByteReader in) {
-    int count = in.takeCount("keys");
-    List<Key> keys = new ArrayList<>(count);
-    for (int i = 0; i < count; i++) {
-      keys.add(new Key(in.takeBytes()));
-    }
-    return keys;
+    return in.takeList("keys", () -> new Key(in.takeBytes()));
   }
 
   private static void write(ReplicaStatus status, ByteWriter out) {
@@ -274,11 +268,7 @@ public final class PartitionSerializer extends ActorMessageSerializer<PartitionM
   }
 
   private static List<Long> readNumbers(ByteReader in) {
-    List<Long> numbers = new ArrayList<>();
-    for (int left = in.takeCount("numbers"); left > 0; left--) {
-      numbers.add(in.takeLong());
-    }
-    return numbers;
+    return in.takeList("numbers", in::takeLong);
   }
 
   private static ReplicaStatus readStatus(ByteReader in) {

@@ -5,7 +5,6 @@ import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
 import dev.memdi.cluster.transport.ActorMessageSerializer;
 import java.io.NotSerializableException;
-import java.util.ArrayList;
 import java.util.List;
 
 /** Serializes {@link DigestMessage} messages. Registered in {@code reference.conf}. */
@@ -58,35 +57,21 @@ public final class DigestSerializer extends ActorMessageSerializer<DigestMessage
   protected DigestMessage read(String name, ByteReader in) throws NotSerializableException {
     String from = in.takeText();
     return switch (name) {
-      case REQUEST -> new DigestMessage.DigestRequest(from, in.takeVarint(), readDigests(in));
-      case RESPONSE -> new DigestMessage.DigestResponse(from, in.takeVarint(), readSame(in));
+      case REQUEST ->
+          new DigestMessage.DigestRequest(
+              from, in.takeVarint(), in.takeList("digests", () -> readDigest(in)));
+      case RESPONSE ->
+          new DigestMessage.DigestResponse(
+              from, in.takeVarint(), in.takeList("answers", in::takeBoolean));
       default -> throw unknown(name);
     };
   }
 
-  private static List<DigestMessage.Digest> readDigests(ByteReader in) {
-    int count = in.takeCount("digests");
-    List<DigestMessage.Digest> digests = new ArrayList<>(count);
-    for (int i = 0; i < count; i++) {
-      int partition = (int) in.takeUpTo(Integer.MAX_VALUE, "partition");
-      long epoch = in.takeVarint();
-      int replicaCount = (int) in.takeUpTo(Integer.MAX_VALUE, "copies");
-      int keys = in.takeCount("keys");
-      List<Key> of = new ArrayList<>(keys);
-      for (int k = 0; k < keys; k++) {
-        of.add(new Key(in.takeBytes()));
-      }
-      digests.add(new DigestMessage.Digest(partition, epoch, replicaCount, of, in.takeLong()));
-    }
-    return digests;
-  }
-
-  private static List<Boolean> readSame(ByteReader in) {
-    int count = in.takeCount("answers");
-    List<Boolean> same = new ArrayList<>(count);
-    for (int i = 0; i < count; i++) {
-      same.add(in.takeBoolean());
-    }
-    return same;
+  private static DigestMessage.Digest readDigest(ByteReader in) {
+    int partition = (int) in.takeUpTo(Integer.MAX_VALUE, "partition");
+    long epoch = in.takeVarint();
+    int replicaCount = (int) in.takeUpTo(Integer.MAX_VALUE, "copies");
+    List<Key> keys = in.takeList("keys", () -> new Key(in.takeBytes()));
+    return new DigestMessage.Digest(partition, epoch, replicaCount, keys, in.takeLong());
   }
 }
