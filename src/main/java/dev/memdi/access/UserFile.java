@@ -39,32 +39,21 @@ final class UserFile {
 
   private UserFile() {}
 
-  /** The list of users, or what is wrong with the file. */
-  sealed interface Reading {
-    record Valid(UserList users) implements Reading {}
-
-    record Invalid(List<String> problems) implements Reading {
-      public Invalid {
-        problems = List.copyOf(problems);
-      }
-    }
-  }
-
   /**
    * Reads a file.
    *
    * @param place the name of the file, for problems
    * @param anonymous see {@link AccessSettings}
    */
-  static Reading read(String text, String place, String anonymous) {
+  static UserList read(String text, String place, String anonymous) throws UserFileException {
     try {
       return new UserFile().readAll(text, place, anonymous);
     } catch (StackOverflowError e) { // the parser calls itself for each bracket
-      return new Reading.Invalid(List.of(place + ": there are too many brackets in each other"));
+      throw new UserFileException(List.of(place + ": there are too many brackets in each other"));
     }
   }
 
-  private Reading readAll(String text, String place, String anonymous) {
+  private UserList readAll(String text, String place, String anonymous) throws UserFileException {
     List<Account> accounts = new ArrayList<>();
     try {
       Config file =
@@ -94,9 +83,10 @@ final class UserFile {
                       : ": this is not valid HOCON, or a quote or a bracket is missing before"));
     }
     User nobody = anonymous(anonymous, accounts.isEmpty());
-    return problems.isEmpty()
-        ? new Reading.Valid(new UserList(accounts, nobody))
-        : new Reading.Invalid(problems);
+    if (!problems.isEmpty()) {
+      throw new UserFileException(problems);
+    }
+    return new UserList(accounts, nobody);
   }
 
   /** The rights of clients that have not signed in. */

@@ -1,6 +1,5 @@
 package dev.memdi.access;
 
-import dev.memdi.access.UserFile.Reading;
 import dev.memdi.config.AccessSettings;
 import dev.memdi.config.InvalidConfigException;
 import dev.memdi.config.TextFile;
@@ -37,17 +36,20 @@ final class UserSource {
   /** Throws an {@link InvalidConfigException} if the file has problems. */
   static UserSource open(AccessSettings settings) {
     Content content = content(settings);
-    return switch (parse(settings, content)) {
-      case Reading.Valid(UserList users) when users.isEmpty() && opensEverything(settings) ->
-          throw new InvalidConfigException(
-              List.of(
-                  "memdi.access.file = %s: the file has no users, so everyone could do everything;"
-                          .formatted(settings.file())
-                      + " add one with: memdi user add admin --role admin --file "
-                      + settings.file()));
-      case Reading.Valid(UserList users) -> new UserSource(settings, content, users);
-      case Reading.Invalid(List<String> problems) -> throw new InvalidConfigException(problems);
-    };
+    try {
+      UserList users = parse(settings, content);
+      if (users.isEmpty() && opensEverything(settings)) {
+        throw new InvalidConfigException(
+            List.of(
+                "memdi.access.file = %s: the file has no users, so everyone could do everything;"
+                        .formatted(settings.file())
+                    + " add one with: memdi user add admin --role admin --file "
+                    + settings.file()));
+      }
+      return new UserSource(settings, content, users);
+    } catch (UserFileException e) {
+      throw new InvalidConfigException(e.problems());
+    }
   }
 
   /**
@@ -85,11 +87,11 @@ final class UserSource {
     return new Content("", Optional.of("memdi.access.file = " + file + ": " + why));
   }
 
-  private static Reading parse(AccessSettings settings, Content content) {
-    return content
-        .problem()
-        .<Reading>map(problem -> new Reading.Invalid(List.of(problem)))
-        .orElseGet(() -> UserFile.read(content.text(), settings.file(), settings.anonymous()));
+  private static UserList parse(AccessSettings settings, Content content) throws UserFileException {
+    if (content.problem().isPresent()) {
+      throw new UserFileException(List.of(content.problem().get()));
+    }
+    return UserFile.read(content.text(), settings.file(), settings.anonymous());
   }
 
   /** Reads the file again if it has changed. */
@@ -111,22 +113,23 @@ final class UserSource {
 
   private Optional<String> use(Content now) {
     content = now;
-    Reading reading = parse(settings, now);
-    if (reading instanceof Reading.Valid(UserList users)) {
-      if (!users.isEmpty() || current.isEmpty()) {
-        users.takeOver(current);
-        current = users;
-        LOG.info("the users in {} have changed", settings.file());
-        return Optional.empty();
-      }
-      // an editor may have emptied the file for a moment
-      reading =
-          new Reading.Invalid(
-              List.of(
-                  settings.file()
-                      + ": there are no users any more, so everyone could do everything"));
+    UserList users;
+    try {
+      users = parse(settings, now);
+    } catch (UserFileException e) {
+      return keep(String.join("\n  ", e.problems()));
     }
-    String problems = String.join("\n  ", ((Reading.Invalid) reading).problems());
+    if (users.isEmpty() && !current.isEmpty()) { // an editor may have emptied the file for a moment
+      return keep(
+          settings.file() + ": there are no users any more, so everyone could do everything");
+    }
+    users.takeOver(current);
+    current = users;
+    LOG.info("the users in {} have changed", settings.file());
+    return Optional.empty();
+  }
+
+  private static Optional<String> keep(String problems) {
     LOG.warn("the users stay as they were:\n  {}", problems);
     return Optional.of(problems);
   }

@@ -5,7 +5,6 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigRenderOptions;
 import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValueFactory;
-import dev.memdi.access.UserFile.Reading;
 import dev.memdi.access.UserList.Account;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,10 +24,7 @@ record UserText(String text, String place) {
 
   /** Throws {@link UserFileException} if the text has problems. */
   List<Account> accounts() throws UserFileException {
-    return switch (UserFile.read(text, place, "")) {
-      case Reading.Valid(UserList users) -> users.accounts();
-      case Reading.Invalid(List<String> problems) -> throw new UserFileException(problems);
-    };
+    return UserFile.read(text, place, "").accounts();
   }
 
   /** The names of the built-in roles, and of those in the text. */
@@ -141,7 +137,12 @@ record UserText(String text, String place) {
   }
 
   private boolean isValid() {
-    return UserFile.read(text, place, "") instanceof Reading.Valid;
+    try {
+      accounts();
+      return true;
+    } catch (UserFileException e) {
+      return false;
+    }
   }
 
   private static boolean same(List<Account> some, List<Account> others) {
