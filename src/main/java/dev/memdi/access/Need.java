@@ -1,5 +1,6 @@
 package dev.memdi.access;
 
+import dev.memdi.api.Refusal;
 import java.util.Optional;
 
 /**
@@ -34,6 +35,18 @@ public enum Need {
   /** The verb that has to be allowed on something. */
   public Optional<Verb> verb() {
     return verb;
+  }
+
+  /**
+   * Why a user that does not meet this need is refused. Records that in the audit log, unless the
+   * user is anonymous: many clients send their secret only when they are asked to.
+   */
+  public Refusal deny(Caller caller, User user, String request, AuditLog audit) {
+    if (!user.isAnonymous()) {
+      audit.record(caller, "request", request, AuditLog.Outcome.DENIED);
+    }
+    return verb.map(needed -> user.denied(needed, ""))
+        .orElseGet(() -> Refusal.Invalid.denied("this is for users"));
   }
 
   public boolean isMetBy(User user) {

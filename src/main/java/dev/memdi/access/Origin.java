@@ -1,5 +1,9 @@
 package dev.memdi.access;
 
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Where a request comes from.
  *
@@ -10,6 +14,15 @@ package dev.memdi.access;
 public record Origin(String protocol, String address, boolean isScript) {
   public Origin(String protocol, String address) {
     this(protocol, address, false);
+  }
+
+  /** The origin of a connection. A client that has already gone may have no address any more. */
+  public static Origin of(String protocol, @Nullable SocketAddress remote) {
+    return new Origin(
+        protocol,
+        remote instanceof InetSocketAddress client && !client.isUnresolved()
+            ? client.getAddress().getHostAddress()
+            : "unknown");
   }
 
   Origin ofScript() {

@@ -52,7 +52,6 @@ import dev.memdi.routing.watch.WatchPositions;
 import dev.memdi.tls.ClientTls;
 import dev.memdi.tls.Tls;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
-import io.netty.channel.Channel;
 import io.netty.channel.EventLoopGroup;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -191,22 +190,16 @@ public final class HttpEdge {
                 channel -> {
                   ConnectionSignIn callers =
                       new ConnectionSignIn(
-                          node, originOf(channel), ClientTls.userOf(channel), backend.executor());
+                          node,
+                          Origin.of("http", channel.remoteAddress()),
+                          ClientTls.userOf(channel),
+                          backend.executor());
                   return drain.around(request -> dispatch.answer(request, callers));
                 },
                 drain::isAnnounced,
                 ClientMemory.of(system, settings))
             ::serve,
         ending);
-  }
-
-  /** A client that has already gone may have no address any more. */
-  private static Origin originOf(Channel channel) {
-    return new Origin(
-        "http",
-        channel.remoteAddress() instanceof InetSocketAddress client && !client.isUnresolved()
-            ? client.getAddress().getHostAddress()
-            : "unknown");
   }
 
   /**

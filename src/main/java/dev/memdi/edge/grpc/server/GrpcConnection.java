@@ -9,7 +9,6 @@ import io.grpc.Attributes;
 import io.grpc.Status;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
-import java.net.InetSocketAddress;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -34,14 +33,10 @@ final class GrpcConnection {
     this.draining = draining;
     this.output = PacedOutput.of(channel, "gRPC", backend.memory());
     channel.pipeline().addLast(output);
-    String address =
-        channel.remoteAddress() instanceof InetSocketAddress client && !client.isUnresolved()
-            ? client.getAddress().getHostAddress()
-            : "unknown";
     this.callers =
         new HeaderSignIn<>(
             backend.access(),
-            new Origin("grpc", address),
+            Origin.of("grpc", channel.remoteAddress()),
             ClientTls.userOf(channel),
             loop,
             new HeaderSignIn.Edge<>(

@@ -1,7 +1,6 @@
 package dev.memdi.edge.grpc.server;
 
 import com.google.protobuf.MessageLite;
-import dev.memdi.access.AuditLog;
 import dev.memdi.access.Caller;
 import dev.memdi.access.Need;
 import dev.memdi.access.User;
@@ -97,17 +96,9 @@ final class ServedCall<Q, R> extends ServerCall.Listener<byte[]> {
 
   private void requireRight(Caller caller) {
     User user = caller.user();
-    if (user.grants().isUnlimited() || rpc.needs().isMetBy(user)) {
-      return;
+    if (!user.grants().isUnlimited() && !rpc.needs().isMetBy(user)) {
+      throw CallFailure.of(rpc.needs().deny(caller, user, rpc.name(), backend.access().audit()));
     }
-    if (!user.isAnonymous()) {
-      backend.access().audit().record(caller, "request", rpc.name(), AuditLog.Outcome.DENIED);
-    }
-    throw CallFailure.of(
-        rpc.needs()
-            .verb()
-            .map(verb -> user.denied(verb, ""))
-            .orElseGet(() -> Refusal.Invalid.denied("this is for users")));
   }
 
   @Override

@@ -20,22 +20,10 @@ public record GuardedServices(
   /** Rejects the caller unless it has a right that this request needs beyond its route's. */
   public void admitTo(Route route, Need needs) {
     User user = caller.user();
-    if (user.grants().isUnlimited() || needs.isMetBy(user)) {
-      return;
+    if (!user.grants().isUnlimited() && !needs.isMetBy(user)) {
+      String request = route.method().value() + " " + route.template();
+      throw new Rejection(problem(needs.deny(caller, user, request, audit)));
     }
-    if (!user.isAnonymous()) { // many clients send their secret only when they are asked to
-      audit.record(
-          caller,
-          "request",
-          route.method().value() + " " + route.template(),
-          AuditLog.Outcome.DENIED);
-    }
-    Refusal refusal =
-        needs
-            .verb()
-            .map(verb -> user.denied(verb, ""))
-            .orElseGet(() -> Refusal.Invalid.denied("this is for users"));
-    throw new Rejection(problem(refusal));
   }
 
   /** The problem for a refusal. A denied anonymous caller is asked to sign in. */
