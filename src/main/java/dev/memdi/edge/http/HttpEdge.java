@@ -4,7 +4,6 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.access.Access;
 import dev.memdi.access.OpenPorts;
-import dev.memdi.access.Origin;
 import dev.memdi.admin.EdgeFindings;
 import dev.memdi.cluster.discovery.ClusterNodes;
 import dev.memdi.cluster.discovery.NodeRegistry;
@@ -34,7 +33,6 @@ import dev.memdi.edge.http.route.Responses;
 import dev.memdi.edge.http.route.Route;
 import dev.memdi.edge.http.route.ShutdownSignal;
 import dev.memdi.edge.http.route.UploadBudget;
-import dev.memdi.edge.http.server.ConnectionSignIn;
 import dev.memdi.edge.http.server.ConnectionStreams;
 import dev.memdi.edge.http.server.CrossOriginGuard;
 import dev.memdi.edge.http.server.HttpDispatcher;
@@ -49,7 +47,6 @@ import dev.memdi.routing.Administration;
 import dev.memdi.routing.ClientMemory;
 import dev.memdi.routing.Routers;
 import dev.memdi.routing.watch.WatchPositions;
-import dev.memdi.tls.ClientTls;
 import dev.memdi.tls.Tls;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.netty.channel.EventLoopGroup;
@@ -93,7 +90,7 @@ public final class HttpEdge {
       Administration administration,
       Access access,
       PrometheusMeterRegistry meters) {
-    UnguardedServices node = services(routers, administration, access, settings);
+    UnguardedServices node = new UnguardedServices(routers, administration, access, settings);
     LoadHistory history = new LoadHistory();
     history.start(system, administration);
     RouteTable routes = routes(administration, meters, HEARTBEAT, history);
@@ -113,7 +110,8 @@ public final class HttpEdge {
     routes.addAll(RegistryRoutes.standaloneRoutes());
     routes.addAll(new ProbeRoutes(absent, meters).routes());
     LiveSettings fixed = LiveSettings.fixed(settings);
-    UnguardedServices node = services(new Routers(List.of(absent)), absent, access, fixed);
+    UnguardedServices node =
+        new UnguardedServices(new Routers(List.of(absent)), absent, access, fixed);
     return serve(system, threads, fixed, node, new RouteTable(routes), meters);
   }
 
@@ -135,11 +133,6 @@ public final class HttpEdge {
                       + " ulimit -n");
           return server.localAddress();
         });
-  }
-
-  static UnguardedServices services(
-      Routers routers, Administration administration, Access access, LiveSettings settings) {
-    return new UnguardedServices(routers, administration, access, () -> settings.get().limits());
   }
 
   private static void stopInOrder(HttpServer server, ServerDrain drain, ActorSystem<?> system) {
@@ -188,12 +181,7 @@ public final class HttpEdge {
                 system,
                 server,
                 channel -> {
-                  ConnectionSignIn callers =
-                      new ConnectionSignIn(
-                          node,
-                          Origin.of("http", channel.remoteAddress()),
-                          ClientTls.userOf(channel),
-                          backend.executor());
+                  var callers = node.callersOf(channel, backend.executor());
                   return drain.around(request -> dispatch.answer(request, callers));
                 },
                 drain::isAnnounced,

@@ -11,6 +11,7 @@ import dev.memdi.access.FixedAccess;
 import dev.memdi.config.LiveSettings;
 import dev.memdi.edge.http.server.HttpServer;
 import dev.memdi.edge.http.server.ServerDrain;
+import dev.memdi.edge.http.server.UnguardedServices;
 import dev.memdi.routing.Administration;
 import dev.memdi.routing.Routers;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
@@ -262,7 +263,7 @@ public abstract class HttpEdgeFixture {
         system,
         threads,
         settings,
-        HttpEdge.services(routers, administration, access, settings),
+        new UnguardedServices(routers, administration, access, settings),
         HttpEdge.routes(administration, meters, heartbeat),
         meters,
         ServerDrain.of(system));

@@ -1,7 +1,9 @@
 package dev.memdi.edge.http.server;
 
+import dev.memdi.access.HeaderSignIn;
 import dev.memdi.access.Need;
 import dev.memdi.edge.http.route.GuardedServices;
+import dev.memdi.edge.http.route.HeaderLines;
 import dev.memdi.edge.http.route.HttpBackend;
 import dev.memdi.edge.http.route.PathVariables;
 import dev.memdi.edge.http.route.Problem;
@@ -59,7 +61,8 @@ public final class HttpDispatcher {
   }
 
   /** Answers a request; {@code callers} identifies the callers of its connection. */
-  public CompletionStage<HttpResponse> answer(HttpRequest request, ConnectionSignIn callers) {
+  public CompletionStage<HttpResponse> answer(
+      HttpRequest request, HeaderSignIn<GuardedServices> callers) {
     Timer.Sample sample = timers.start();
     RequestBody body = new RequestBody(request, backend);
     Optional<Route> route = Optional.empty();
@@ -104,11 +107,11 @@ public final class HttpDispatcher {
 
   /** The node for the request's caller, if it may use the route. Health checks need no user. */
   private static CompletionStage<GuardedServices> admitted(
-      Route route, HttpRequest request, ConnectionSignIn callers) {
+      Route route, HttpRequest request, HeaderSignIn<GuardedServices> callers) {
     return route.needs() == Need.NOTHING
         ? callers.anonymous()
         : callers
-            .nodeFor(request)
+            .nodeFor(HeaderLines.joined(request, "Authorization"))
             .thenApply(node -> {
               node.admitTo(route);
               return node;

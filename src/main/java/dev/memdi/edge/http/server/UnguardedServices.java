@@ -2,22 +2,42 @@ package dev.memdi.edge.http.server;
 
 import dev.memdi.access.Access;
 import dev.memdi.access.Caller;
+import dev.memdi.access.HeaderSignIn;
+import dev.memdi.access.Origin;
 import dev.memdi.admin.GuardedAdministration;
-import dev.memdi.config.Limits;
+import dev.memdi.config.LiveSettings;
 import dev.memdi.edge.http.route.GuardedServices;
+import dev.memdi.edge.http.route.Problem;
+import dev.memdi.edge.http.route.Rejection;
 import dev.memdi.routing.Administration;
 import dev.memdi.routing.Routers;
 import dev.memdi.routing.guard.GuardedRouter;
-import java.util.function.Supplier;
+import dev.memdi.tls.ClientTls;
+import io.netty.channel.Channel;
+import java.util.concurrent.Executor;
 
 /** The node's services without checks of rights. Routes get only {@link GuardedServices}. */
 public record UnguardedServices(
-    Routers routers, Administration administration, Access access, Supplier<Limits> limits) {
+    Routers routers, Administration administration, Access access, LiveSettings settings) {
 
-  GuardedServices guardedFor(Caller caller) {
+  /** Identifies the callers of one connection. A failed sign-in is a {@link Rejection}. */
+  public HeaderSignIn<GuardedServices> callersOf(Channel channel, Executor executor) {
+    return new HeaderSignIn<>(
+        access,
+        Origin.of("http", channel.remoteAddress()),
+        ClientTls.userOf(channel),
+        executor,
+        new HeaderSignIn.Edge<>(
+            this::guardedFor,
+            why -> new Rejection(Problem.unauthenticated(why)),
+            why -> new Rejection(Problem.busy(why))));
+  }
+
+  private GuardedServices guardedFor(Caller caller) {
     return new GuardedServices(
         caller,
-        routers.with(router -> new GuardedRouter(router, caller, access.audit(), limits)),
+        routers.with(router ->
+            new GuardedRouter(router, caller, access.audit(), () -> settings.get().limits())),
         new GuardedAdministration(administration, routers::keyspaces, caller, access.audit()),
         access.audit());
   }
