@@ -2,7 +2,6 @@ package dev.memdi.edge.http.admin;
 
 import dev.memdi.access.Need;
 import dev.memdi.api.admin.AdminCommand;
-import dev.memdi.edge.http.route.Problem;
 import dev.memdi.edge.http.route.ProblemType;
 import dev.memdi.edge.http.route.Rejection;
 import dev.memdi.edge.http.route.RequestContext;
@@ -72,10 +71,9 @@ final class AdminRoute {
     return switch (verdict) {
       case Verdict.Accepted accepted ->
           json(202, new VerdictJson(accepted.message(), accepted.obstacles()));
-      case Verdict.NotFound none ->
-          throw new Rejection(Problem.of(ProblemType.NOT_FOUND, none.message()));
+      case Verdict.NotFound none -> throw new Rejection(ProblemType.NOT_FOUND, none.message());
       case Verdict.Impossible impossible ->
-          throw new Rejection(Problem.of(ProblemType.IMPOSSIBLE, impossible.message()));
+          throw new Rejection(ProblemType.IMPOSSIBLE, impossible.message());
     };
   }
 

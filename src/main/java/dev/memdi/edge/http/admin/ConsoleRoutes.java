@@ -1,7 +1,6 @@
 package dev.memdi.edge.http.admin;
 
 import dev.memdi.access.Need;
-import dev.memdi.edge.http.route.Problem;
 import dev.memdi.edge.http.route.ProblemType;
 import dev.memdi.edge.http.route.Rejection;
 import dev.memdi.edge.http.route.RequestContext;
@@ -69,8 +68,7 @@ public final class ConsoleRoutes {
   }
 
   private static Rejection noSuchFile(String name) {
-    return new Rejection(
-        Problem.of(ProblemType.NOT_FOUND, "the console has no file '%s'".formatted(name)));
+    return new Rejection(ProblemType.NOT_FOUND, "the console has no file '%s'".formatted(name));
   }
 
   private static Optional<HttpResponse> read(String name) {

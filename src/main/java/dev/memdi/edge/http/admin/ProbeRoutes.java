@@ -2,7 +2,6 @@ package dev.memdi.edge.http.admin;
 
 import dev.memdi.access.Need;
 import dev.memdi.edge.http.route.HttpBackend;
-import dev.memdi.edge.http.route.Problem;
 import dev.memdi.edge.http.route.ProblemType;
 import dev.memdi.edge.http.route.Rejection;
 import dev.memdi.edge.http.route.RequestContext;
@@ -97,7 +96,7 @@ public final class ProbeRoutes {
         .await(obstacle, ProblemType.NOT_READY)
         .thenApply(why -> {
           if (why.isPresent()) {
-            throw new Rejection(Problem.of(ProblemType.NOT_READY, why.get()));
+            throw new Rejection(ProblemType.NOT_READY, why.get());
           }
           return status(status);
         });

@@ -6,7 +6,6 @@ import dev.memdi.cluster.discovery.NodeRegistry;
 import dev.memdi.config.Address;
 import dev.memdi.edge.http.route.Json;
 import dev.memdi.edge.http.route.JsonFields;
-import dev.memdi.edge.http.route.Problem;
 import dev.memdi.edge.http.route.ProblemType;
 import dev.memdi.edge.http.route.Rejection;
 import dev.memdi.edge.http.route.RequestContext;
@@ -51,7 +50,7 @@ public final class RegistryRoutes {
         .thenApply(body -> {
           NodeRegistry.Entry entry = entry(body, context.node().caller().origin().address());
           if (!context.backend().registry().report(entry, now())) {
-            throw new Rejection(Problem.of(ProblemType.BUSY, "too many nodes have reported"));
+            throw new Rejection(ProblemType.BUSY, "too many nodes have reported");
           }
           return nodes(context.backend().registry().listFor(entry, now()));
         });

@@ -17,7 +17,6 @@ import dev.memdi.api.codec.CopyStream;
 import dev.memdi.api.codec.MalformedBytesException;
 import dev.memdi.api.feature.Feature;
 import dev.memdi.edge.http.route.GuardedServices;
-import dev.memdi.edge.http.route.Problem;
 import dev.memdi.edge.http.route.ProblemType;
 import dev.memdi.edge.http.route.Rejection;
 import dev.memdi.edge.http.route.RequestContext;
@@ -82,8 +81,7 @@ public final class BackupRoutes {
             .node()
             .routers()
             .of(shard)
-            .orElseThrow(() ->
-                new Rejection(Problem.of(ProblemType.NOT_FOUND, "there is no shard " + shard)));
+            .orElseThrow(() -> new Rejection(ProblemType.NOT_FOUND, "there is no shard " + shard));
     int shards =
         router.keyspace().isLeaderless()
             ? router.shards()
@@ -115,10 +113,9 @@ public final class BackupRoutes {
         .thenApply(refusal -> {
           if (refusal.orElse(null) instanceof Refusal.CrossShard) {
             throw new Rejection(
-                Problem.of(
-                    ProblemType.IMPOSSIBLE,
-                    "the keyspace has no leaders, or a node of an earlier version is in the"
-                        + " cluster: copy each shard by itself"));
+                ProblemType.IMPOSSIBLE,
+                "the keyspace has no leaders, or a node of an earlier version is in the"
+                    + " cluster: copy each shard by itself");
           }
           context.rejectIf(refusal);
           return inTurn(context, opened.join());
@@ -194,8 +191,7 @@ public final class BackupRoutes {
   /** One write for each shard. */
   private static List<Operation> writes(RequestContext context, Sending sending, Bytes body) {
     if (!body.isEmpty() && !sending.router().has(Feature.COLLECTIONS)) {
-      throw new Rejection(
-          Problem.of(ProblemType.IMPOSSIBLE, Feature.COLLECTIONS.refusal().message()));
+      throw new Rejection(ProblemType.IMPOSSIBLE, Feature.COLLECTIONS.refusal().message());
     }
     Condition replaced = replaced(sending);
     Map<Integer, List<Step>> shards = new TreeMap<>();

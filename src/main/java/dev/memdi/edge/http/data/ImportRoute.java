@@ -15,7 +15,6 @@ import dev.memdi.api.codec.OutcomeCodec;
 import dev.memdi.api.feature.Feature;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.registry.CommandSteps;
-import dev.memdi.edge.http.route.Problem;
 import dev.memdi.edge.http.route.ProblemType;
 import dev.memdi.edge.http.route.Rejection;
 import dev.memdi.edge.http.route.RequestContext;
@@ -61,9 +60,8 @@ public final class ImportRoute {
     RequestContext.Sending sending = context.sending();
     if (!sending.router().has(Feature.TRANSACTIONS)) {
       throw new Rejection(
-          Problem.of(
-              ProblemType.IMPOSSIBLE,
-              "an import needs a keyspace with leaders, and no node of an earlier version"));
+          ProblemType.IMPOSSIBLE,
+          "an import needs a keyspace with leaders, and no node of an earlier version");
     }
     return context
         .body()

@@ -3,7 +3,6 @@ package dev.memdi.edge.http.data;
 import dev.memdi.access.Need;
 import dev.memdi.admin.RedisGateway;
 import dev.memdi.api.Bytes;
-import dev.memdi.edge.http.route.Problem;
 import dev.memdi.edge.http.route.ProblemType;
 import dev.memdi.edge.http.route.Rejection;
 import dev.memdi.edge.http.route.RequestContext;
@@ -47,7 +46,7 @@ public final class RespRoute {
     RedisGateway.Server server =
         RedisGateway.of(context.backend().system())
             .server()
-            .orElseThrow(() -> new Rejection(Problem.of(ProblemType.IMPOSSIBLE, OFF)));
+            .orElseThrow(() -> new Rejection(ProblemType.IMPOSSIBLE, OFF));
     return context
         .body()
         .read("the body", REQUEST_BYTES)

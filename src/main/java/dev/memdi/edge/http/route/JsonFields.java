@@ -214,9 +214,8 @@ public final class JsonFields {
   private static void checkSize(String name, JsonNode node, int most) {
     if (node.size() > most) {
       throw new Rejection(
-          Problem.of(
-              ProblemType.TOO_LARGE,
-              "%s has %d elements, over the limit of %d".formatted(name, node.size(), most)));
+          ProblemType.TOO_LARGE,
+          "%s has %d elements, over the limit of %d".formatted(name, node.size(), most));
     }
   }
 

@@ -12,8 +12,12 @@ public final class Rejection extends RuntimeException {
     this.problem = problem;
   }
 
+  public Rejection(ProblemType type, String detail) {
+    this(Problem.of(type, detail));
+  }
+
   public static Rejection invalid(String detail) {
-    return new Rejection(Problem.of(ProblemType.INVALID, detail));
+    return new Rejection(ProblemType.INVALID, detail);
   }
 
   public Problem problem() {

@@ -115,9 +115,8 @@ public final class RequestBody {
     }
     return cause instanceof TimeoutException
         ? new Rejection(
-            Problem.of(
-                ProblemType.BODY_TIMEOUT,
-                "the body did not arrive within " + RequestDefaults.LONGEST.toSeconds() + "s"))
+            ProblemType.BODY_TIMEOUT,
+            "the body did not arrive within " + RequestDefaults.LONGEST.toSeconds() + "s")
         : Rejection.invalid("the body is incomplete: " + cause.getMessage());
   }
 

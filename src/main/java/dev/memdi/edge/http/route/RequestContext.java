@@ -215,11 +215,7 @@ public final class RequestContext {
     }
     return node.routers()
         .named(keyspace.get())
-        .orElseThrow(() ->
-            new Rejection(
-                Problem.of(
-                    ProblemType.NO_SUCH_KEYSPACE,
-                    "there is no keyspace '%s'".formatted(keyspace.get()))));
+        .orElseThrow(() -> new Rejection(Problem.of(Refusal.Invalid.noKeyspace(keyspace.get()))));
   }
 
   /**

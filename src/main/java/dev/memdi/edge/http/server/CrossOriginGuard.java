@@ -1,7 +1,6 @@
 package dev.memdi.edge.http.server;
 
 import dev.memdi.config.NodeSettings;
-import dev.memdi.edge.http.route.Problem;
 import dev.memdi.edge.http.route.ProblemType;
 import dev.memdi.edge.http.route.Rejection;
 import io.netty.resolver.HostsFileEntriesProvider;
@@ -135,7 +134,7 @@ public final class CrossOriginGuard {
   }
 
   private static Rejection foreign(String detail) {
-    return new Rejection(Problem.of(ProblemType.FOREIGN_ORIGIN, detail));
+    return new Rejection(ProblemType.FOREIGN_ORIGIN, detail);
   }
 
   /** Where a web page comes from, as in {@code https://example.com:8443}, or {@code null}. */
