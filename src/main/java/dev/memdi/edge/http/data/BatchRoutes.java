@@ -19,7 +19,6 @@ import dev.memdi.edge.http.route.RequestContext.Sending;
 import dev.memdi.edge.http.route.Responses;
 import dev.memdi.edge.http.route.Route;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
@@ -56,11 +55,7 @@ public final class BatchRoutes {
   }
 
   private static Operation getMany(JsonFields fields, int most) {
-    List<Key> keys = new ArrayList<>();
-    for (JsonNode node : fields.list("keys", most)) {
-      keys.add(key(node, "keys[%d]".formatted(keys.size())));
-    }
-    return new Operation.GetMany(keys);
+    return new Operation.GetMany(fields.list("keys", most, BatchRoutes::key));
   }
 
   /** A key is a string, or an object with {@code key} or {@code keyBase64}. */
@@ -73,13 +68,14 @@ public final class BatchRoutes {
   }
 
   private static Operation setMany(JsonFields fields, int most) {
-    List<Operation.Set> sets = new ArrayList<>();
-    for (JsonNode node : fields.list("sets", most)) {
-      JsonFields set = JsonFields.of(node, "sets[%d]".formatted(sets.size()));
-      sets.add(set(set));
-      set.end();
-    }
-    return new Operation.SetMany(sets);
+    return new Operation.SetMany(fields.list("sets", most, BatchRoutes::set));
+  }
+
+  private static Operation.Set set(JsonNode node, String where) {
+    JsonFields fields = JsonFields.of(node, where);
+    Operation.Set set = set(fields);
+    fields.end();
+    return set;
   }
 
   private static Operation.Set set(JsonFields fields) {
@@ -91,15 +87,9 @@ public final class BatchRoutes {
   }
 
   private static Operation batch(JsonFields fields, int most) {
-    List<Operation.Check> checks = new ArrayList<>();
-    for (JsonNode node : fields.optionalList("conditions", most)) {
-      checks.add(check(node, "conditions[%d]".formatted(checks.size())));
-    }
-    List<Operation.Change> changes = new ArrayList<>();
-    for (JsonNode node : fields.list("operations", most)) {
-      changes.add(change(node, "operations[%d]".formatted(changes.size())));
-    }
-    return new Operation.Batch(checks, changes);
+    return new Operation.Batch(
+        fields.optionalList("conditions", most, BatchRoutes::check),
+        fields.list("operations", most, BatchRoutes::change));
   }
 
   private static Operation.Check check(JsonNode node, String where) {

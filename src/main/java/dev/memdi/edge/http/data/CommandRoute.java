@@ -1,7 +1,6 @@
 package dev.memdi.edge.http.data;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.memdi.access.Need;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Outcome;
@@ -17,7 +16,6 @@ import dev.memdi.edge.http.route.Utf8;
 import dev.memdi.routing.PacedCallback;
 import dev.memdi.routing.command.CommandSubmission;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -59,10 +57,9 @@ public final class CommandRoute {
   }
 
   private static List<Bytes> words(JsonFields fields) {
-    List<Bytes> words = new ArrayList<>();
-    for (JsonNode node : fields.list("words", Integer.MAX_VALUE)) {
-      words.add(JsonFields.bytesOf(node, "words[" + words.size() + "]", "value"));
-    }
+    List<Bytes> words =
+        fields.list(
+            "words", Integer.MAX_VALUE, (node, where) -> JsonFields.bytesOf(node, where, "value"));
     fields.end();
     return words;
   }

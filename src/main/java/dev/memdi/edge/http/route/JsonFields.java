@@ -135,16 +135,17 @@ public final class JsonFields {
     return node.booleanValue();
   }
 
-  /** A list of at least one element and at most {@code most}. */
-  public List<JsonNode> list(String name, int most) {
-    List<JsonNode> list = optionalList(name, most);
+  /** A list of at least one element and at most {@code most}; see {@link #optionalList}. */
+  public <T> List<T> list(String name, int most, BiFunction<JsonNode, String, T> element) {
+    List<T> list = optionalList(name, most, element);
     if (list.isEmpty()) {
       throw has(name) ? wrong(name, "is empty") : missing(name);
     }
     return list;
   }
 
-  public List<JsonNode> optionalList(String name, int most) {
+  /** {@code element} gets each element with its location, as in {@code keys[3]}. */
+  public <T> List<T> optionalList(String name, int most, BiFunction<JsonNode, String, T> element) {
     if (!has(name)) {
       return List.of();
     }
@@ -153,25 +154,20 @@ public final class JsonFields {
       throw wrong(name, "is not an array");
     }
     checkSize(name, node, most);
-    List<JsonNode> list = new ArrayList<>(node.size());
-    node.forEach(list::add);
+    List<T> list = new ArrayList<>(node.size());
+    node.forEach(each -> list.add(element.apply(each, name + "[" + list.size() + "]")));
     return list;
   }
 
   /** The strings of a list and those of the base64 list of the same name; both may be missing. */
   public List<Bytes> optionalStrings(String name, int most) {
-    List<Bytes> all = new ArrayList<>();
-    strings(name, most, this::encoded, all);
-    strings(name + Json.BASE64, most, this::decoded, all);
+    List<Bytes> all = new ArrayList<>(strings(name, most, this::encoded));
+    all.addAll(strings(name + Json.BASE64, most, this::decoded));
     return all;
   }
 
-  private void strings(
-      String name, int most, BiFunction<String, String, Bytes> read, List<Bytes> all) {
-    int index = 0;
-    for (JsonNode node : optionalList(name, most)) {
-      all.add(string("%s[%d]".formatted(name, index++), node, read));
-    }
+  private List<Bytes> strings(String name, int most, BiFunction<String, String, Bytes> read) {
+    return optionalList(name, most, (node, place) -> string(place, node, read));
   }
 
   private Bytes string(String place, JsonNode node, BiFunction<String, String, Bytes> read) {
