@@ -6,6 +6,7 @@ import dev.memdi.access.Prefixes;
 import dev.memdi.access.User;
 import dev.memdi.access.Verb;
 import dev.memdi.edge.http.route.RequestContext;
+import dev.memdi.edge.http.route.Responses;
 import dev.memdi.edge.http.route.Route;
 import dev.memdi.json.AccessJson;
 import java.util.List;
@@ -41,10 +42,10 @@ public final class AccessRoute {
     var channels =
         new AccessJson.Channels(
             texts(grants.channels(Verb.PUBLISH)), texts(grants.channels(Verb.SUBSCRIBE)));
-    String name = user.isAnonymous() ? "" : user.name();
+
     return CompletableFuture.completedFuture(
-        AdminRoute.json(
-            200, new AccessJson(name, List.copyOf(user.roles()), cluster, keyspaces, channels)));
+        Responses.json(
+            200, new AccessJson(user.name(), user.roles(), cluster, keyspaces, channels)));
   }
 
   private static AccessJson.Keys keys(Grants grants, String keyspace) {

@@ -7,7 +7,6 @@ import dev.memdi.edge.http.route.Rejection;
 import dev.memdi.edge.http.route.RequestContext;
 import dev.memdi.edge.http.route.Responses;
 import dev.memdi.edge.http.route.Route;
-import dev.memdi.json.RecordJson;
 import dev.memdi.json.VerdictJson;
 import dev.memdi.routing.Administration.Verdict;
 import java.util.Set;
@@ -41,7 +40,7 @@ final class AdminRoute {
                 .sending()
                 .await(ask.apply(context), ProblemType.UNAVAILABLE)
                 .thenApplyAsync(
-                    result -> json(200, toJson.apply(context, result)),
+                    result -> Responses.json(200, toJson.apply(context, result)),
                     context.backend().executor()));
   }
 
@@ -63,14 +62,10 @@ final class AdminRoute {
         .thenApply(AdminRoute::response);
   }
 
-  static HttpResponse json(int status, Record body) {
-    return Responses.json(status, json -> RecordJson.write(json, body));
-  }
-
   private static HttpResponse response(Verdict verdict) {
     return switch (verdict) {
       case Verdict.Accepted accepted ->
-          json(202, new VerdictJson(accepted.message(), accepted.obstacles()));
+          Responses.json(202, new VerdictJson(accepted.message(), accepted.obstacles()));
       case Verdict.NotFound none -> throw new Rejection(ProblemType.NOT_FOUND, none.message());
       case Verdict.Impossible impossible ->
           throw new Rejection(ProblemType.IMPOSSIBLE, impossible.message());

@@ -5,6 +5,7 @@ import dev.memdi.edge.http.route.HttpBackend;
 import dev.memdi.edge.http.route.ProblemType;
 import dev.memdi.edge.http.route.Rejection;
 import dev.memdi.edge.http.route.RequestContext;
+import dev.memdi.edge.http.route.Responses;
 import dev.memdi.edge.http.route.Route;
 import dev.memdi.json.StatusJson;
 import dev.memdi.routing.Administration;
@@ -103,7 +104,7 @@ public final class ProbeRoutes {
   }
 
   private static HttpResponse status(String status) {
-    return AdminRoute.json(200, new StatusJson.Probe(status));
+    return Responses.json(200, new StatusJson.Probe(status));
   }
 
   /** The first scrape adds the JVM's figures, since loading JMX would delay each start. */

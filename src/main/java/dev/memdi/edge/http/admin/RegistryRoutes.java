@@ -9,6 +9,7 @@ import dev.memdi.edge.http.route.JsonFields;
 import dev.memdi.edge.http.route.ProblemType;
 import dev.memdi.edge.http.route.Rejection;
 import dev.memdi.edge.http.route.RequestContext;
+import dev.memdi.edge.http.route.Responses;
 import dev.memdi.edge.http.route.Route;
 import dev.memdi.json.RegistryJson;
 import java.time.Duration;
@@ -89,8 +90,7 @@ public final class RegistryRoutes {
   }
 
   private static HttpResponse nodes(List<NodeRegistry.Entry> nodes) {
-    return AdminRoute.json(
-        200, new RegistryJson(nodes.stream().map(RegistryRoutes::json).toList()));
+    return Responses.json(200, new RegistryJson(nodes.stream().map(RegistryRoutes::json).toList()));
   }
 
   private static RegistryJson.Node json(NodeRegistry.Entry node) {

@@ -171,9 +171,7 @@ public final class BatchRoutes {
       case Result.Found found -> {
         json.writeBooleanField("found", true);
         value(json, found.value(), found.revision().index());
-        if (found.ttl().isPresent()) {
-          json.writeNumberField("ttlMillis", found.ttl().get().toMillis());
-        }
+        Json.writeTtl(json, found.ttl());
       }
       case Result.Missing _ -> json.writeBooleanField("found", false);
       case Result.Written written -> {

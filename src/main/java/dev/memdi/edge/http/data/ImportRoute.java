@@ -21,7 +21,6 @@ import dev.memdi.edge.http.route.RequestContext;
 import dev.memdi.edge.http.route.Responses;
 import dev.memdi.edge.http.route.Route;
 import dev.memdi.json.ImportLimitsJson;
-import dev.memdi.json.RecordJson;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -51,8 +50,7 @@ public final class ImportRoute {
         Set.of(),
         context -> {
           var limits = new ImportLimitsJson(context.limits().key(), context.limits().value());
-          return CompletableFuture.completedFuture(
-              Responses.json(200, json -> RecordJson.write(json, limits)));
+          return CompletableFuture.completedFuture(Responses.json(200, limits));
         });
   }
 

@@ -282,9 +282,7 @@ public final class KeyRoutes {
           if (type.isPresent()) {
             writeType(json, type.get());
           }
-          if (ttl.isPresent()) {
-            json.writeNumberField("ttlMillis", ttl.get().toMillis());
-          }
+          Json.writeTtl(json, ttl);
         });
   }
 }

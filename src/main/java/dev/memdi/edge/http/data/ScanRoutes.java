@@ -171,9 +171,7 @@ public final class ScanRoutes {
         Json.writeBytes(json, "value", entry.value());
       }
       Json.writeRevision(json, entry.revision().index());
-      if (entry.ttl().isPresent()) {
-        json.writeNumberField("ttlMillis", entry.ttl().get().toMillis());
-      }
+      Json.writeTtl(json, entry.ttl());
       json.writeEndObject();
     }
     json.writeEndArray();

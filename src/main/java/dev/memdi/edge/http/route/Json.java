@@ -12,6 +12,7 @@ import dev.memdi.api.Bytes;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
@@ -84,6 +85,13 @@ public final class Json {
     json.writeNumberField("revision", revision);
     if (revision >= 1L << 53) {
       json.writeStringField("revisionText", Long.toString(revision));
+    }
+  }
+
+  /** Writes the field {@code ttlMillis}, if there is a TTL. */
+  public static void writeTtl(JsonGenerator json, Optional<Duration> ttl) throws IOException {
+    if (ttl.isPresent()) {
+      json.writeNumberField("ttlMillis", ttl.get().toMillis());
     }
   }
 

@@ -5,6 +5,7 @@ import dev.memdi.api.Assurance;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Result;
+import dev.memdi.json.RecordJson;
 import java.util.List;
 import org.apache.pekko.http.javadsl.model.ContentType;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
@@ -38,7 +39,11 @@ public final class Responses {
         .withEntity(HttpEntities.create(ContentTypes.TEXT_PLAIN_UTF8, text));
   }
 
-  public static HttpResponse json(int status, Json.Writing writing) {
+  public static HttpResponse json(int status, Record body) {
+    return json(status, json -> RecordJson.write(json, body));
+  }
+
+  private static HttpResponse json(int status, Json.Writing writing) {
     byte[] body = Json.document(writing);
     return HttpResponse.create()
         .withStatus(status)
