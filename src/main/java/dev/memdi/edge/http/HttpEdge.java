@@ -204,11 +204,6 @@ public final class HttpEdge {
 
   /** Creates the table of all routes. */
   public static RouteTable routes(
-      Administration administration, PrometheusMeterRegistry meters, Duration heartbeat) {
-    return routes(administration, meters, heartbeat, new LoadHistory());
-  }
-
-  private static RouteTable routes(
       Administration administration,
       PrometheusMeterRegistry meters,
       Duration heartbeat,

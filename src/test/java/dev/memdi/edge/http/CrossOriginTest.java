@@ -2,6 +2,7 @@ package dev.memdi.edge.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.edge.http.admin.LoadHistory;
 import dev.memdi.edge.http.route.Route;
 import java.io.IOException;
 import java.time.Duration;
@@ -33,7 +34,9 @@ class CrossOriginTest extends HttpEdgeFixture {
 
   @Test
   void everyRouteIsBehindTheGuard() {
-    for (Route route : HttpEdge.routes(administration, meters, Duration.ofSeconds(1)).routes()) {
+    for (Route route :
+        HttpEdge.routes(administration, meters, Duration.ofSeconds(1), new LoadHistory())
+            .routes()) {
       String target = route.template().replaceAll("\\{.*}", "0");
       Answer answer = send(route.method().value(), target, "", "Sec-Fetch-Site", "cross-site");
       assertThat(answer.status()).as(route.toString()).isEqualTo(403);

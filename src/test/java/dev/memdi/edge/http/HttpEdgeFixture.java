@@ -9,6 +9,7 @@ import com.typesafe.config.ConfigFactory;
 import dev.memdi.access.Access;
 import dev.memdi.access.FixedAccess;
 import dev.memdi.config.LiveSettings;
+import dev.memdi.edge.http.admin.LoadHistory;
 import dev.memdi.edge.http.server.HttpServer;
 import dev.memdi.edge.http.server.ServerDrain;
 import dev.memdi.edge.http.server.UnguardedServices;
@@ -264,7 +265,7 @@ public abstract class HttpEdgeFixture {
         threads,
         settings,
         new UnguardedServices(routers, administration, access, settings),
-        HttpEdge.routes(administration, meters, heartbeat),
+        HttpEdge.routes(administration, meters, heartbeat, new LoadHistory()),
         meters,
         ServerDrain.of(system));
   }

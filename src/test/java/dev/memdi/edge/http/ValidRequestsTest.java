@@ -2,6 +2,7 @@ package dev.memdi.edge.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.edge.http.admin.LoadHistory;
 import dev.memdi.edge.http.route.Route;
 import java.io.IOException;
 import java.io.InputStream;
@@ -43,7 +44,8 @@ class ValidRequestsTest extends HttpEdgeFixture {
   @Test
   void whatGetAnswersHeadDoesWithoutTheBody() throws Exception {
     put("/kv/a", "value").is(201);
-    for (Route route : HttpEdge.routes(administration, meters, heartbeat()).routes()) {
+    for (Route route :
+        HttpEdge.routes(administration, meters, heartbeat(), new LoadHistory()).routes()) {
       if (!route.method().equals(HttpMethods.GET)) {
         continue;
       }

@@ -1,7 +1,6 @@
 package dev.memdi.edge.http.route;
 
 import dev.memdi.api.Bytes;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +29,10 @@ public record RequestTarget(List<String> segments, Map<String, Bytes> query) {
   /** Parses the parameters of a query, or of a form's body, which has the same format. */
   public static Map<String, Bytes> parameters(String text) {
     Map<String, Bytes> parameters = new LinkedHashMap<>();
-    for (String pair : pairs(text)) {
+    for (String pair : text.split("&", -1)) {
+      if (pair.isEmpty()) {
+        continue;
+      }
       int equals = pair.indexOf('=');
       String name = equals < 0 ? pair : pair.substring(0, equals);
       String value = equals < 0 ? "" : pair.substring(equals + 1);
@@ -48,15 +50,5 @@ public record RequestTarget(List<String> segments, Map<String, Bytes> query) {
       }
     }
     return parameters;
-  }
-
-  private static List<String> pairs(String text) {
-    List<String> pairs = new ArrayList<>();
-    for (String pair : text.split("&", -1)) {
-      if (!pair.isEmpty()) {
-        pairs.add(pair);
-      }
-    }
-    return pairs;
   }
 }

@@ -16,6 +16,7 @@ import dev.memdi.api.Result;
 import dev.memdi.edge.http.HttpEdge;
 import dev.memdi.edge.http.HttpEdgeFixture;
 import dev.memdi.edge.http.HttpSignInTest;
+import dev.memdi.edge.http.admin.LoadHistory;
 import dev.memdi.edge.http.route.Route;
 import java.io.InputStream;
 import java.net.http.HttpRequest;
@@ -166,7 +167,9 @@ class RouteNeedsTest extends HttpEdgeFixture {
   }
 
   Stream<Route> routes() {
-    return HttpEdge.routes(administration, meters, heartbeat()).routes().stream();
+    return HttpEdge.routes(administration, meters, heartbeat(), new LoadHistory())
+        .routes()
+        .stream();
   }
 
   @ParameterizedTest

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import dev.memdi.edge.http.HttpEdge;
 import dev.memdi.edge.http.HttpEdgeFixture;
+import dev.memdi.edge.http.admin.LoadHistory;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.IOException;
@@ -72,7 +73,8 @@ class OpenApiTest extends HttpEdgeFixture {
     HttpEdge.routes(
             administration,
             new PrometheusMeterRegistry(PrometheusConfig.DEFAULT),
-            Duration.ofSeconds(1))
+            Duration.ofSeconds(1),
+            new LoadHistory())
         .routes()
         .forEach(route -> routes.put(route.method().value() + " " + route.template(), route));
     return routes;
