@@ -42,7 +42,6 @@ public final class AccessRoute {
     var channels =
         new AccessJson.Channels(
             texts(grants.channels(Verb.PUBLISH)), texts(grants.channels(Verb.SUBSCRIBE)));
-
     return CompletableFuture.completedFuture(
         Responses.json(
             200, new AccessJson(user.name(), user.roles(), cluster, keyspaces, channels)));
