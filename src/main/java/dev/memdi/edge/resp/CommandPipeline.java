@@ -120,7 +120,7 @@ final class CommandPipeline {
   }
 
   private static Reply unknown() {
-    throw Errors.of(new Outcome.Unknown("the node has stopped"));
+    throw new CommandException(new Outcome.Unknown("the node has stopped"));
   }
 
   /** Starts the next batch if it has only plain {@code SET}s, and these can stay bytes. */

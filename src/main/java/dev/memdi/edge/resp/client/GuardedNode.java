@@ -26,7 +26,6 @@ import dev.memdi.client.protocol.SessionTicket;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.registry.ScriptCommand;
 import dev.memdi.command.scan.Glob;
-import dev.memdi.edge.resp.plan.Errors;
 import dev.memdi.edge.resp.protocol.WireRequest;
 import dev.memdi.pubsub.Channels;
 import dev.memdi.routing.Administration;
@@ -285,7 +284,7 @@ public final class GuardedNode {
     String name = command.replace('|', ' ').toUpperCase(Locale.ROOT);
     String grants =
         user.grants().list().stream().map(Object::toString).collect(Collectors.joining(", "));
-    return Errors.of(
+    return new CommandException(
         Refusal.Invalid.denied(
             "%s may not use %s, which needs '%s'; it may %s"
                 .formatted(
@@ -339,7 +338,7 @@ public final class GuardedNode {
     if (!allowed.contains(least)) {
       Refusal refusal = user().denied(verb, name.utf8());
       audit.record(caller, verb.word(), name.utf8(), AuditLog.Outcome.DENIED);
-      throw Errors.of(refusal);
+      throw new CommandException(refusal);
     }
   }
 

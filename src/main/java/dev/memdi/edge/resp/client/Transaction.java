@@ -4,7 +4,6 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Refusal;
 import dev.memdi.command.CommandException;
 import dev.memdi.edge.output.PacedOutput;
-import dev.memdi.edge.resp.plan.Errors;
 import dev.memdi.edge.resp.protocol.WireRequest;
 import dev.memdi.routing.ClientMemory;
 import java.util.ArrayList;
@@ -62,7 +61,7 @@ public final class Transaction {
     commands.clear();
     size = 0;
     weight = 0;
-    return Errors.of(why);
+    return new CommandException(why);
   }
 
   public List<Queued> commands() {

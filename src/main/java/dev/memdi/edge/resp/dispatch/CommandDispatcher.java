@@ -106,7 +106,7 @@ public final class CommandDispatcher {
   public static Plan planIfAllowed(Call call) {
     Plan plan = call.command().action().plan(call);
     if (plan instanceof Plan.Keyed keyed) {
-      call.client().router().refuse(keyed.steps()).ifPresent(Errors::raise);
+      CommandException.throwIf(call.client().router().refuse(keyed.steps()));
     }
     return plan;
   }

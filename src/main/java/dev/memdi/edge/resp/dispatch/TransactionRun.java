@@ -255,7 +255,7 @@ public final class TransactionRun {
       case Outcome.Refused(Refusal.Busy busy) when busy.isLackOfRoom() ->
           throw Errors.aborted(busy);
       case Outcome.Refused(Refusal refusal) -> throw discarded(refusal);
-      case Outcome.Unknown unknown -> throw Errors.of(unknown);
+      case Outcome.Unknown unknown -> throw new CommandException(unknown);
     };
   }
 
@@ -263,7 +263,7 @@ public final class TransactionRun {
   private static CommandException discarded(Refusal refusal) {
     return CommandException.line(refusal).startsWith("ERR ")
         ? Errors.aborted(refusal)
-        : Errors.of(refusal);
+        : new CommandException(refusal);
   }
 
   private void answerSteps(Outcome.Done done) {

@@ -1,6 +1,5 @@
 package dev.memdi.edge.resp.plan;
 
-import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.command.CommandException;
 import dev.memdi.edge.resp.protocol.Reply;
@@ -18,19 +17,6 @@ public final class Errors {
   private static final Logger LOG = LoggerFactory.getLogger(Errors.class);
 
   private Errors() {}
-
-  public static CommandException of(Outcome.Unknown unknown) {
-    return new CommandException(unknown);
-  }
-
-  public static CommandException of(Refusal refusal) {
-    return new CommandException(refusal);
-  }
-
-  @SuppressWarnings("DoNotCallSuggester") // meant for Optional.ifPresent
-  public static void raise(Refusal refusal) {
-    throw of(refusal);
-  }
 
   /** Creates a reply, and turns any failure into an error reply. */
   public static Reply replyOrError(Supplier<Reply> reply) {

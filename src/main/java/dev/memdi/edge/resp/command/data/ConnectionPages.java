@@ -18,7 +18,6 @@ import dev.memdi.command.key.KeyCommands;
 import dev.memdi.command.scan.Cursors;
 import dev.memdi.command.scan.KeyPages;
 import dev.memdi.edge.resp.dispatch.Call;
-import dev.memdi.edge.resp.plan.Errors;
 import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Reply;
 import dev.memdi.routing.command.CommandBatch;
@@ -98,7 +97,7 @@ final class ConnectionPages implements KeyPages {
     audit = call.client().router().auditOfFlush(call.command().name(), call.database());
     if (prefixes.isEmpty()) {
       audit.accept(AuditLog.Outcome.DENIED);
-      throw Errors.of(call.client().node().user().denied(Verb.READ, ""));
+      throw new CommandException(call.client().node().user().denied(Verb.READ, ""));
     }
     consistency =
         call.router().keyspace().isLeaderless() ? Consistency.LOCAL : Consistency.LINEARIZABLE;

@@ -2,6 +2,7 @@ package dev.memdi.edge.resp.command.data;
 
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Step;
+import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.StepPlan;
 import dev.memdi.command.registry.DataCommands;
@@ -91,7 +92,7 @@ public final class DataCommandRows {
 
   /** In a batch, the read could become part of a write, or go to a follower. */
   private static Plan atLeader(Step step, Call call) {
-    call.client().router().refuse(List.of(step)).ifPresent(Errors::raise);
+    CommandException.throwIf(call.client().router().refuse(List.of(step)));
     CommandBatch.Options own = call.client().options();
     CommandBatch batch =
         new CommandBatch(

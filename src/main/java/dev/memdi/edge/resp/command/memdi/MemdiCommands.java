@@ -22,7 +22,6 @@ import dev.memdi.edge.resp.cluster.RedisNode;
 import dev.memdi.edge.resp.cluster.SlotMap;
 import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.dispatch.Call;
-import dev.memdi.edge.resp.plan.Errors;
 import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Reply;
 import dev.memdi.routing.guard.GuardedRouter;
@@ -65,7 +64,7 @@ public final class MemdiCommands {
                 .node()
                 .router(call.text(3))
                 .map(GuardedRouter::keyspace)
-                .orElseThrow(() -> Errors.of(Refusal.Invalid.noKeyspace(call.text(3))));
+                .orElseThrow(() -> new CommandException(Refusal.Invalid.noKeyspace(call.text(3))));
     call.client().setKnowsEvictions(version >= ClusterMap.VERSION_WITH_EVICTIONS);
     if (keyspace.isLeaderless() && version < ClusterMap.VERSION_WITH_LEADERLESS) {
       throw new CommandException(

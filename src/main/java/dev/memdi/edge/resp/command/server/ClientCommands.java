@@ -17,7 +17,6 @@ import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.dispatch.Call;
 import dev.memdi.edge.resp.dispatch.Category;
 import dev.memdi.edge.resp.dispatch.Command;
-import dev.memdi.edge.resp.plan.Errors;
 import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Reply;
 import dev.memdi.edge.resp.protocol.WireRequest;
@@ -155,9 +154,9 @@ public final class ClientCommands {
     }
     Ack ack = choice(call, Ack.values());
     Keyspace keyspace = call.client().router().keyspace();
-    keyspace.refuseMode(ack).ifPresent(Errors::raise);
+    CommandException.throwIf(keyspace.refuseMode(ack));
     if (!keyspace.isLeaderless() && !keyspace.durability().gives(ack)) {
-      throw Errors.of(
+      throw new CommandException(
           new Refusal.AckUnavailable(
               ack,
               "the durability of keyspace %s is %s and not sync"
@@ -171,7 +170,7 @@ public final class ClientCommands {
       return new Plan.Now(() -> Reply.bulk(lower(call.client().read())));
     }
     Consistency read = choice(call, Consistency.values());
-    call.client().router().keyspace().refuseMode(read).ifPresent(Errors::raise);
+    CommandException.throwIf(call.client().router().keyspace().refuseMode(read));
     return Plan.ok(() -> call.client().setRead(read));
   }
 

@@ -12,7 +12,6 @@ import dev.memdi.command.CommandException;
 import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.dispatch.Call;
 import dev.memdi.edge.resp.dispatch.Command.Flag;
-import dev.memdi.edge.resp.plan.Errors;
 import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Reply;
 import java.util.List;
@@ -36,7 +35,7 @@ public final class SaveCommand {
 
   private static Plan save(Call call) {
     Keyspace keyspace = call.client().router().keyspace();
-    keyspace.refuseLeadersWork("this command").ifPresent(Errors::raise);
+    CommandException.throwIf(keyspace.refuseLeadersWork("this command"));
     if (keyspace.durability() != Durability.SYNC) {
       throw new CommandException(
           "ERR SAVE needs a keyspace with durability = sync; for a file, run: memdi backup");
@@ -56,8 +55,8 @@ public final class SaveCommand {
         outcome ->
             switch (outcome) {
               case Outcome.Done _ -> commitFrom(shard + 1, call);
-              case Outcome.Refused refused -> throw Errors.of(refused.refusal());
-              case Outcome.Unknown unknown -> throw Errors.of(unknown);
+              case Outcome.Refused refused -> throw new CommandException(refused.refusal());
+              case Outcome.Unknown unknown -> throw new CommandException(unknown);
             });
   }
 }

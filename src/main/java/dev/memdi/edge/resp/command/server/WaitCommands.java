@@ -9,7 +9,6 @@ import dev.memdi.edge.resp.client.ClientStats;
 import dev.memdi.edge.resp.cluster.FollowerCount;
 import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.dispatch.Call;
-import dev.memdi.edge.resp.plan.Errors;
 import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Reply;
 import java.util.List;
@@ -66,7 +65,7 @@ public final class WaitCommands {
     if (timeout < 0) {
       throw new CommandException("ERR timeout is negative");
     }
-    call.client().router().keyspace().refuseLeadersWork("this command").ifPresent(Errors::raise);
+    CommandException.throwIf(call.client().router().keyspace().refuseLeadersWork("this command"));
     long begin = call.backend().clock().nanos();
     long wished = timeout == 0 ? Long.MAX_VALUE : TimeUnit.MILLISECONDS.toNanos(timeout);
     long patience = call.client().transaction().isPresent() ? 0 : wished; // as in Redis
