@@ -3,7 +3,6 @@ package dev.memdi.command;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.ReplyValue;
 import java.math.BigDecimal;
-import java.util.Locale;
 import java.util.regex.Pattern;
 
 /** Parses and prints floating-point numbers as Redis does. */
@@ -32,7 +31,7 @@ public final class Doubles {
     if (word.length() > LONGEST) {
       return Double.NaN;
     }
-    String text = Words.latin1(word).toLowerCase(Locale.ROOT);
+    String text = Words.lower(word);
     double number = parse(text);
     boolean overflows = Double.isInfinite(number) && !text.contains("inf");
     return overflows || (number == 0 && !isZero(text)) ? Double.NaN : number;
@@ -67,7 +66,7 @@ public final class Doubles {
   public static double parseLeniently(Bytes word) {
     double number = word.isEmpty() ? 0 : parse(word);
     return Double.isNaN(number) && word.length() <= LONGEST
-        ? parse(Words.latin1(word).toLowerCase(Locale.ROOT).replaceFirst("^\\s+", ""))
+        ? parse(Words.lower(word).replaceFirst("^\\s+", ""))
         : number;
   }
 

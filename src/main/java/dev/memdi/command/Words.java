@@ -180,4 +180,9 @@ public final class Words {
   public static String latin1(Bytes word) {
     return new String(word.array(), StandardCharsets.ISO_8859_1);
   }
+
+  /** Like {@link #latin1}, in lower case. */
+  public static String lower(Bytes word) {
+    return latin1(word).toLowerCase(Locale.ROOT);
+  }
 }

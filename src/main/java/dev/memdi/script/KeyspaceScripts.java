@@ -15,7 +15,6 @@ import dev.memdi.command.Scripts;
 import dev.memdi.command.Words;
 import dev.memdi.command.registry.ScriptCommand;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -149,9 +148,7 @@ public final class KeyspaceScripts implements Scripts {
   }
 
   private static Optional<String> sha(Bytes word) {
-    return word.length() == SHA_LENGTH
-        ? Optional.of(Words.latin1(word).toLowerCase(Locale.ROOT))
-        : Optional.empty();
+    return word.length() == SHA_LENGTH ? Optional.of(Words.lower(word)) : Optional.empty();
   }
 
   /** The shard to which the router sends a script with these keys. */

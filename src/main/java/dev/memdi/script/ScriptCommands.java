@@ -20,7 +20,6 @@ import dev.memdi.command.scan.ScanCommands;
 import dev.memdi.script.ScriptHost.Subscribed;
 import dev.memdi.script.ScriptRights.Denial;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -192,7 +191,7 @@ final class ScriptCommands {
   }
 
   private static String lower(Bytes word) {
-    return word.length() > LONGEST_NAME ? "" : Words.latin1(word).toLowerCase(Locale.ROOT);
+    return word.length() > LONGEST_NAME ? "" : Words.lower(word);
   }
 
   private static Optional<Denial> refuse(ScriptRun run, CommandInfo row, List<Bytes> words) {

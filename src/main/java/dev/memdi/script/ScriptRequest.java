@@ -5,7 +5,6 @@ import dev.memdi.command.CommandException;
 import dev.memdi.command.Numbers;
 import dev.memdi.command.Words;
 import java.util.List;
-import java.util.Locale;
 
 /** The input of one run. With the same data, a second run does the same. */
 public record ScriptRequest(
@@ -19,7 +18,7 @@ public record ScriptRequest(
   /** From the words of {@code EVAL} or its kin. Throws {@link CommandException}. */
   public static ScriptRequest of(
       List<Bytes> words, int database, long epochMillis, long seed, ScriptRights rights) {
-    String name = Words.latin1(words.getFirst()).toLowerCase(Locale.ROOT);
+    String name = Words.lower(words.getFirst());
     if (words.size() < 3) {
       throw CommandException.arity(name);
     }

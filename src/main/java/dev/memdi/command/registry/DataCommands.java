@@ -126,10 +126,10 @@ public final class DataCommands {
     if (found != null) {
       return found;
     }
-    String name = lower(words.getFirst());
+    String name = Words.lower(words.getFirst());
     found = NAMED.get(Bytes.utf8(name));
     return found == null && words.size() > 1
-        ? NAMED.get(Bytes.utf8(name + "|" + lower(words.get(1))))
+        ? NAMED.get(Bytes.utf8(name + "|" + Words.lower(words.get(1))))
         : found;
   }
 
@@ -184,9 +184,5 @@ public final class DataCommands {
     } catch (CommandException unknown) {
       return List.of();
     }
-  }
-
-  private static String lower(Bytes word) {
-    return Words.latin1(word).toLowerCase(Locale.ROOT);
   }
 }

@@ -11,7 +11,6 @@ import dev.memdi.command.Words;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
@@ -127,7 +126,7 @@ public enum ScriptCommand {
   private static String lower(List<Bytes> words, int at) {
     return at >= words.size() || words.get(at).length() > LONGEST_WORD
         ? ""
-        : Words.latin1(words.get(at)).toLowerCase(Locale.ROOT);
+        : Words.lower(words.get(at));
   }
 
   /** Throws {@link CommandException} for a wrong number of words. */

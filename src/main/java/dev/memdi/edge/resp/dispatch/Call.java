@@ -2,19 +2,15 @@ package dev.memdi.edge.resp.dispatch;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Database;
-import dev.memdi.api.Key;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.feature.Feature;
 import dev.memdi.command.CommandException;
-import dev.memdi.command.Numbers;
 import dev.memdi.command.Words;
 import dev.memdi.edge.resp.client.Client;
 import dev.memdi.edge.resp.protocol.WireRequest;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.command.EdgeContext;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 
@@ -102,20 +98,7 @@ public record Call(
 
   /** An argument in upper case, for comparison with the names of options. */
   public String option(int at) {
-    return WireRequest.text(words.get(at)).toUpperCase(Locale.ROOT);
-  }
-
-  public Key key(int at) {
-    return keyOf(database, words.get(at));
-  }
-
-  /** The arguments from {@code from} on, as keys. */
-  public List<Key> keys(int from) {
-    List<Key> keys = new ArrayList<>(words.size() - from);
-    for (int i = from; i < words.size(); i++) {
-      keys.add(key(i));
-    }
-    return keys;
+    return in().option(at);
   }
 
   /** The arguments at the positions of keys, without validation. */
@@ -124,7 +107,7 @@ public record Call(
   }
 
   public long integer(int at) {
-    return Numbers.integer(words.get(at)).orElseThrow(CommandException::notAnInteger);
+    return in().integer(at);
   }
 
   /** Fails if a subcommand has more than one argument. */

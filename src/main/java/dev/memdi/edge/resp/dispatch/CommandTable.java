@@ -2,6 +2,7 @@ package dev.memdi.edge.resp.dispatch;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.command.CommandException;
+import dev.memdi.command.Words;
 import dev.memdi.edge.resp.protocol.WireRequest;
 import java.util.Collection;
 import java.util.Collections;
@@ -57,11 +58,11 @@ public final class CommandTable {
   }
 
   private Optional<Command> findInAnyCase(List<Bytes> words) {
-    Command command = commands.get(WireRequest.lower(words.getFirst()));
+    Command command = commands.get(Words.lower(words.getFirst()));
     if (command == null || words.size() == 1 || subcommands(command).isEmpty()) {
       return Optional.ofNullable(command);
     }
-    return named(command.name() + "|" + WireRequest.lower(words.get(1)));
+    return named(command.name() + "|" + Words.lower(words.get(1)));
   }
 
   /**

@@ -5,8 +5,8 @@ import dev.memdi.access.User;
 import dev.memdi.access.Verb;
 import dev.memdi.api.Bytes;
 import dev.memdi.command.KeySpec;
+import dev.memdi.command.Words;
 import dev.memdi.edge.resp.client.Client;
-import dev.memdi.edge.resp.protocol.WireRequest;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -46,10 +46,10 @@ public record ShownCommand(
   private static boolean isSecret(Command command, List<Bytes> words, int at) {
     return switch (command.name()) {
       case "auth" -> at > 0;
-      case "hello" -> at > 1 && !WireRequest.lower(words.get(at)).equals("auth");
+      case "hello" -> at > 1 && !Words.lower(words.get(at)).equals("auth");
       case "acl|setuser", "acl|dryrun" -> at > 1;
       case "config|set" ->
-          at > 2 && SECRET_PARAMETER.matcher(WireRequest.lower(words.get(at - 1))).find();
+          at > 2 && SECRET_PARAMETER.matcher(Words.lower(words.get(at - 1))).find();
       default -> false;
     };
   }

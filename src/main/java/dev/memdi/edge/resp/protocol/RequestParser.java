@@ -1,6 +1,7 @@
 package dev.memdi.edge.resp.protocol;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.command.Words;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -320,11 +321,11 @@ final class RequestParser {
     if (words.isEmpty()) {
       return false;
     }
-    String first = WireRequest.lower(words.getFirst());
+    String first = Words.lower(words.getFirst());
     return first.equals("post")
         || first.equals("host:")
         || (HTTP_METHODS.contains(first)
             && words.size() == 3
-            && WireRequest.text(words.getLast()).startsWith("HTTP/"));
+            && Words.latin1(words.getLast()).startsWith("HTTP/"));
   }
 }

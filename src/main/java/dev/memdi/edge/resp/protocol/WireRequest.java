@@ -1,9 +1,8 @@
 package dev.memdi.edge.resp.protocol;
 
 import dev.memdi.api.Bytes;
-import java.nio.charset.StandardCharsets;
+import dev.memdi.command.Words;
 import java.util.List;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,7 +34,7 @@ public record WireRequest(List<Bytes> words, long weight, @Nullable String error
 
   /** The name in lower case. */
   public String name() {
-    return lower(words.getFirst());
+    return Words.lower(words.getFirst());
   }
 
   private static long weight(List<Bytes> words, long bytes) {
@@ -50,19 +49,9 @@ public record WireRequest(List<Bytes> words, long weight, @Nullable String error
     return bytes;
   }
 
-  /** Decodes each byte as one character, in lower case. */
-  public static String lower(Bytes word) {
-    return text(word).toLowerCase(Locale.ROOT);
-  }
-
-  /** Decodes each byte as one character. */
-  public static String text(Bytes word) {
-    return new String(word.array(), StandardCharsets.ISO_8859_1);
-  }
-
   /** A word, shortened for an error message. */
   public static String shortened(Bytes word) {
-    String text = text(word);
+    String text = Words.latin1(word);
     return text.length() > SHOWN ? text.substring(0, SHOWN) : text;
   }
 }

@@ -3,6 +3,7 @@ package dev.memdi.edge.resp.protocol;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.memdi.command.Words;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
@@ -215,7 +216,7 @@ class RequestParserTest {
     RequestParser parser = new RequestParser(() -> LONGEST_BULK, LONGEST_REQUEST, () -> false);
     List<List<String>> parsed = new ArrayList<>();
     for (WireRequest next = parser.next(there); next != null; next = parser.next(there)) {
-      parsed.add(next.words().stream().map(WireRequest::text).toList());
+      parsed.add(next.words().stream().map(Words::latin1).toList());
     }
     assertThat(there.isEmpty()).isTrue();
     return parsed;

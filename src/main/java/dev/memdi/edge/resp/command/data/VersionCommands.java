@@ -11,12 +11,12 @@ import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
 import dev.memdi.command.CommandException;
+import dev.memdi.command.Words;
 import dev.memdi.command.key.Ttl;
 import dev.memdi.command.key.TtlUnit;
 import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.dispatch.Call;
 import dev.memdi.edge.resp.plan.Plan;
-import dev.memdi.edge.resp.protocol.WireRequest;
 import java.util.List;
 
 /** Commands for keys that may have several values, in keyspaces without leaders. */
@@ -31,7 +31,7 @@ public final class VersionCommands {
   }
 
   private static Plan vget(Call call) {
-    Operation read = new Operation.GetVersions(call.key(1));
+    Operation read = new Operation.GetVersions(call.in().key(1));
     ConnectionPages pages = new ConnectionPages(call);
     return pages.later(
         () -> pages.read(read, result -> pages.reply(versions((Result.Versions) result))));
@@ -44,7 +44,8 @@ public final class VersionCommands {
   }
 
   private static Plan vset(Call call) {
-    Operation.Set set = new Operation.Set(call.key(1), call.word(3), expiry(call), condition(call));
+    Operation.Set set =
+        new Operation.Set(call.in().key(1), call.word(3), expiry(call), condition(call));
     return Plan.one(
         new Step.Make(set), answers -> answers.held(0) ? ReplyValue.OK : ReplyValue.NULL);
   }
@@ -66,7 +67,7 @@ public final class VersionCommands {
   }
 
   private static Plan vdel(Call call) {
-    Operation.Delete delete = new Operation.Delete(call.key(1), condition(call));
+    Operation.Delete delete = new Operation.Delete(call.in().key(1), condition(call));
     return Plan.one(new Step.Make(delete), answers -> ReplyValue.flag(answers.deleted(0)));
   }
 
@@ -77,7 +78,7 @@ public final class VersionCommands {
               .formatted(call.client().router().keyspace().name()));
     }
     return new Condition.Seen(
-        Context.parse(WireRequest.text(call.word(2)))
+        Context.parse(Words.latin1(call.word(2)))
             .orElseThrow(
                 () -> new CommandException("ERR pass the context on as VGET returned it")));
   }

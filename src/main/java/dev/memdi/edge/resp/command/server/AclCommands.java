@@ -10,6 +10,7 @@ import dev.memdi.access.Need;
 import dev.memdi.access.User;
 import dev.memdi.api.Bytes;
 import dev.memdi.command.CommandException;
+import dev.memdi.command.Words;
 import dev.memdi.edge.resp.client.Client;
 import dev.memdi.edge.resp.client.ClientStats;
 import dev.memdi.edge.resp.client.PushedAnswers;
@@ -221,7 +222,7 @@ public final class AclCommands {
                   .toList()));
     }
     Category wanted =
-        Category.named(WireRequest.text(call.word(2)))
+        Category.named(Words.latin1(call.word(2)))
             .orElseThrow(() ->
                 new CommandException(
                     "ERR Unknown category '%s'".formatted(WireRequest.shortened(call.word(2)))));

@@ -5,8 +5,8 @@ import dev.memdi.access.Prefixes;
 import dev.memdi.access.User;
 import dev.memdi.access.Verb;
 import dev.memdi.api.Bytes;
+import dev.memdi.command.Words;
 import dev.memdi.edge.resp.dispatch.AclUser;
-import dev.memdi.edge.resp.protocol.WireRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -103,6 +103,6 @@ record AclRules(User user, String keyspace, Optional<AclUser> given) {
   }
 
   private static String glob(Bytes prefix) {
-    return WireRequest.text(prefix).replaceAll("[\\\\*?\\[]", "\\\\$0") + "*";
+    return Words.latin1(prefix).replaceAll("[\\\\*?\\[]", "\\\\$0") + "*";
   }
 }

@@ -11,6 +11,7 @@ import dev.memdi.api.Consistency;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Refusal;
 import dev.memdi.command.CommandException;
+import dev.memdi.command.Words;
 import dev.memdi.edge.resp.client.Client;
 import dev.memdi.edge.resp.client.ClientStats.ClientFlag;
 import dev.memdi.edge.resp.command.CommandRow;
@@ -19,7 +20,6 @@ import dev.memdi.edge.resp.dispatch.Category;
 import dev.memdi.edge.resp.dispatch.Command;
 import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Reply;
-import dev.memdi.edge.resp.protocol.WireRequest;
 import dev.memdi.routing.BlockingCall;
 import dev.memdi.routing.guard.GuardedRouter;
 import java.util.List;
@@ -100,7 +100,7 @@ public final class ClientCommands {
       throw new CommandException(
           "ERR Client names cannot contain spaces, newlines or special characters.");
     }
-    return WireRequest.text(word);
+    return Words.latin1(word);
   }
 
   private static boolean isPlain(Bytes word) {
@@ -125,7 +125,7 @@ public final class ClientCommands {
           "ERR %s cannot contain spaces, newlines or special characters."
               .formatted(option.toLowerCase(Locale.ROOT)));
     }
-    return Plan.ok(() -> setter.accept(WireRequest.text(call.word(3))));
+    return Plan.ok(() -> setter.accept(Words.latin1(call.word(3))));
   }
 
   private static Plan onOrOff(Call call, ClientFlag flag) {

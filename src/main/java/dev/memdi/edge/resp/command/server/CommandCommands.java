@@ -6,6 +6,7 @@ import static dev.memdi.edge.resp.command.CommandRow.server;
 import dev.memdi.api.Bytes;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.KeySpec;
+import dev.memdi.command.Words;
 import dev.memdi.command.scan.Glob;
 import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.dispatch.Call;
@@ -14,7 +15,6 @@ import dev.memdi.edge.resp.dispatch.Command;
 import dev.memdi.edge.resp.dispatch.CommandTable;
 import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Reply;
-import dev.memdi.edge.resp.protocol.WireRequest;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -83,7 +83,7 @@ public final class CommandCommands {
     for (int at = 2; at < call.size(); at++) {
       found.add(
           commands
-              .named(WireRequest.lower(call.word(at)))
+              .named(Words.lower(call.word(at)))
               .map(command -> describe(command, commands))
               .orElse(Reply.NULL));
     }
@@ -98,7 +98,7 @@ public final class CommandCommands {
     }
     for (int at = 2; at < call.size(); at++) {
       commands
-          .named(WireRequest.lower(call.word(at)))
+          .named(Words.lower(call.word(at)))
           .ifPresent(command -> docs.put(command.name(), doc(command, commands)));
     }
     return Plan.now(Reply.map(docs));
@@ -130,7 +130,7 @@ public final class CommandCommands {
               yield command -> glob.matches(Bytes.utf8(command.name()));
             }
             case "ACLCAT" -> {
-              Optional<Category> category = Category.named(WireRequest.text(call.word(4)));
+              Optional<Category> category = Category.named(Words.latin1(call.word(4)));
               yield command -> category.filter(command::isIn).isPresent();
             }
             case "MODULE" -> command -> false; // there are no modules

@@ -8,6 +8,7 @@ import dev.memdi.access.Need;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.admin.AdminCommand;
 import dev.memdi.command.CommandException;
+import dev.memdi.command.Words;
 import dev.memdi.command.scan.Glob;
 import dev.memdi.config.SettingRow;
 import dev.memdi.config.SettingRow.Scope;
@@ -18,7 +19,6 @@ import dev.memdi.edge.resp.dispatch.Call;
 import dev.memdi.edge.resp.dispatch.RespBackend;
 import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Reply;
-import dev.memdi.edge.resp.protocol.WireRequest;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -65,7 +65,7 @@ public final class ConfigCommands {
   private static Plan get(Call call) {
     List<Glob> wanted = new ArrayList<>();
     for (int at = 2; at < call.size(); at++) {
-      wanted.add(Glob.of(Bytes.utf8(WireRequest.lower(call.word(at)))));
+      wanted.add(Glob.of(Bytes.utf8(Words.lower(call.word(at)))));
     }
     return new Plan.Now(() -> {
       Map<String, Reply> found = new TreeMap<>();
@@ -89,7 +89,7 @@ public final class ConfigCommands {
     }
     Map<String, String> wanted = new LinkedHashMap<>();
     for (int at = 2; at < call.size(); at += 2) {
-      String name = WireRequest.lower(call.word(at));
+      String name = Words.lower(call.word(at));
       if (SettingTable.named(name).isEmpty()) {
         throw CommandException.own(
             "Unknown option or number of arguments for CONFIG SET - '%s'".formatted(call.text(at)));

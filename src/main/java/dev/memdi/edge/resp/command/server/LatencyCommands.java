@@ -7,6 +7,7 @@ import static dev.memdi.edge.resp.command.CommandRow.server;
 import dev.memdi.access.Need;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.Numbers;
+import dev.memdi.command.Words;
 import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.dispatch.Call;
 import dev.memdi.edge.resp.dispatch.Command;
@@ -14,7 +15,6 @@ import dev.memdi.edge.resp.dispatch.SlowCommands;
 import dev.memdi.edge.resp.dispatch.SlowCommands.Spike;
 import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Reply;
-import dev.memdi.edge.resp.protocol.WireRequest;
 import dev.memdi.routing.Latencies;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -190,7 +190,7 @@ public final class LatencyCommands {
   }
 
   private static List<String> arguments(Call call) {
-    return call.words().stream().skip(2).map(WireRequest::lower).toList();
+    return call.words().stream().skip(2).map(Words::lower).toList();
   }
 
   private static Reply array(Reply... replies) {

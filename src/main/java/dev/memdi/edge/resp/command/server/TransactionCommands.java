@@ -75,7 +75,7 @@ public final class TransactionCommands {
     if (call.client().transaction().isPresent()) {
       return Plan.now(Reply.error("ERR WATCH inside MULTI is not allowed"));
     }
-    List<Key> keys = call.keys(1);
+    List<Key> keys = call.in().keys(1);
     int limit = call.backend().settings().limits().batchOperations();
     if (call.client().watched().size() + keys.size() > limit) {
       throw new CommandException("ERR no more than " + limit + " keys are watched at once");
