@@ -74,6 +74,18 @@ public final class CommandException extends RuntimeException {
     return new CommandException("ERR wrong number of arguments for '" + command + "' command");
   }
 
+  /** The error for invalid arguments of a subcommand. */
+  public static CommandException badSubcommand(Words in) {
+    return new CommandException(
+        "ERR unknown subcommand or wrong number of arguments for '%s'. Try %s HELP."
+            .formatted(in.word(1), in.option(0)));
+  }
+
+  /** The error for a dump, or a piece of one, that can't be read. */
+  public static CommandException badData(String reason) {
+    return new CommandException(OwnRefusals.UNREADABLE_DUMP + reason);
+  }
+
   /** Whether the user may not do this. */
   public boolean isDenial() {
     return line().startsWith("NOPERM ");

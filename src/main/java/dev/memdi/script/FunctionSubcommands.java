@@ -7,7 +7,6 @@ import dev.memdi.api.ReplyValue;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.ScriptKeys;
 import dev.memdi.command.Words;
-import dev.memdi.command.registry.ScriptCommand;
 import dev.memdi.command.scan.Glob;
 import dev.memdi.rdb.RdbReader;
 import dev.memdi.rdb.ValueWriter;
@@ -111,7 +110,9 @@ record FunctionSubcommands(LuaScripts lua, FunctionTexts texts, ScriptKeys keys)
   }
 
   ReplyValue restore(Words in) {
-    ScriptCommand.checkAtMost(4, in);
+    if (in.size() > 4) {
+      throw CommandException.badSubcommand(in);
+    }
     String policy = in.size() == 4 ? in.option(3) : "APPEND";
     if (!List.of("FLUSH", "APPEND", "REPLACE").contains(policy)) {
       throw new CommandException(
@@ -138,7 +139,7 @@ record FunctionSubcommands(LuaScripts lua, FunctionTexts texts, ScriptKeys keys)
     try {
       return RdbReader.libraries(dump, FunctionTexts.MOST_LIBRARIES);
     } catch (IOException bad) {
-      throw new CommandException("ERR Bad data format: " + bad.getMessage());
+      throw CommandException.badData(String.valueOf(bad.getMessage()));
     }
   }
 }

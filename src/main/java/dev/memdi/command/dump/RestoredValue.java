@@ -7,7 +7,6 @@ import dev.memdi.api.Key;
 import dev.memdi.command.CollectionView;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.Keys;
-import dev.memdi.command.OwnRefusals;
 import dev.memdi.command.Words;
 import dev.memdi.command.hash.FieldTtlCommands;
 import dev.memdi.command.list.ListView;
@@ -50,7 +49,8 @@ final class RestoredValue implements RdbListener {
       RestoredValue value = new RestoredValue(in, keys, hasExpired);
       RdbReader.readIntactDump(payload, in.word(1), MOST_DECOMPRESSED, value);
     } catch (IOException bad) {
-      throw badData(bad instanceof RdbException located ? located.reason() : bad.toString());
+      throw CommandException.badData(
+          bad instanceof RdbException located ? located.reason() : bad.toString());
     }
   }
 
@@ -92,7 +92,7 @@ final class RestoredValue implements RdbListener {
   @Override
   public void endOfKey() {
     if (isEmpty) {
-      throw badData("the value has no elements");
+      throw CommandException.badData("the value has no elements");
     } else if (hasExpired) {
       keys.delete(key);
     } else if (stream != null) {
@@ -132,11 +132,7 @@ final class RestoredValue implements RdbListener {
 
   private static void checkNew(boolean isNew) {
     if (!isNew) {
-      throw badData("the value has an element twice");
+      throw CommandException.badData("the value has an element twice");
     }
-  }
-
-  private static CommandException badData(String reason) {
-    return new CommandException(OwnRefusals.UNREADABLE_DUMP + reason);
   }
 }

@@ -138,22 +138,13 @@ public enum ScriptCommand {
 
   /** Throws {@link CommandException} unless the words are those of a flush. */
   public void checkFlush(Words in) {
-    if (this == FUNCTION_FLUSH) {
-      checkAtMost(3, in);
+    if (this == FUNCTION_FLUSH && in.size() > 3) {
+      throw CommandException.badSubcommand(in);
     }
     if (in.size() > 3 || (in.size() == 3 && !List.of("SYNC", "ASYNC").contains(in.option(2)))) {
       String verb = this == FUNCTION_FLUSH ? "supports" : "support";
       throw new CommandException(
           "ERR %s FLUSH only %s SYNC|ASYNC option".formatted(in.option(0), verb));
-    }
-  }
-
-  /** Throws {@link CommandException} if a subcommand of {@code FUNCTION} has more words. */
-  public static void checkAtMost(int words, Words in) {
-    if (in.size() > words) {
-      throw new CommandException(
-          "ERR unknown subcommand or wrong number of arguments for '%s'. Try FUNCTION HELP."
-              .formatted(in.word(1)));
     }
   }
 

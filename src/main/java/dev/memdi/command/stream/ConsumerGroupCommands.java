@@ -52,18 +52,11 @@ final class ConsumerGroupCommands {
         .keys(KeySpec.at(2, KeySpec.Access.WRITE));
   }
 
-  /** The error for invalid options of a subcommand. */
-  static CommandException badOptions(Words in) {
-    return new CommandException(
-        "ERR unknown subcommand or wrong number of arguments for '%s'. Try %s HELP."
-            .formatted(in.word(1), in.option(0)));
-  }
-
   private static ReplyValue create(Words in, Keys keys) {
     Options options = options(in, true);
     StreamView stream = options.createsStream ? new StreamView(keys, in.key(2)) : stream(in, keys);
     if (in.size() > 8) {
-      throw badOptions(in);
+      throw CommandException.badSubcommand(in);
     }
     EntryId id = EntryId.is(in.word(4), '$') ? stream.header.last : EntryId.of(in.word(4));
     if (ConsumerGroup.find(stream, in.word(3)) != null) {
@@ -80,7 +73,7 @@ final class ConsumerGroupCommands {
     StreamView stream = stream(in, keys);
     ConsumerGroup group = ConsumerGroup.ofSubcommand(in, stream);
     if (in.size() > 7) {
-      throw badOptions(in);
+      throw CommandException.badSubcommand(in);
     }
     EntryId id =
         EntryId.is(in.word(4), '$') ? stream.header.last : EntryId.orExtreme(in.word(4), 0);
@@ -102,7 +95,7 @@ final class ConsumerGroupCommands {
           throw new CommandException("ERR value for ENTRIESREAD must be positive or -1");
         }
       } else {
-        throw badOptions(in);
+        throw CommandException.badSubcommand(in);
       }
     }
     return new Options(createsStream, entriesRead);

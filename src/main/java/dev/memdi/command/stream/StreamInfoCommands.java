@@ -1,6 +1,7 @@
 package dev.memdi.command.stream;
 
 import dev.memdi.api.ReplyValue;
+import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.KeySpec;
 import dev.memdi.command.Keys;
@@ -92,7 +93,7 @@ final class StreamInfoCommands {
   private static long fullCount(Words in) {
     boolean hasCount = in.size() == 6 && in.option(4).equals("COUNT");
     if (!in.option(3).equals("FULL") || !(hasCount || in.size() == 4)) {
-      throw ConsumerGroupCommands.badOptions(in);
+      throw CommandException.badSubcommand(in);
     }
     long count = hasCount ? in.integer(5) : DEFAULT_COUNT;
     return count < 0 ? DEFAULT_COUNT : count == 0 ? Long.MAX_VALUE : count;

@@ -91,7 +91,8 @@ public final class StreamPieces {
     for (StreamId id : piece.owned()) {
       Pending pending = group.pending(inner(id));
       if (pending == null || unowned == null || pending.owner() != unowned.number) {
-        throw badData("a consumer has an entry that is not pending, or that another one has");
+        throw CommandException.badData(
+            "a consumer has an entry that is not pending, or that another one has");
       }
       group.assign(pending.id(), consumer, pending.deliveredAt(), pending.deliveries());
     }
@@ -138,12 +139,8 @@ public final class StreamPieces {
 
   private static void check(boolean holds, String otherwise) {
     if (!holds) {
-      throw badData(otherwise);
+      throw CommandException.badData(otherwise);
     }
-  }
-
-  private static CommandException badData(String reason) {
-    return new CommandException("ERR Bad data format: " + reason);
   }
 
   private static StreamId id(Words in, int at) {

@@ -7,7 +7,6 @@ import dev.memdi.api.feature.Feature;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.Words;
 import dev.memdi.edge.resp.client.Client;
-import dev.memdi.edge.resp.protocol.WireRequest;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.command.EdgeContext;
 import java.util.List;
@@ -113,9 +112,7 @@ public record Call(
   /** Fails if a subcommand has more than one argument. */
   public void checkAtMostOneArgument() {
     if (size() > 3) {
-      throw new CommandException(
-          "ERR unknown subcommand or wrong number of arguments for '%s'. Try %s HELP."
-              .formatted(WireRequest.shortened(word(1)), option(0)));
+      throw CommandException.badSubcommand(in());
     }
   }
 
