@@ -10,6 +10,8 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The name and the arguments of a command. Word 0 is the name. Invalid ones throw Redis' error. */
@@ -63,6 +65,20 @@ public final class Words {
   /** A word in upper case, for comparison with the names of options. */
   public String option(int at) {
     return latin1(word(at)).toUpperCase(Locale.ROOT);
+  }
+
+  /** The constant that a word names, ignoring case; anything else throws that error. */
+  public <E extends Enum<E>> E choice(int at, E[] choices, Supplier<CommandException> error) {
+    String name = option(at);
+    return Stream.of(choices).filter(it -> it.name().equals(name)).findFirst().orElseThrow(error);
+  }
+
+  /** Returns {@code option}. It may be repeated, but excludes an earlier one of its kind. */
+  public static String exclusive(String option, String earlier) {
+    if (!earlier.isEmpty() && !earlier.equals(option)) {
+      throw CommandException.syntax();
+    }
+    return option;
   }
 
   /** The {@link KeySpec} must have found this key, since rights and the shard depend on that. */

@@ -119,11 +119,15 @@ final class BitFields {
     Overflow overflow = Overflow.WRAP;
     for (int at = 2; at < in.size(); ) {
       if (in.option(at).equals("OVERFLOW")) {
-        overflow = named(Overflow.values(), in, at + 1, "ERR Invalid OVERFLOW type specified");
+        overflow =
+            in.choice(
+                at + 1,
+                Overflow.values(),
+                () -> new CommandException("ERR Invalid OVERFLOW type specified"));
         at += 2;
         continue;
       }
-      Verb verb = named(Verb.values(), in, at, "ERR syntax error");
+      Verb verb = in.choice(at, Verb.values(), CommandException::syntax);
       int next = at + (verb == Verb.GET ? 3 : 4);
       if (next > in.size()) {
         throw CommandException.syntax();
@@ -133,13 +137,5 @@ final class BitFields {
       at = next;
     }
     return accesses;
-  }
-
-  private static <E extends Enum<E>> E named(E[] choices, Words in, int at, String error) {
-    String name = in.option(at);
-    return Arrays.stream(choices)
-        .filter(choice -> choice.name().equals(name))
-        .findFirst()
-        .orElseThrow(() -> new CommandException(error));
   }
 }

@@ -82,10 +82,7 @@ public final class DumpCommands {
         case "REPLACE" -> replaces = true;
         case "ABSTTL" -> isAbsolute = true;
         case "IDLETIME", "FREQ" -> {
-          if (!usage.isEmpty() && !usage.equals(option)) {
-            throw CommandException.syntax();
-          }
-          usage = option;
+          usage = Words.exclusive(option, usage);
           amount = in.integer(++at);
           checkUsage(option, amount);
         }

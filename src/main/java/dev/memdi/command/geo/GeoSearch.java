@@ -115,21 +115,14 @@ final class GeoSearch {
       return at + 1;
     }
     if ((option.equals("FROMMEMBER") && left >= 1) || (option.equals("FROMLONLAT") && left >= 2)) {
-      from = onlyKind(from, option);
+      from = Words.exclusive(option, from);
       return option.equals("FROMMEMBER") ? fromMember(at + 1) : fromPlace(at + 1);
     }
     if ((option.equals("BYRADIUS") && left >= 2) || (option.equals("BYBOX") && left >= 3)) {
-      by = onlyKind(by, option);
+      by = Words.exclusive(option, by);
       return option.equals("BYBOX") ? byBox(at + 1) : byRadius(at + 1);
     }
     return option(at);
-  }
-
-  private static String onlyKind(String earlier, String option) {
-    if (!earlier.isEmpty() && !earlier.equals(option)) {
-      throw CommandException.syntax();
-    }
-    return option;
   }
 
   private int option(int at) {

@@ -84,7 +84,8 @@ public final class SetTypeCommands {
     if (set.in().size() == 2) {
       return set.edit(new ElementEdit.Take(sample(set, 1, true)), SetTypeCommands::one);
     }
-    long count = count(set);
+    checkOnlyCount(set);
+    long count = set.in().integer(2);
     if (count < 0) {
       throw new CommandException("ERR value is out of range, must be positive");
     }
@@ -95,12 +96,8 @@ public final class SetTypeCommands {
     if (set.in().size() == 2) {
       return set.query(sample(set, 1, true), SetTypeCommands::one);
     }
-    long count = count(set);
-    if (count == Long.MIN_VALUE) {
-      throw new CommandException(
-          "ERR value is out of range, value must between %d and %d" // Redis' words
-              .formatted(-Long.MAX_VALUE, Long.MAX_VALUE));
-    }
+    checkOnlyCount(set);
+    long count = set.in().negatable(2);
     return set.query(
         count < 0 ? sample(set, -count, false) : sample(set, count, true),
         answers -> ReplyValue.array(names(answers)));
@@ -111,11 +108,10 @@ public final class SetTypeCommands {
     return List.of(new Piece.Members(elements.stream().map(Element::name).toList()));
   }
 
-  private static long count(CollectionCall set) {
+  private static void checkOnlyCount(CollectionCall set) {
     if (set.in().size() > 3) {
       throw CommandException.syntax();
     }
-    return set.in().integer(2);
   }
 
   private static ElementQuery.Sample sample(CollectionCall set, long count, boolean distinct) {

@@ -122,13 +122,7 @@ final class ScoreAlgebra {
       return at + 1 + sources.size();
     }
     if (option.equals("AGGREGATE") && combines) {
-      aggregation =
-          switch (in.option(at + 1)) {
-            case "SUM" -> Aggregation.SUM;
-            case "MIN" -> Aggregation.MIN;
-            case "MAX" -> Aggregation.MAX;
-            default -> throw CommandException.syntax();
-          };
+      aggregation = in.choice(at + 1, Aggregation.values(), CommandException::syntax);
       return at + 2;
     }
     if (option.equals("LIMIT") && output == Output.COUNT) {

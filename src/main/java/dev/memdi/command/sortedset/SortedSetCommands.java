@@ -222,14 +222,7 @@ public final class SortedSetCommands {
   }
 
   private static ReplyValue random(Words in, Keys keys) {
-    long count = in.size() == 2 ? 1 : in.integer(2);
-    if (count == Long.MIN_VALUE) {
-      throw new CommandException(
-          "ERR value is out of range, value must between "
-              + -Long.MAX_VALUE
-              + " and "
-              + Long.MAX_VALUE);
-    }
+    long count = in.size() == 2 ? 1 : in.negatable(2);
     boolean withScores = endsWith(in, "WITHSCORES");
     if (withScores && Math.abs(count) > Long.MAX_VALUE / 2) {
       throw new CommandException("ERR value is out of range");

@@ -64,10 +64,10 @@ final class ConditionalCommands {
     for (int at = (int) end; at < in.size(); ) {
       String option = in.option(at++);
       switch (option) {
-        case "NX", "XX" -> condition = only(option, condition);
-        case "KEEPTTL" -> expiry = only(option, expiry);
+        case "NX", "XX" -> condition = Words.exclusive(option, condition);
+        case "KEEPTTL" -> expiry = Words.exclusive(option, expiry);
         case "EX", "PX", "EXAT", "PXAT" -> {
-          expiry = only(option, expiry);
+          expiry = Words.exclusive(option, expiry);
           ttlAt = at++ - 1;
         }
         default -> throw CommandException.syntax();
@@ -87,14 +87,6 @@ final class ConditionalCommands {
     }
     var _ = new StepPlan(steps, StepAnswers::ok).runOn(keys);
     return ReplyValue.integer(1);
-  }
-
-  /** An option may be repeated, but excludes the others of its kind. */
-  private static String only(String option, String earlier) {
-    if (!earlier.isEmpty() && !earlier.equals(option)) {
-      throw CommandException.syntax();
-    }
-    return option;
   }
 
   private static ReplyValue delete(Words in, Keys keys) {

@@ -203,12 +203,7 @@ public final class ClientCommands {
     if (call.size() > 3) {
       throw CommandException.syntax();
     }
-    for (E choice : choices) {
-      if (choice.name().equals(call.option(2))) {
-        return choice;
-      }
-    }
-    throw CommandException.syntax();
+    return call.in().choice(2, choices, CommandException::syntax);
   }
 
   private static String lower(Enum<?> choice) {
