@@ -4,6 +4,7 @@ import dev.memdi.api.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -20,12 +21,7 @@ public record KeySpec(
     int first, int last, int step, boolean isMovable, Function<List<Bytes>, List<Use>> finder) {
   public static final KeySpec NONE = new KeySpec(0, 0, 0, false, _ -> List.of());
   public static final KeySpec ONE = at(1, Access.READ_WRITE);
-  public static final KeySpec TWO = range(1, 2, 1, Access.READ_WRITE);
   public static final KeySpec ALL = range(1, -1, 1, Access.READ_WRITE);
-  public static final KeySpec PAIRS = range(1, -1, 2, Access.READ_WRITE);
-
-  /** One key after a subcommand. */
-  public static final KeySpec SECOND = at(2, Access.READ_WRITE);
 
   /** The rights that a key needs. A write that returns data of the key needs both. */
   public enum Access {
@@ -41,6 +37,12 @@ public record KeySpec(
     List<Use> one = List.of(new Use(position, access));
     return new KeySpec(
         position, position, 1, false, words -> position < words.size() ? one : List.of());
+  }
+
+  /** The first argument, which is written. With some options, the command also reveals it. */
+  public static KeySpec written(Predicate<List<Bytes>> reads) {
+    KeySpec plain = at(1, Access.WRITE);
+    return new KeySpec(1, 1, 1, false, words -> (reads.test(words) ? ONE : plain).find(words));
   }
 
   public static KeySpec range(int first, int last, int step, Access access) {

@@ -14,15 +14,7 @@ import java.util.List;
 /** The options of {@code ZADD} and {@code GEOADD}, and the writes that they allow. */
 public final class AddOptions {
   /** With {@code INCR}, {@code ZADD} returns a score, so it needs the right to read too. */
-  static final KeySpec KEY =
-      new KeySpec(
-          1,
-          1,
-          1,
-          false,
-          words -> (increments(words) ? KeySpec.ONE : AddOptions.WRITTEN).find(words));
-
-  private static final KeySpec WRITTEN = KeySpec.at(1, KeySpec.Access.WRITE);
+  static final KeySpec KEY = KeySpec.written(AddOptions::increments);
 
   private boolean onlyNew;
   private boolean onlyExisting;

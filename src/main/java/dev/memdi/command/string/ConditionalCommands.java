@@ -36,12 +36,9 @@ final class ConditionalCommands {
 
   /** A condition lets a client guess the value, so it needs the right to read. */
   static DataCommand delex() {
-    KeySpec plain = KeySpec.at(1, KeySpec.Access.WRITE);
     String summary = "Deletes a key; IFEQ value, IFNE value, IFDEQ digest, IFDNE digest";
     return DataCommand.write("delex", -2, ConditionalCommands::delete, summary)
-        .keys(
-            new KeySpec(
-                1, 1, 1, false, words -> (words.size() > 2 ? KeySpec.ONE : plain).find(words)))
+        .keys(KeySpec.written(words -> words.size() > 2))
         .fast()
         .since(Feature.REDIS_8);
   }

@@ -20,22 +20,11 @@ import java.util.Optional;
 final class SetCommand {
   /** {@code GET} returns the value, and {@code IFEQ} lets a client guess it. */
   static final KeySpec KEY =
-      new KeySpec(
-          1,
-          1,
-          1,
-          false,
-          words ->
-              KeySpec.at(
-                      1,
-                      words.stream()
-                              .skip(3)
-                              .map(Words::latin1)
-                              .anyMatch(word ->
-                                  word.equalsIgnoreCase("GET") || word.equalsIgnoreCase("IFEQ"))
-                          ? KeySpec.Access.READ_WRITE
-                          : KeySpec.Access.WRITE)
-                  .find(words));
+      KeySpec.written(words ->
+          words.stream()
+              .skip(3)
+              .map(Words::latin1)
+              .anyMatch(word -> word.equalsIgnoreCase("GET") || word.equalsIgnoreCase("IFEQ")));
 
   private final Words in;
   private Condition condition = Condition.ALWAYS;
