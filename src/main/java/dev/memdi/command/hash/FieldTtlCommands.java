@@ -135,16 +135,7 @@ public final class FieldTtlCommands {
   private static ReplyValue persist(Words in, Keys keys) {
     CollectionView hash = keys.collection(in.key(1), CollectionType.HASH);
     List<ReplyValue> replies =
-        each(
-            hash,
-            fields(in),
-            field -> {
-              if (hash.deadline(field) == NO_DEADLINE) {
-                return NO_TTL;
-              }
-              hash.setDeadline(field, NO_DEADLINE);
-              return CHANGED;
-            });
+        each(hash, fields(in), field -> removeTtl(hash, field) ? CHANGED : NO_TTL);
     if (replies.contains(ReplyValue.integer(CHANGED))) {
       hash.changed(Cause.HPERSIST);
     }
@@ -154,6 +145,15 @@ public final class FieldTtlCommands {
   static void delete(CollectionView hash, Bytes field) {
     hash.setDeadline(field, NO_DEADLINE);
     hash.part(0).remove(field);
+  }
+
+  /** Returns whether the field had a TTL. */
+  static boolean removeTtl(CollectionView hash, Bytes field) {
+    boolean hasTtl = hash.deadline(field) != NO_DEADLINE;
+    if (hasTtl) {
+      hash.setDeadline(field, NO_DEADLINE);
+    }
+    return hasTtl;
   }
 
   /** The shard time at which the command arrived, by the rule of {@link Step.AsOf}. */

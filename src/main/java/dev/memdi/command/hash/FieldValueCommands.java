@@ -1,7 +1,5 @@
 package dev.memdi.command.hash;
 
-import static dev.memdi.command.CollectionView.NO_DEADLINE;
-
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Cause;
 import dev.memdi.api.CollectionType;
@@ -67,7 +65,7 @@ final class FieldValueCommands {
           hash,
           options.items,
           Cause.HPERSIST,
-          field -> options.hasTtlOption && persist(hash, field));
+          field -> options.hasTtlOption && FieldTtlCommands.removeTtl(hash, field));
     }
     return get(
         hash,
@@ -97,14 +95,6 @@ final class FieldValueCommands {
     return ReplyValue.array(values);
   }
 
-  private static boolean persist(CollectionView hash, Bytes field) {
-    boolean hasTtl = hash.deadline(field) != NO_DEADLINE;
-    if (hasTtl) {
-      hash.setDeadline(field, NO_DEADLINE);
-    }
-    return hasTtl;
-  }
-
   private static ReplyValue set(Words in, Keys keys) {
     Options options = new Options(in, keys, true);
     CollectionView hash = keys.collection(in.key(1), CollectionType.HASH);
@@ -119,7 +109,7 @@ final class FieldValueCommands {
     for (int at = 0; at < pairs.size(); at += 2) {
       // A new field may take the place of an expired one, whose deadline is still stored.
       if (!options.hasTtlOption || hash.part(0).get(pairs.get(at)) == null) {
-        var _ = persist(hash, pairs.get(at));
+        var _ = FieldTtlCommands.removeTtl(hash, pairs.get(at));
       }
       hash.part(0).put(pairs.get(at), pairs.get(at + 1));
     }
