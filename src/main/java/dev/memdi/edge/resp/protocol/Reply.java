@@ -61,6 +61,10 @@ public interface Reply {
     };
   }
 
+  static Reply array(Reply... replies) {
+    return array(List.of(replies));
+  }
+
   /** A set; an array in version 2. */
   static Reply set(List<? extends Reply> replies) {
     return out -> {

@@ -155,14 +155,13 @@ public final class AclCommands {
       return Plan.now(Reply.NULL);
     }
     AclRules rules = rules(call, user.get());
-    List<Reply> none = List.of();
     Map<String, Reply> about = new LinkedHashMap<>();
     about.put("flags", Reply.set(rules.flags().stream().map(Reply::bulk).toList()));
-    about.put("passwords", Reply.array(none));
+    about.put("passwords", Reply.array());
     about.put("commands", Reply.bulk(rules.commands()));
     about.put("keys", Reply.bulk(rules.keys()));
     about.put("channels", Reply.bulk(rules.channels()));
-    about.put("selectors", Reply.array(none));
+    about.put("selectors", Reply.array());
     return Plan.now(Reply.map(about));
   }
 

@@ -87,13 +87,11 @@ public final class ClusterCommands {
   }
 
   private static Reply node(RedisNode node) {
-    List<Reply> nothingMore = List.of();
     return Reply.array(
-        List.of(
-            Reply.bulk(node.address().host()),
-            Reply.integer(node.address().port()),
-            Reply.bulk(node.id()),
-            Reply.array(nothingMore)));
+        Reply.bulk(node.address().host()),
+        Reply.integer(node.address().port()),
+        Reply.bulk(node.id()),
+        Reply.array());
   }
 
   /** Whether clients can use TLS: all nodes have the same setting. */
@@ -109,8 +107,7 @@ public final class ClusterCommands {
       nodes.add(member(range.leader(), "master", range, hasTls));
       range.replicas().forEach(replica -> nodes.add(member(replica, "replica", range, hasTls)));
       Map<String, Reply> shard = new LinkedHashMap<>();
-      shard.put(
-          "slots", Reply.array(List.of(Reply.integer(range.from()), Reply.integer(range.to()))));
+      shard.put("slots", Reply.array(Reply.integer(range.from()), Reply.integer(range.to())));
       shard.put("nodes", Reply.array(nodes));
       shards.add(Reply.map(shard));
     }

@@ -56,22 +56,19 @@ public final class CommandCommands {
 
   private static Reply describe(Command command, CommandTable commands) {
     KeySpec keys = command.keys();
-    List<Reply> empty = List.of();
-    List<Command> subcommands = command.isSubcommand() ? List.of() : commands.subcommands(command);
     List<Reply> categories =
         command.categories().stream().map(category -> Reply.simple("@" + category.text())).toList();
     return Reply.array(
-        List.of(
-            Reply.bulk(command.name()),
-            Reply.integer(command.arity()),
-            Reply.set(command.flags().stream().map(Command.Flag::text).map(Reply::simple).toList()),
-            Reply.integer(keys.first()),
-            Reply.integer(keys.last()),
-            Reply.integer(keys.step()),
-            Reply.set(categories),
-            Reply.array(empty), // tips
-            Reply.array(empty), // key specifications: clients use the numbers above, or GETKEYS
-            Reply.array(describe(subcommands, commands))));
+        Reply.bulk(command.name()),
+        Reply.integer(command.arity()),
+        Reply.set(command.flags().stream().map(Command.Flag::text).map(Reply::simple).toList()),
+        Reply.integer(keys.first()),
+        Reply.integer(keys.last()),
+        Reply.integer(keys.step()),
+        Reply.set(categories),
+        Reply.array(), // tips
+        Reply.array(), // key specifications: clients use the numbers above, or GETKEYS
+        Reply.array(describe(commands.subcommands(command), commands)));
   }
 
   private static Plan info(Call call) {
@@ -108,7 +105,7 @@ public final class CommandCommands {
     Map<String, Reply> doc = new LinkedHashMap<>();
     doc.put("summary", Reply.bulk(command.summary()));
     doc.put("group", Reply.bulk(command.group()));
-    List<Command> subcommands = command.isSubcommand() ? List.of() : commands.subcommands(command);
+    List<Command> subcommands = commands.subcommands(command);
     if (!subcommands.isEmpty()) {
       Map<String, Reply> docs = new LinkedHashMap<>();
       subcommands.forEach(sub -> docs.put(sub.name(), doc(sub, commands)));
@@ -166,7 +163,7 @@ public final class CommandCommands {
     List<Reply> found = new ArrayList<>();
     for (KeySpec.Use use : keys.find(words)) {
       Reply key = Reply.bulk(words.get(use.position()));
-      found.add(withFlags ? Reply.array(List.of(key, flags(command.get(), use))) : key);
+      found.add(withFlags ? Reply.array(key, flags(command.get(), use)) : key);
     }
     if (found.isEmpty() && !command.get().has(Command.Flag.NO_MANDATORY_KEYS)) {
       throw new CommandException("ERR Invalid arguments specified for command");

@@ -33,7 +33,7 @@ public final class ConnectionCommands {
     }
     Bytes said = call.size() == 2 ? call.word(1) : Bytes.EMPTY;
     if (call.client().isSubscribed() && call.client().version() == 2) {
-      return Plan.now(Reply.array(List.of(Reply.bulk("pong"), Reply.bulk(said))));
+      return Plan.now(Reply.array(Reply.bulk("pong"), Reply.bulk(said)));
     }
     return Plan.now(call.size() == 2 ? Reply.bulk(said) : Reply.simple("PONG"));
   }

@@ -77,7 +77,7 @@ public final class LatencyCommands {
         slow(call).entries().stream()
             .limit(count < 0 ? Long.MAX_VALUE : count)
             .map(entry ->
-                array(
+                Reply.array(
                     Reply.integer(entry.id()),
                     Reply.integer(entry.second()),
                     Reply.integer(entry.micros()),
@@ -102,7 +102,7 @@ public final class LatencyCommands {
         .forEach((event, all) -> {
           Spike last = all.getLast();
           events.add(
-              array(
+              Reply.array(
                   Reply.bulk(event),
                   Reply.integer(last.second()),
                   Reply.integer(last.millis()),
@@ -114,7 +114,7 @@ public final class LatencyCommands {
   private static Reply history(Call call) {
     return Reply.array(
         slow(call).spikes().getOrDefault(call.text(2), List.of()).stream()
-            .map(spike -> array(Reply.integer(spike.second()), Reply.integer(spike.millis())))
+            .map(spike -> Reply.array(Reply.integer(spike.second()), Reply.integer(spike.millis())))
             .toList());
   }
 
@@ -191,9 +191,5 @@ public final class LatencyCommands {
 
   private static List<String> arguments(Call call) {
     return call.words().stream().skip(2).map(Words::lower).toList();
-  }
-
-  private static Reply array(Reply... replies) {
-    return Reply.array(List.of(replies));
   }
 }

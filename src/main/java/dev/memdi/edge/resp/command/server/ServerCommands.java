@@ -71,8 +71,7 @@ public final class ServerCommands {
     return new Plan.Now(() -> {
       long now = call.backend().clock().epochMillis();
       return Reply.array(
-          List.of(
-              Reply.bulk(Long.toString(now / 1000)), Reply.bulk(Long.toString(now % 1000 * 1000))));
+          Reply.bulk(Long.toString(now / 1000)), Reply.bulk(Long.toString(now % 1000 * 1000)));
     });
   }
 

@@ -154,7 +154,7 @@ public final class SignInCommands {
     about.put("id", Reply.integer(call.client().id()));
     about.put("mode", Reply.bulk(call.backend().redirection().mode()));
     about.put("role", Reply.bulk("master"));
-    about.put("modules", Reply.array(List.of()));
+    about.put("modules", Reply.array());
     return Reply.map(about);
   }
 }

@@ -55,8 +55,7 @@ public final class WaitCommands {
         3,
         onDisk,
         held -> !onDisk || held >= wanted,
-        held ->
-            Reply.array(List.of(Reply.integer(here ? 1 : 0), Reply.integer(onDisk ? held : 0))));
+        held -> Reply.array(Reply.integer(here ? 1 : 0), Reply.integer(onDisk ? held : 0)));
   }
 
   private static Plan waiting(
