@@ -29,7 +29,7 @@ final class RespReader {
     return switch (kind) {
       case '-' -> new RespMessage.Failure(line);
       case '$', '=' -> bulk(number(line));
-      case '>' -> new RespMessage.Push(bulksOf(all(number(line))));
+      case '>' -> new RespMessage.Push(bulks(number(line)));
       case '*', '~' -> skip(number(line));
       case '%' -> skip(2L * number(line));
       case '+', ':', '_', '#', ',', '(' -> new RespMessage.Other();
@@ -48,22 +48,15 @@ final class RespReader {
     return new RespMessage.Other();
   }
 
-  private static List<Bytes> bulksOf(List<RespMessage> elements) {
-    List<Bytes> words = new ArrayList<>(elements.size());
-    for (RespMessage element : elements) {
-      if (element instanceof RespMessage.Bulk bulk) {
+  /** Reads that many elements, and keeps the bulk strings. */
+  private List<Bytes> bulks(int count) throws IOException {
+    List<Bytes> words = new ArrayList<>();
+    for (int i = 0; i < count; i++) {
+      if (next() instanceof RespMessage.Bulk bulk) {
         words.add(bulk.bytes());
       }
     }
     return words;
-  }
-
-  private List<RespMessage> all(int count) throws IOException {
-    List<RespMessage> elements = new ArrayList<>();
-    for (int i = 0; i < count; i++) {
-      elements.add(next());
-    }
-    return elements;
   }
 
   private RespMessage bulk(int length) throws IOException {
