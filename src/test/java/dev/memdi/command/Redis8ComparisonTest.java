@@ -2,7 +2,6 @@ package dev.memdi.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.memdi.command.registry.DataCommands;
 import dev.memdi.edge.resp.RespNode;
 import dev.memdi.edge.resp.dispatch.RedisServer;
 import java.io.IOException;
@@ -169,6 +168,6 @@ class Redis8ComparisonTest extends RandomComparison {
 
   @Override
   protected List<DataCommand> covers() {
-    return DataCommands.groups().stream().flatMap(group -> group.commands().stream()).toList();
+    return SampleRequests.groups().stream().flatMap(group -> group.commands().stream()).toList();
   }
 }

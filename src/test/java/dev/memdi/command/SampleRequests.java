@@ -3,6 +3,8 @@ package dev.memdi.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.command.registry.DataCommands;
+import dev.memdi.command.scan.ScanCommands;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -18,6 +20,13 @@ public final class SampleRequests {
       List.of("STREAMS", "STORE", "STOREDIST", "GET", "IFEQ", "PERSIST");
 
   private SampleRequests() {}
+
+  /** The groups whose commands a shard runs. */
+  public static List<DataCommands.Group> groups() {
+    return DataCommands.all().stream()
+        .filter(group -> !(group.commands().getFirst().action() instanceof ScanCommands.Paged))
+        .toList();
+  }
 
   /** The first request is the shortest, and the last one needs the most rights. */
   public static List<List<String>> of(DataCommand row) {

@@ -14,6 +14,7 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
 import dev.memdi.command.DataCommand;
+import dev.memdi.command.SampleRequests;
 import dev.memdi.command.registry.DataCommands;
 import dev.memdi.table.layered.FlushRules;
 import java.io.IOException;
@@ -94,7 +95,7 @@ class CallLogTest {
             .toList();
 
     assertThat(
-            DataCommands.groups().stream()
+            SampleRequests.groups().stream()
                 .flatMap(group -> group.commands().stream())
                 .filter(row -> row.has(DataCommand.Trait.WRITE))
                 .map(DataCommand::name)

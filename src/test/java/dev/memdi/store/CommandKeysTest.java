@@ -94,7 +94,7 @@ EXISTS a c h -> 2
 
   @Test
   void everyRowRunsAsACall() {
-    DataCommands.groups().stream()
+    SampleRequests.groups().stream()
         .flatMap(group -> group.commands().stream())
         .flatMap(row -> SampleRequests.of(row).stream())
         .forEach(request ->

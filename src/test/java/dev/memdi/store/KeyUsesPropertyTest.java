@@ -51,7 +51,7 @@ class KeyUsesPropertyTest {
         "PFADD %s 1"
       })
   void eachCommandKeepsToItsKeysOnEachType(String fill) {
-    for (DataCommands.Group group : DataCommands.groups()) {
+    for (DataCommands.Group group : SampleRequests.groups()) {
       for (DataCommand row : group.commands()) {
         for (List<String> request : SampleRequests.of(row)) {
           List<Bytes> words = SampleRequests.bytes(request);

@@ -102,13 +102,6 @@ public final class DataCommands {
     return List.copyOf(GROUPS);
   }
 
-  /** The groups whose commands a shard runs. */
-  public static List<Group> groups() {
-    return GROUPS.stream()
-        .filter(group -> !(group.commands().getFirst().action() instanceof ScanCommands.Paged))
-        .toList();
-  }
-
   /**
    * The command of a request, which a shard runs. Throws {@link CommandException} if there is none.
    */

@@ -210,7 +210,7 @@ class CommandNeedsTest {
   }
 
   private static Stream<DataCommand> rows() {
-    return DataCommands.groups().stream().flatMap(group -> group.commands().stream());
+    return SampleRequests.groups().stream().flatMap(group -> group.commands().stream());
   }
 
   /** The rights that a row declares are enough, also for its steps, and none may be missing. */

@@ -60,7 +60,7 @@ class RedisComparisonTest {
         RawRespClient theirs8 = redis8.raw();
         RespNode node = RespNode.sharedOne();
         RawRespClient ours = node.raw(0)) {
-      DataCommands.groups().stream()
+      SampleRequests.groups().stream()
           .filter(group -> !group.name().equals("memdi"))
           .flatMap(group -> group.commands().stream())
           .flatMap(row -> SampleRequests.of(row).stream())
