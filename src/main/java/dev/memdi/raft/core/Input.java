@@ -36,14 +36,9 @@ public sealed interface Input {
    * @param conflicts false if no offered entry changes what the reads see
    */
   record Read(long token, long resumedAt, boolean conflicts) implements Input {
-    /** Reads that may see any key. */
-    public Read(long token, long resumedAt) {
-      this(token, resumedAt, true);
-    }
-
-    /** Reads with a clock that counts all pauses. */
+    /** Reads that may see any key, with a clock that counts all pauses. */
     public Read(long token) {
-      this(token, Long.MIN_VALUE);
+      this(token, Long.MIN_VALUE, true);
     }
   }
 
@@ -85,12 +80,8 @@ public sealed interface Input {
       suspects = List.copyOf(suspects);
     }
 
-    public BecomeLeader(long term, List<NodeId> supporters, List<NodeId> suspects) {
-      this(term, supporters, suspects, 0);
-    }
-
     public BecomeLeader(long term, List<NodeId> supporters) {
-      this(term, supporters, List.of());
+      this(term, supporters, List.of(), 0);
     }
   }
 

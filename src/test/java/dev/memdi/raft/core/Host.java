@@ -259,7 +259,7 @@ final class Host {
     if (!t.preVote()) {
       todo.add(
           new Input.BecomeLeader(
-              t.voteRequest().term(), List.copyOf(t.yes()), List.copyOf(t.suspects())));
+              t.voteRequest().term(), List.copyOf(t.yes()), List.copyOf(t.suspects()), 0));
     } else if (t.isWon(core.parameters().acceptLoss())) {
       todo.add(new Input.BeginTerm(t.voteRequest().term() - 1, false));
       tally = null;

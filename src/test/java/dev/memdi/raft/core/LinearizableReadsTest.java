@@ -225,7 +225,7 @@ class LinearizableReadsTest {
     leader.tell(new Input.Read(1));
     assertThat(served(leader)).containsExactly(1L);
 
-    leader.after(1).tell(new Input.Read(2, leader.now));
+    leader.after(1).tell(new Input.Read(2, leader.now, true));
     assertThat(served(leader)).isEmpty();
     answers(leader, "b", leader.now);
     assertThat(served(leader)).containsExactly(2L);

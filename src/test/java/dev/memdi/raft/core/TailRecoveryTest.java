@@ -123,7 +123,7 @@ class TailRecoveryTest {
 
   private boolean isElected(List<NodeId> complete, List<NodeId> suspects) {
     tell(new Input.BeginTerm(3, false));
-    tell(new Input.BecomeLeader(4, complete, suspects));
+    tell(new Input.BecomeLeader(4, complete, suspects, 0));
     return core.isLeader();
   }
 
