@@ -9,7 +9,6 @@ import dev.memdi.raft.core.ShardBootstrap;
 import dev.memdi.raft.core.ShardBootstrap.Ballot;
 import dev.memdi.raft.core.ShardBootstrap.InitialVoters;
 import dev.memdi.raft.core.log.Peer;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -110,11 +109,8 @@ final class BootstrapCodec {
       case PROMISE -> {
         Ballot ballot = readBallot(in);
         NodeId from = PeerCodec.readNode(in);
-        int count = in.takeCount("sets of initial voters");
-        List<InitialVoters> earlier = new ArrayList<>(count);
-        for (int i = 0; i < count; i++) {
-          earlier.add(readInitialVoters(in));
-        }
+        List<InitialVoters> earlier =
+            in.takeList("sets of initial voters", () -> readInitialVoters(in));
         yield new ShardBootstrap.Message.Promise(ballot, from, earlier);
       }
       case OUTBID -> new ShardBootstrap.Message.Outbid(readBallot(in), readBallot(in));
@@ -126,11 +122,12 @@ final class BootstrapCodec {
   }
 
   static void writeInitialVoters(InitialVoters initialVoters, ByteWriter out) {
-    PeerCodec.writeAll(initialVoters.peers(), out);
+    out.putVarint(initialVoters.peers().size());
+    initialVoters.peers().forEach(peer -> PeerCodec.write(peer, out));
   }
 
   static InitialVoters readInitialVoters(ByteReader in) {
-    return new InitialVoters(PeerCodec.readAll(in));
+    return new InitialVoters(in.takeList("peers", () -> PeerCodec.read(in)));
   }
 
   private static void writeBallot(Ballot ballot, ByteWriter out) {

@@ -6,9 +6,7 @@ import dev.memdi.api.codec.ByteWriter;
 import dev.memdi.raft.core.log.Configuration;
 import dev.memdi.raft.core.log.Log;
 import dev.memdi.raft.core.log.Member;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.SortedSet;
 import java.util.TreeSet;
 
 /** Encodes the members of a shard, and the base of a compacted log. */
@@ -28,17 +26,10 @@ final class ConfigurationCodec {
   }
 
   static Configuration read(ByteReader in) {
-    int memberCount = in.takeCount("members");
-    List<Member> members = new ArrayList<>(memberCount);
-    for (int i = 0; i < memberCount; i++) {
-      members.add(new Member(PeerCodec.read(in), in.takeBoolean()));
-    }
-    int barredCount = in.takeCount("barred nodes");
-    SortedSet<NodeId> barred = new TreeSet<>();
-    for (int i = 0; i < barredCount; i++) {
-      barred.add(PeerCodec.readNode(in));
-    }
-    return new Configuration(members, barred);
+    List<Member> members =
+        in.takeList("members", () -> new Member(PeerCodec.read(in), in.takeBoolean()));
+    List<NodeId> barred = in.takeList("barred nodes", () -> PeerCodec.readNode(in));
+    return new Configuration(members, new TreeSet<>(barred));
   }
 
   static void writeBase(Log.Base base, ByteWriter out) {
