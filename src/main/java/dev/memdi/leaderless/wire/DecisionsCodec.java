@@ -4,10 +4,7 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
 import dev.memdi.leaderless.core.Decisions;
-import dev.memdi.leaderless.core.Put;
 import java.security.GeneralSecurityException;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
@@ -71,11 +68,7 @@ public final class DecisionsCodec {
   public static Decisions read(Bytes value) {
     ByteReader in = new ByteReader(value);
     long lastStamp = in.takeSigned();
-    List<Put> writes = new ArrayList<>();
-    for (int count = in.takeCount("writes"); count > 0; count--) {
-      writes.add(StatesCodec.readPut(in));
-    }
-    return new Decisions(lastStamp, writes);
+    return new Decisions(lastStamp, in.takeList("writes", () -> StatesCodec.readPut(in)));
   }
 
   /** Decrypts a value with the secret that it names. */

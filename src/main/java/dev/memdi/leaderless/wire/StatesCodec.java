@@ -40,10 +40,8 @@ public final class StatesCodec {
 
   public static Page readPage(ByteReader in) {
     var vector = DotSetCodec.read(in);
-    List<Range> open = new ArrayList<>();
-    for (int count = in.takeCount("ranges"); count > 0; count--) {
-      open.add(new Range(new Key(in.takeBytes()), DotSetCodec.read(in)));
-    }
+    List<Range> open =
+        in.takeList("ranges", () -> new Range(new Key(in.takeBytes()), DotSetCodec.read(in)));
     return new Page(vector, open, readKey(in), readKey(in), readItems(in));
   }
 
