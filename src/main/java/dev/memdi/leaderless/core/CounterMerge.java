@@ -1,6 +1,5 @@
 package dev.memdi.leaderless.core;
 
-import dev.memdi.leaderless.core.version.Dot;
 import dev.memdi.leaderless.core.version.DotSet;
 import dev.memdi.leaderless.core.version.Version;
 import java.util.Comparator;
@@ -20,11 +19,7 @@ record CounterMerge(Optional<Version> counter, DotSet seen, List<Version> versio
   private static final Comparator<Version> BY_CANCELLED =
       Comparator.comparingLong((Version cancelled) -> cancelled.counter().orElseThrow().start())
           .thenComparingLong(cancelled -> cancelled.dot().count())
-          .thenComparing(CounterMerge::cancelledBy);
-
-  private static Dot cancelledBy(Version cancelled) {
-    return cancelled.counter().orElseThrow().cancelledBy().orElseThrow();
-  }
+          .thenComparing(Version::cancellation);
 
   Optional<Version> join(CounterMerge other, LeaderlessRules rules) {
     Optional<Version> added =
@@ -65,6 +60,6 @@ record CounterMerge(Optional<Version> counter, DotSet seen, List<Version> versio
   private Optional<Version> cancelledUnlessForgotten(CounterMerge other) {
     return cancelledPart()
         .filter(cancelled ->
-            other.cancelledPart().isPresent() || !other.seen.contains(cancelledBy(cancelled)));
+            other.cancelledPart().isPresent() || !other.seen.contains(cancelled.cancellation()));
   }
 }

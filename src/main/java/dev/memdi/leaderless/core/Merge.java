@@ -78,9 +78,7 @@ public final class Merge {
   private static @Nullable Version last(List<Version> versions) {
     Version last = null;
     for (Version version : versions) {
-      if (!version.isCounter()
-          && !version.isHeader()
-          && (last == null || Version.BY_STAMP.compare(version, last) > 0)) {
+      if (version.isValue() && (last == null || Version.BY_STAMP.compare(version, last) > 0)) {
         last = version;
       }
     }

@@ -176,15 +176,11 @@ public final class PartitionState {
   private void index(Key key, List<Version> versions) {
     for (Version version : versions) {
       if (version.isCancelled()) {
-        cancellations.add(cancelledBy(version), key);
+        cancellations.add(version.cancellation(), key);
       } else if (version.isTombstone()) {
         tombstones.add(version.dot(), key);
       }
     }
-  }
-
-  private static Dot cancelledBy(Version cancelled) {
-    return cancelled.counter().orElseThrow().cancelledBy().orElseThrow();
   }
 
   /**
@@ -355,7 +351,7 @@ public final class PartitionState {
       versions.removeIf(version ->
           version.isCancelled()
               && rules.mayForgetCancelled(
-                  dots.contains(cancelledBy(version)),
+                  dots.contains(version.cancellation()),
                   versionVector.containsAll(known.of(version.dot().writer()))));
       put(key, versions);
     }

@@ -95,6 +95,11 @@ public record Version(
     return counter.isPresent() && dot.writer() == writer;
   }
 
+  /** The write that has cancelled this counter entry, or a part of it. */
+  public Dot cancellation() {
+    return counter.orElseThrow().cancelledBy().orElseThrow();
+  }
+
   /** This counter entry after a write that has cancelled all of it. */
   public Version cancelledBy(Dot by) {
     return new Version(dot, 0, NO_DEADLINE, counter.orElseThrow().cancelledBy(by, dot.count()));
