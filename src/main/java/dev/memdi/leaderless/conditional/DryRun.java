@@ -25,6 +25,7 @@ import dev.memdi.leaderless.core.version.TableKeys;
 import dev.memdi.leaderless.core.version.Timing;
 import dev.memdi.leaderless.core.version.Version;
 import dev.memdi.leaderless.core.version.VisibleCollection;
+import dev.memdi.leaderless.data.KeyOperations;
 import dev.memdi.leaderless.data.KeyReader;
 import dev.memdi.store.DetachedKeys;
 import dev.memdi.table.StoredValue;
@@ -39,9 +40,6 @@ import org.jspecify.annotations.Nullable;
  * shards. The replica does not change.
  */
 final class DryRun {
-  /** All values of a key have to fit into one message. */
-  private static final int MOST_BYTES = 32 << 20;
-
   private final PartitionState state;
   private final KeyTable table;
   private final long now;
@@ -64,8 +62,8 @@ final class DryRun {
     this.stamp = lastStamp;
     this.now = now;
     this.siblings = siblings;
-    this.bounds = new WriteBounds(MOST_BYTES, MOST_BYTES, room);
-    this.elements = new DryRunElements(state, keys, MOST_BYTES);
+    this.bounds = new WriteBounds(KeyOperations.MOST_BYTES, KeyOperations.MOST_BYTES, room);
+    this.elements = new DryRunElements(state, keys, KeyOperations.MOST_BYTES);
   }
 
   /** The outcome of a write, and whether it changes anything. */

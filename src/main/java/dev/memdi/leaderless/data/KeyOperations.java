@@ -32,7 +32,7 @@ import java.util.function.Supplier;
 /** Executes operations on one replica of a partition. */
 public final class KeyOperations {
   /** All values of a key have to fit into one message. */
-  private static final long MOST_BYTES = 32 << 20;
+  public static final long MOST_BYTES = 32 << 20;
 
   private final PartitionState state;
   private final KeyTable table;
