@@ -77,7 +77,7 @@ final class ElementChanges {
   @Nullable StoredValue put(int after, byte[] key, Bytes value) {
     StoredValue now = StoredValue.of(Bytes.wrap(key), value, 0, StoredValue.NO_DEADLINE);
     StoredValue before = elements.put(key, now);
-    changes.add(new Change(after, weight(now) - weight(before), key, before, null));
+    changes.add(new Change(after, BPlusTree.growth(before, now), key, before, null));
     return before;
   }
 
@@ -85,7 +85,7 @@ final class ElementChanges {
   @Nullable StoredValue remove(int after, byte[] key) {
     StoredValue before = elements.remove(key);
     if (before != null) {
-      changes.add(new Change(after, -weight(before), key, before, null));
+      changes.add(new Change(after, BPlusTree.growth(before, null), key, before, null));
     }
     return before;
   }
@@ -141,9 +141,5 @@ final class ElementChanges {
     while (!lost.isEmpty()) {
       elements.removeAll(lost.removeFirst());
     }
-  }
-
-  private static long weight(@Nullable StoredValue stored) {
-    return stored == null ? 0 : BPlusTree.weight(stored.cell());
   }
 }

@@ -387,13 +387,9 @@ final class WriteTransaction {
     }
     long growth = elements.growth(since);
     for (Change change : changes.subList(since, changes.size())) {
-      growth += weight(change.after) - weight(change.before);
+      growth += BPlusTree.growth(change.before, change.after);
     }
     return growth > 0 ? new Outcome.Refused(bounds.lackOfRoom()) : outcome;
-  }
-
-  private static long weight(@Nullable StoredValue stored) {
-    return stored == null ? 0 : BPlusTree.weight(stored.cell());
   }
 
   /** Refuses a value that has grown beyond its limit. */

@@ -110,6 +110,12 @@ public final class BPlusTree implements RankedCells {
     return (long) OVERHEAD + cell.length - Cell.keyAt(cell);
   }
 
+  /** By how much the weight grows if one entry replaces another. Null stands for no entry. */
+  public static long growth(@Nullable StoredValue before, @Nullable StoredValue after) {
+    return (after == null ? 0 : weight(after.cell()))
+        - (before == null ? 0 : weight(before.cell()));
+  }
+
   @Override
   public long count() {
     return root.count();

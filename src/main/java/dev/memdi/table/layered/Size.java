@@ -31,7 +31,7 @@ record Size(long count, long weight) {
   Size replacing(@Nullable StoredValue before, @Nullable StoredValue after) {
     return new Size(
         count + (after == null ? 0 : 1) - (before == null ? 0 : 1),
-        weight + weight(after) - weight(before));
+        weight + BPlusTree.growth(before, after));
   }
 
   Size plus(Size other) {
@@ -40,9 +40,5 @@ record Size(long count, long weight) {
 
   Size minus(Size other) {
     return new Size(count - other.count, weight - other.weight);
-  }
-
-  private static long weight(@Nullable StoredValue stored) {
-    return stored == null ? 0 : BPlusTree.weight(stored.cell());
   }
 }
