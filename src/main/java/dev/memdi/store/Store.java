@@ -112,8 +112,6 @@ public final class Store extends AbstractBehavior<Store.Command> {
   /** See {@link WaitedKeys#ask}. */
   public record AwaitKeys(Map<Key, Long> keys, ActorRef<Changes> replyTo) implements Command {}
 
-  public record Describe(ActorRef<Description> replyTo) implements Command {}
-
   /** Makes a leader follow its keyspace's eviction policy, and evict keys if that is due. */
   public record ReviewEviction() implements Command {}
 
@@ -125,9 +123,6 @@ public final class Store extends AbstractBehavior<Store.Command> {
 
   /** This node's session with the shard. A follower answers its writes. */
   public record LocalSession(long incarnation, Consumer<Answers> answers) {}
-
-  /** The size of a shard's state; {@code bytes} counts keys and values. */
-  public record Description(int shard, long appliedIndex, long keys, long bytes) {}
 
   private final int shard;
   private final Clock clock;
@@ -299,8 +294,6 @@ public final class Store extends AbstractBehavior<Store.Command> {
         armWatchTimer();
       }
       case AwaitKeys await -> waited.ask(await.keys, await.replyTo, clock.nanos());
-      case Describe(ActorRef<Description> replyTo) ->
-          replyTo.tell(new Description(shard, state.appliedIndex(), state.keys(), state.bytes()));
       case ExpiryTimer() -> {
         expiry.rang();
         reads.hurry();

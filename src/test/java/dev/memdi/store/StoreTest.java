@@ -65,7 +65,7 @@ class StoreTest {
                 CommittedEntry.of(1, 0, List.of(a)),
                 CommittedEntry.empty(2, 0),
                 new CommittedEntry(3, 0, List.of(a), List.of(Optional.empty())))));
-    assertThat(describe().appliedIndex()).isEqualTo(3);
+    assertThat(store.publishedTable.appliedIndex()).isEqualTo(3);
   }
 
   @Test
@@ -149,11 +149,11 @@ class StoreTest {
     }
     assertThat(store.answers()).containsExactly("9 2");
     assertThat(store.proposed).containsExactly(new Expire(1050));
-    assertThat(describe().keys()).isEqualTo(2);
+    assertThat(store.keys()).isEqualTo(2);
 
     store.commitProposals(1050);
     assertThat(store.answers()).containsExactly("8 Missing");
-    assertThat(describe().keys()).isEqualTo(1);
+    assertThat(store.keys()).isEqualTo(1);
 
     // Absent before the log says so: a leader with a slower clock would bring it back.
     assertThat(hasty.answers()).containsExactly("8 Missing", "9 2");
@@ -318,7 +318,7 @@ class StoreTest {
     store.pass(350);
     assertThat(store.proposed).containsExactly(new Expire(1050), new Expire(1500));
     store.commitProposals(1500);
-    assertThat(describe().keys()).isZero();
+    assertThat(store.keys()).isZero();
     assertThat(store.timers()).isZero();
   }
 
@@ -342,7 +342,7 @@ class StoreTest {
       store.commitProposals(1000 + i);
     }
     assertThat(store.proposed).hasSizeLessThan(8);
-    assertThat(describe().keys()).isZero();
+    assertThat(store.keys()).isZero();
   }
 
   @Test
@@ -358,7 +358,7 @@ class StoreTest {
       store.commitProposals(1050);
     }
     assertThat(store.answers()).containsExactly("1 Counted");
-    assertThat(describe().keys()).isZero();
+    assertThat(store.keys()).isZero();
   }
 
   @Test
@@ -387,16 +387,6 @@ class StoreTest {
     assertThat(other.watcher.receiveMessage().gap()).isTrue();
     other.pass(10);
     assertThat(other.proposed).containsExactly(new Expire(1050));
-  }
-
-  @Test
-  void describesItself() {
-    store.apply(1000, set("a", "123"));
-    assertThat(describe()).isEqualTo(new Store.Description(TestShard.SHARD, 1, 1, 4));
-  }
-
-  private Store.Description describe() {
-    return store.<Store.Description>ask(Store.Describe::new);
   }
 
   private static Outcome written(long revision, boolean created, Assurance assurance) {

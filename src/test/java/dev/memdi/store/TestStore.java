@@ -41,6 +41,7 @@ final class TestStore {
   private long nanos = -5_000_000_000L; // a clock's origin means nothing
   private long lastIndex;
   private long sequence;
+  private long keys;
 
   private record Timer(long at, Runnable send) {}
 
@@ -70,11 +71,13 @@ final class TestStore {
           @Override
           public void applied(long firstIndex, long lastIndex, StateMachine state) {
             heard.add("applied " + firstIndex + " to " + lastIndex);
+            keys = state.keys();
           }
 
           @Override
           public void installed(StateMachine state) {
             heard.add("installed " + state.appliedIndex());
+            keys = state.keys();
           }
         };
     kit =
@@ -128,6 +131,10 @@ final class TestStore {
       }
       noteTimers();
     }
+  }
+
+  long keys() {
+    return keys;
   }
 
   int timers() {
