@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -75,16 +76,13 @@ final class JournalRecovery {
 
   private void readAll() throws IOException {
     SortedMap<Long, String> names = names();
-    List<Long> numbers = List.copyOf(names.keySet());
     try {
-      for (long number : numbers) {
-        lastNumber = number;
-        open(number, names.get(number), number == names.lastKey());
+      for (Map.Entry<Long, String> file : names.entrySet()) {
+        lastNumber = file.getKey();
+        open(lastNumber, file.getValue(), lastNumber == names.lastKey());
       }
     } catch (IOException | RuntimeException e) {
-      for (Segment segment : catalog.segments()) {
-        segment.close();
-      }
+      catalog.close();
       throw e;
     }
     catalog.check();
@@ -107,10 +105,7 @@ final class JournalRecovery {
     return names;
   }
 
-  private void open(long number, @Nullable String name, boolean last) throws IOException {
-    if (name == null) {
-      return;
-    }
+  private void open(long number, String name, boolean last) throws IOException {
     DiskFile file = disk.open(name);
     Source source = SegmentName.isPacked(name) ? PackedSource.open(file) : new Source.Plain(file);
     SegmentHeader header = SegmentHeader.read(source);
