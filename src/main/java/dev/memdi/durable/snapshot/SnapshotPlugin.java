@@ -135,15 +135,11 @@ public final class SnapshotPlugin extends SnapshotStore {
     return null;
   }
 
-  private interface Beginning<T> {
-    SnapshotWork<T> with(SnapshotFiles files);
-  }
-
   private <T, R> Future<R> begin(
-      String persistenceId, Beginning<T> beginning, Function<T, R> result) {
+      String persistenceId, Function<SnapshotFiles, SnapshotWork<T>> work, Function<T, R> result) {
     Promise<R> promise = Futures.promise();
     try {
-      Job<T, R> job = new Job<>(persistenceId, beginning.with(files()), result, promise);
+      Job<T, R> job = new Job<>(persistenceId, work.apply(files()), result, promise);
       underWay.add(job);
       if (job.work instanceof SnapshotLoad && isSaving(persistenceId)) {
         heldLoads.add(job);

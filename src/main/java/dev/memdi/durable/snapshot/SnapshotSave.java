@@ -31,7 +31,6 @@ final class SnapshotSave implements SnapshotWork<SnapshotName> {
 
   private Stage stage = Stage.CREATE;
   private boolean created;
-  private boolean named;
   private @Nullable DiskFile file;
   private @Nullable SnapshotWriter writer;
   private @Nullable SnapshotReader reader;
@@ -133,7 +132,6 @@ final class SnapshotSave implements SnapshotWork<SnapshotName> {
     file().close();
     file = null;
     disk.rename(name.unfinishedFile(), name.file());
-    named = true;
     stage = Stage.NAMED;
     return new Wait<>(disk.forceNames());
   }
@@ -144,7 +142,7 @@ final class SnapshotSave implements SnapshotWork<SnapshotName> {
       if (file != null) {
         file.close();
       }
-      if (named) {
+      if (stage == Stage.NAMED) {
         // The file is complete, but its name may not be durable. The request fails, so the snapshot
         // must not turn up later.
         disk.delete(name.file());
