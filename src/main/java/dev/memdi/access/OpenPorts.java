@@ -42,7 +42,8 @@ public record OpenPorts(List<String> settings) {
     return new OpenPorts(enabled && !isLoopback(host) ? List.of(key + " = " + host) : List.of());
   }
 
-  private static boolean isLoopback(String host) {
+  /** May ask the name service. False for a host without an address. */
+  public static boolean isLoopback(String host) {
     try {
       return InetAddress.getByName(host).isLoopbackAddress();
     } catch (UnknownHostException e) {

@@ -1,10 +1,9 @@
 package dev.memdi.cli.server;
 
 import com.typesafe.config.Config;
+import dev.memdi.access.OpenPorts;
 import dev.memdi.api.Durability;
 import java.io.PrintWriter;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -265,20 +264,12 @@ public final class NodeCommand implements Callable<Integer> {
    */
   static Optional<String> exposureWarning(Config config) {
     String cluster = config.getString("memdi.cluster.host");
-    return isLoopback(cluster) || !config.getString("memdi.tls.cert-file").isEmpty()
+    return OpenPorts.isLoopback(cluster) || !config.getString("memdi.tls.cert-file").isEmpty()
         ? Optional.empty()
         : Optional.of(
             "memdi.cluster.host is "
                 + cluster
                 + ": without TLS (memdi.tls), anyone who can connect to this port can join the"
                 + " cluster. Keep it on a private network.");
-  }
-
-  private static boolean isLoopback(String host) {
-    try {
-      return InetAddress.getByName(host).isLoopbackAddress();
-    } catch (UnknownHostException e) {
-      return false;
-    }
   }
 }
