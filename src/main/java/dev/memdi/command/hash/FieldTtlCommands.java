@@ -14,6 +14,7 @@ import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.Keys;
 import dev.memdi.command.Words;
+import dev.memdi.rdb.Piece;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongPredicate;
@@ -21,9 +22,6 @@ import java.util.function.ToLongFunction;
 
 /** Commands that set or read the TTLs of the fields of a hash, such as {@code HEXPIRE}. */
 public final class FieldTtlCommands {
-  /** The latest Unix time that Redis accepts for a field, in milliseconds. */
-  private static final long LATEST = (1L << 46) - 1;
-
   // The replies for one field.
   private static final int NO_FIELD = -2;
   private static final int NO_TTL = -1;
@@ -42,7 +40,7 @@ public final class FieldTtlCommands {
       if (given < 0) {
         throw new CommandException("ERR invalid expire time, must be >= 0");
       }
-      if (given > (LATEST - (absolute ? 0 : in.epochMillis())) / unit) {
+      if (given > (Piece.Field.LATEST - (absolute ? 0 : in.epochMillis())) / unit) {
         throw new CommandException("ERR invalid expire time in '" + in.command() + "' command");
       }
       long ttl = given * unit - (absolute ? in.epochMillis() : 0);
