@@ -7,7 +7,6 @@ import dev.memdi.api.ElementEdit;
 import dev.memdi.api.ElementQuery;
 import java.math.BigDecimal;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -169,12 +168,7 @@ final class ElementCodec {
   }
 
   static List<Element> takeElements(ByteReader in) {
-    int count = in.takeCount("elements");
-    List<Element> elements = new ArrayList<>(count);
-    for (int i = 0; i < count; i++) {
-      elements.add(new Element(in.takeBytes(), in.takeBytes()));
-    }
-    return elements;
+    return in.takeList("elements", () -> new Element(in.takeBytes(), in.takeBytes()));
   }
 
   private static void putNames(List<Bytes> names, ByteWriter out) {
@@ -183,12 +177,7 @@ final class ElementCodec {
   }
 
   private static List<Bytes> takeNames(ByteReader in) {
-    int count = in.takeCount("names");
-    List<Bytes> names = new ArrayList<>(count);
-    for (int i = 0; i < count; i++) {
-      names.add(in.takeBytes());
-    }
-    return names;
+    return in.takeList("names", in::takeBytes);
   }
 
   private static void putSample(ElementQuery.Sample sample, ByteWriter out) {

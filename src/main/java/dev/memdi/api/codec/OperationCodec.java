@@ -145,14 +145,7 @@ public final class OperationCodec {
 
   private static Operation.Write takeWrite(int tag, ByteReader in) {
     return switch (tag) {
-      case SET_MANY -> {
-        int count = in.takeCount("sets");
-        List<Operation.Set> sets = new ArrayList<>(count);
-        for (int i = 0; i < count; i++) {
-          sets.add(SetCodec.read(in));
-        }
-        yield new SetMany(sets);
-      }
+      case SET_MANY -> new SetMany(in.takeList("sets", () -> SetCodec.read(in)));
       case SET_RUN -> in.takeRun();
       case BATCH -> takeBatch(in);
       case STEPS -> takeSteps(in);

@@ -127,7 +127,7 @@ final class ReadCodec {
         if (keys.isEmpty()) {
           throw new MalformedBytesException("a question about changes must name a key");
         }
-        yield new UnchangedSince(keys, new Revision(in.takeUpTo(Long.MAX_VALUE, "a revision")));
+        yield new UnchangedSince(keys, OperationCodec.takeRevision(in));
       }
       case SCAN -> takeScan(in);
       case NAMES -> {
@@ -138,20 +138,17 @@ final class ReadCodec {
       case FETCH -> new Operation.Fetch(in.takeBytes());
       case COUNT -> new Count(in.takeBytes());
       case ELEMENTS -> takeElements(in);
-      case READ_EACH -> {
-        int count = in.takeCount("reads");
-        List<Operation.Read> reads = new ArrayList<>(count);
-        for (int i = 0; i < count; i++) {
-          int one = in.takeByte();
-          if (one == READ_EACH || one == FETCH) {
-            throw new MalformedBytesException("reads of several keys are nested");
-          }
-          reads.add(read(one, in));
-        }
-        yield new ReadEach(reads);
-      }
+      case READ_EACH -> new ReadEach(in.takeList("reads", () -> takeInnerRead(in)));
       default -> throw new MalformedBytesException("unknown read tag " + tag);
     };
+  }
+
+  private static Operation.Read takeInnerRead(ByteReader in) {
+    int tag = in.takeByte();
+    if (tag == READ_EACH || tag == FETCH) {
+      throw new MalformedBytesException("reads of several keys are nested");
+    }
+    return read(tag, in);
   }
 
   private static List<Key> takeKeys(ByteReader in) {
