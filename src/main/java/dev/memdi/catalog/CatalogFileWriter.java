@@ -42,7 +42,6 @@ public final class CatalogFileWriter extends AbstractBehavior<CatalogFileWriter.
   /** Between two writes of the file. */
   static final Duration PAUSE = Duration.ofSeconds(1);
 
-  private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final Logger LOG = LoggerFactory.getLogger(CatalogFileWriter.class);
 
   private final TimerScheduler<Command> timers;
@@ -127,8 +126,7 @@ public final class CatalogFileWriter extends AbstractBehavior<CatalogFileWriter.
     router.submit(
         ClusterCatalog.request(
             new Operation.Set(
-                ClusterCatalog.CLUSTER, entry.toBytes(), Expiry.NEVER, Condition.ABSENT),
-            TIMEOUT),
+                ClusterCatalog.CLUSTER, entry.toBytes(), Expiry.NEVER, Condition.ABSENT)),
         outcome -> actor.tell(new Named(outcome)));
   }
 

@@ -41,7 +41,6 @@ public final class CatalogFollower extends AbstractBehavior<CatalogFollower.Comm
   static final Duration PAUSE = Duration.ofSeconds(1);
 
   private static final int PAGE = 1_000;
-  private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   private final TimerScheduler<Command> timers;
   private final ActorRef<Command> self;
@@ -109,8 +108,7 @@ public final class CatalogFollower extends AbstractBehavior<CatalogFollower.Comm
   }
 
   private void submit(Operation read, Function<Outcome, Command> answer) {
-    router.submit(
-        ClusterCatalog.request(read, TIMEOUT), outcome -> self.tell(answer.apply(outcome)));
+    router.submit(ClusterCatalog.request(read), outcome -> self.tell(answer.apply(outcome)));
   }
 
   /** Resumes from the node's file, if that is of this incarnation of the shard. */

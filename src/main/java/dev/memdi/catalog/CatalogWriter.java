@@ -77,8 +77,6 @@ public final class CatalogWriter extends AbstractBehavior<CatalogWriter.Command>
   /** The most operations that wait while the catalog can't be written. */
   static final int MOST_WAITING = 1_000;
 
-  private static final Duration TIMEOUT = Duration.ofSeconds(10);
-
   private final TimerScheduler<Command> timers;
   private final Router router;
   private final String node;
@@ -204,8 +202,7 @@ public final class CatalogWriter extends AbstractBehavior<CatalogWriter.Command>
   private void write(Operation.Write write) {
     isWriting = true;
     var self = getContext().getSelf();
-    router.submit(
-        ClusterCatalog.request(write, TIMEOUT), outcome -> self.tell(new Answered(outcome)));
+    router.submit(ClusterCatalog.request(write), outcome -> self.tell(new Answered(outcome)));
   }
 
   private void answered(Outcome outcome) {

@@ -39,8 +39,6 @@ public final class SettingsFollower extends AbstractBehavior<SettingsFollower.Co
   /** Between two writes, so that this node hears of the first before it decides on the second. */
   private static final Duration PAUSE = Duration.ofSeconds(1);
 
-  private static final Duration TIMEOUT = Duration.ofSeconds(10);
-
   private final TimerScheduler<Command> timers;
   private final LiveSettings settings;
   private final Consumer<LiveSettings> readers;
@@ -123,8 +121,7 @@ public final class SettingsFollower extends AbstractBehavior<SettingsFollower.Co
           ClusterCatalog.request(
               differing.isEmpty()
                   ? Operation.Delete.of(own)
-                  : Operation.Set.of(own, new CatalogEntry(differing).toBytes()),
-              TIMEOUT),
+                  : Operation.Set.of(own, new CatalogEntry(differing).toBytes())),
           outcome -> self.tell(new Answered(outcome)));
     }
   }

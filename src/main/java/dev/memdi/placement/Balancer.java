@@ -59,8 +59,6 @@ public final class Balancer extends AbstractBehavior<Balancer.Command> {
   /** The interval between requests for reports while something changes. */
   static final Duration BUSY_INTERVAL = Duration.ofSeconds(1);
 
-  private static final Duration TIMEOUT = Duration.ofSeconds(10);
-
   /**
    * The dependencies of a balancer.
    *
@@ -207,7 +205,7 @@ public final class Balancer extends AbstractBehavior<Balancer.Command> {
     parts
         .router()
         .submit(
-            ClusterCatalog.request(planned.write(), TIMEOUT),
+            ClusterCatalog.request(planned.write()),
             outcome -> self.tell(new Written(planned, outcome)));
   }
 }

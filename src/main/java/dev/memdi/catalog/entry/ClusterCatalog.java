@@ -53,6 +53,7 @@ public record ClusterCatalog(long epoch, SortedMap<Key, Stored> entries) {
   public static final Key KEYSPACES = Key.utf8("keyspaces");
 
   private static final Pattern NUMBER = Pattern.compile("[0-9]{1,9}");
+  private static final Duration USUAL_TIMEOUT = Duration.ofSeconds(10);
 
   /** An entry with the revision of its last change. */
   public record Stored(CatalogEntry entry, Revision revision) {}
@@ -221,6 +222,11 @@ public record ClusterCatalog(long epoch, SortedMap<Key, Stored> entries) {
   /** A request to the catalog's keyspace: linearizable, and acknowledged by a quorum. */
   public static Request request(Operation operation, Duration timeout) {
     return new Request(operation, Ack.QUORUM, Consistency.LINEARIZABLE, timeout);
+  }
+
+  /** A request with the usual timeout, for work that no operator waits for. */
+  public static Request request(Operation operation) {
+    return request(operation, USUAL_TIMEOUT);
   }
 
   public static Key keyOfShard(int shard) {

@@ -1,13 +1,9 @@
 package dev.memdi.node.partition;
 
-import dev.memdi.api.Ack;
 import dev.memdi.api.Condition;
-import dev.memdi.api.Consistency;
-import dev.memdi.api.Expiry;
 import dev.memdi.api.Key;
 import dev.memdi.api.LeaderlessKeyspace;
 import dev.memdi.api.Operation;
-import dev.memdi.api.Request;
 import dev.memdi.catalog.CatalogFollower;
 import dev.memdi.catalog.entry.CatalogEntry;
 import dev.memdi.catalog.entry.ClusterCatalog;
@@ -55,7 +51,6 @@ final class AssignmentAgreement extends AbstractBehavior<AssignmentAgreement.Com
 
   private record TryAgain() implements Command {}
 
-  private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final Duration PAUSE = Duration.ofSeconds(1);
 
   private final TimerScheduler<Command> timers;
@@ -195,15 +190,13 @@ final class AssignmentAgreement extends AbstractBehavior<AssignmentAgreement.Com
       CatalogEntry entry =
           PartitionEntries.with(
               catalog.entry(key), move.next().nodes(), move.next().former(), move.next().after());
-      write(key, new Operation.Set(key, entry.toBytes(), Expiry.NEVER, catalog.unchanged(key)));
+      write(key, catalog.setIfUnchanged(key, entry));
     }
   }
 
   /** Ignores the outcome: the requester sees it in the catalog, or asks again. */
   private void write(Key key, Operation write) {
     ActorRef<Command> self = getContext().getSelf();
-    router.submit(
-        new Request(write, Ack.QUORUM, Consistency.LINEARIZABLE, TIMEOUT),
-        _ -> self.tell(new Answered(key)));
+    router.submit(ClusterCatalog.request(write), _ -> self.tell(new Answered(key)));
   }
 }
