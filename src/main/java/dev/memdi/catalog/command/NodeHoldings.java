@@ -3,9 +3,7 @@ package dev.memdi.catalog.command;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.Seats;
 import dev.memdi.api.Status;
-import dev.memdi.catalog.entry.CatalogEntry;
 import dev.memdi.catalog.entry.ClusterCatalog;
-import dev.memdi.catalog.entry.NodeEntries;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -40,18 +38,12 @@ final class NodeHoldings {
         assignments
             .getOrDefault(Keyspaces.SYSTEM_SHARD, Seats.ANYWHERE)
             .nodes()); // no node reports this shard
-    Map<String, CatalogEntry> entries = catalog.nodes();
-    entries.forEach((name, entry) -> {
-      if (NodeEntries.isHolder(entry)) {
-        receivers.add(name);
-      }
-    });
+    receivers.addAll(catalog.holders());
     cluster.nodes().stream()
         .filter(member -> member.holdsData() && member.state().equals("up"))
         .forEach(member -> receivers.add(member.id().name())); // it may have just joined
-    receivers.removeIf(name ->
-        name.equals(node)
-            || NodeEntries.isDraining(entries.getOrDefault(name, CatalogEntry.EMPTY)));
+    receivers.removeAll(catalog.draining());
+    receivers.remove(node);
   }
 
   private void add(int shard, Set<String> members) {

@@ -26,6 +26,7 @@ import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
@@ -115,11 +116,20 @@ public record ClusterCatalog(long epoch, SortedMap<Key, Stored> entries) {
     return assignments;
   }
 
+  /** The names of the nodes that may be assigned replicas, now or when they are back. */
+  public SortedSet<String> holders() {
+    return namesOf(NodeEntries::isHolder);
+  }
+
   /** The names of the nodes that an operator wants empty. */
   public SortedSet<String> draining() {
-    SortedMap<String, CatalogEntry> draining = nodes();
-    draining.values().removeIf(node -> !NodeEntries.isDraining(node));
-    return new TreeSet<>(draining.keySet());
+    return namesOf(NodeEntries::isDraining);
+  }
+
+  private SortedSet<String> namesOf(Predicate<CatalogEntry> which) {
+    SortedMap<String, CatalogEntry> nodes = nodes();
+    nodes.values().removeIf(which.negate());
+    return new TreeSet<>(nodes.keySet());
   }
 
   /** The keyspaces that were created at run time. */

@@ -7,7 +7,6 @@ import dev.memdi.api.Operation;
 import dev.memdi.catalog.CatalogFollower;
 import dev.memdi.catalog.entry.CatalogEntry;
 import dev.memdi.catalog.entry.ClusterCatalog;
-import dev.memdi.catalog.entry.NodeEntries;
 import dev.memdi.catalog.entry.PartitionEntries;
 import dev.memdi.leaderless.Partition;
 import dev.memdi.leaderless.core.RendezvousHashing;
@@ -115,14 +114,7 @@ final class AssignmentAgreement extends AbstractBehavior<AssignmentAgreement.Com
   }
 
   private void tellPartitions() {
-    Set<String> members = new TreeSet<>();
-    catalog
-        .nodes()
-        .forEach((name, node) -> {
-          if (NodeEntries.isHolder(node)) {
-            members.add(name);
-          }
-        });
+    Set<String> members = catalog.holders();
     Set<String> lasting = new TreeSet<>(members);
     lasting.removeAll(catalog.draining());
     List<List<String>> targets =
