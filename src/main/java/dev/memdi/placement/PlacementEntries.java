@@ -32,8 +32,6 @@ import java.util.stream.Stream;
  * that the entry is as the balancer knows it, so a deposed one changes nothing.
  */
 final class PlacementEntries {
-  static final Key BALANCER = Key.utf8("balancer");
-
   static final String SINCE = "since";
   private static final String ZONE = "zone";
   private static final String MEMORY = "memory";
@@ -144,7 +142,7 @@ final class PlacementEntries {
 
   /** Stores for operators why the balancer moves nothing, unless the catalog has it. */
   static Optional<Operation.Write> hold(ClusterCatalog catalog, String node, Decision.Hold hold) {
-    CatalogEntry before = catalog.entry(BALANCER);
+    CatalogEntry before = catalog.entry(ClusterCatalog.BALANCER);
     CatalogEntry after =
         before
             .with("node", node)
@@ -155,7 +153,7 @@ final class PlacementEntries {
                 hold.obstacles().stream().map(Object::toString).collect(Collectors.joining(";")));
     return after.equals(before)
         ? Optional.empty()
-        : Optional.of(catalog.setIfUnchanged(BALANCER, after));
+        : Optional.of(catalog.setIfUnchanged(ClusterCatalog.BALANCER, after));
   }
 
   /** The nodes that are assigned to shards or may be. */
@@ -199,7 +197,7 @@ final class PlacementEntries {
         List.copyOf(assignment.nodes()),
         assignment.lead(),
         List.copyOf(AssignmentEntries.before(shard)),
-        why(shard.field("why")),
+        why(AssignmentEntries.why(shard)),
         since);
   }
 

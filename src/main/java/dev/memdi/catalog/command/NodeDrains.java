@@ -3,7 +3,6 @@ package dev.memdi.catalog.command;
 import static dev.memdi.catalog.command.CatalogClient.answer;
 import static dev.memdi.catalog.command.CatalogClient.impossible;
 
-import dev.memdi.api.Bytes;
 import dev.memdi.api.Clock;
 import dev.memdi.api.Status;
 import dev.memdi.api.admin.AdminCommand;
@@ -114,7 +113,7 @@ record NodeDrains(
         .router()
         .changes(
             0,
-            Bytes.utf8(PlacementView.BALANCER),
+            ClusterCatalog.BALANCER.bytes(),
             revision + 1,
             changes ->
                 obstacles.complete(PlacementView.obstacles(ClusterCatalog.NONE.after(changes))));

@@ -1,7 +1,6 @@
 package dev.memdi.catalog.command;
 
 import dev.memdi.api.ClusterPlacement;
-import dev.memdi.api.Key;
 import dev.memdi.api.NodeUsage;
 import dev.memdi.api.Status;
 import dev.memdi.catalog.entry.AssignmentEntries;
@@ -21,9 +20,6 @@ import java.util.TreeSet;
  * the nodes. A missing or unreadable field counts as unknown.
  */
 final class PlacementView {
-  /** The key of the balancer's last word. */
-  static final String BALANCER = "balancer";
-
   private final ClusterCatalog catalog;
   private final Status.Cluster cluster;
   private final Map<String, NodeUsage> usage = new TreeMap<>();
@@ -95,7 +91,7 @@ final class PlacementView {
   }
 
   private Optional<ClusterPlacement.Balancer> balancer() {
-    CatalogEntry entry = catalog.entry(Key.utf8(BALANCER));
+    CatalogEntry entry = catalog.entry(ClusterCatalog.BALANCER);
     return entry.fields().isEmpty()
         ? Optional.empty()
         : Optional.of(
@@ -108,7 +104,7 @@ final class PlacementView {
 
   /** The moves that the balancer can't make, a sentence each. */
   static List<String> obstacles(ClusterCatalog catalog) {
-    return texts(catalog.entry(Key.utf8(BALANCER)), "obstacles", ";");
+    return texts(catalog.entry(ClusterCatalog.BALANCER), "obstacles", ";");
   }
 
   private static List<String> members(Status.Shard shard) {

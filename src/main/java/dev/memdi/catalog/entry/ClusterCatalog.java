@@ -53,6 +53,9 @@ public record ClusterCatalog(long epoch, SortedMap<Key, Stored> entries) {
   /** The key of the entry that counts the shards of created keyspaces. */
   public static final Key KEYSPACES = Key.utf8("keyspaces");
 
+  /** The key of the entry in which the balancer explains why it moves nothing. */
+  public static final Key BALANCER = Key.utf8("balancer");
+
   private static final Pattern NUMBER = Pattern.compile("[0-9]{1,9}");
   private static final Duration USUAL_TIMEOUT = Duration.ofSeconds(10);
 

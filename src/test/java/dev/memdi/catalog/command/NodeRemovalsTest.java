@@ -229,7 +229,7 @@ class NodeRemovalsTest {
     String full = "shard 0 keeps its replica on a: no other node has enough room";
     TreeMap<Key, CatalogEntry> entries = new TreeMap<>();
     entries.put(
-        Key.utf8(PlacementView.BALANCER),
+        ClusterCatalog.BALANCER,
         CatalogEntry.parse(
             Bytes.utf8("obstacles=" + full + ";shard 1 keeps its replica on b: x\n")));
     copy = TestCatalogs.of(2, entries);
