@@ -78,17 +78,22 @@ public final class DataClaim {
     }
   }
 
+  /** Whether there is a data directory, and some node has claimed it. */
+  static boolean isClaimed(Settings settings) {
+    String data = settings.node().storage().data();
+    return !data.isBlank() && DataDirectory.isClaimed(Path.of(data));
+  }
+
   interface Reading<T> {
     T of(DataDirectory directory) throws IOException;
   }
 
   /** Reads from the data directory without a lock. Empty if no node has claimed it. */
   static <T> Optional<T> peek(Settings settings, Reading<T> reading) {
-    String data = settings.node().storage().data();
-    if (data.isBlank() || !DataDirectory.isClaimed(Path.of(data))) {
+    if (!isClaimed(settings)) {
       return Optional.empty();
     }
-    try (Disk disk = ReadOnlyDisk.open(Path.of(data))) {
+    try (Disk disk = ReadOnlyDisk.open(Path.of(settings.node().storage().data()))) {
       return Optional.of(reading.of(new DataDirectory(disk)));
     } catch (IOException e) {
       throw refusal(String.valueOf(e.getMessage()));
@@ -97,13 +102,12 @@ public final class DataClaim {
 
   /** The directory may have the only replica of something, which no other node would get. */
   private static void refuseStrandedData(Settings settings) {
-    String data = settings.node().storage().data();
-    if (!settings.node().holdsData() && !data.isBlank() && DataDirectory.isClaimed(Path.of(data))) {
+    if (!settings.node().holdsData() && isClaimed(settings)) {
       refuse(
           ("%s holds data, but memdi.node.holds-data is off. Drain it first: start the node with"
                   + " holds-data = on, and run memdi drain %s --wait. Then start it without that"
                   + " directory")
-              .formatted(data, settings.node().name()));
+              .formatted(settings.node().storage().data(), settings.node().name()));
     }
   }
 
@@ -123,7 +127,7 @@ public final class DataClaim {
     }
   }
 
-  private static void refuse(String why) {
+  static void refuse(String why) {
     throw refusal(why);
   }
 

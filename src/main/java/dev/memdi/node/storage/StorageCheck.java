@@ -96,7 +96,7 @@ public final class StorageCheck {
    */
   public static void preview(Config config, Settings settings, Consumer<String> warnings) {
     NodeSettings.Storage storage = settings.node().storage();
-    if (storage.data().isBlank() || !DataDirectory.isClaimed(Path.of(storage.data()))) {
+    if (!DataClaim.isClaimed(settings)) {
       return;
     }
     if (!settings.cluster().areOnDisk() || !storage.isEmbedded()) {
@@ -108,7 +108,7 @@ public final class StorageCheck {
     try (Disk disk = ReadOnlyDisk.open(Path.of(storage.data()))) {
       PluginPlaces.of(storage, config)
           .problem(Note.inFile(disk, PLACES).read())
-          .ifPresent(StorageCheck::refuseData);
+          .ifPresent(DataClaim::refuse);
       if (storage.hasEmbeddedJournal()) {
         checkStores(settings, PluginPlaces.of(storage, config).hasJournalFiles());
         new SnapshotOrigin(Note.inFile(disk, ORIGIN))
@@ -130,15 +130,11 @@ public final class StorageCheck {
     return DataClaim.peek(settings, DataDirectory::wasUsed).orElse(false);
   }
 
-  private boolean hasDirectory() {
-    return !storage.data().isBlank() && DataDirectory.isClaimed(Path.of(storage.data()));
-  }
-
   private StoredData.Source onDisk() throws IOException {
     if (storage.isEmbedded()) {
       PluginPlaces.of(storage, system.settings().config())
           .check(Note.inFile(places.disk(), PLACES))
-          .ifPresent(StorageCheck::refuseData);
+          .ifPresent(DataClaim::refuse);
     } else if (hasLogs(settings)) {
       warn(storage.data(), "memdi.node.journal is " + storage.journal());
     }
@@ -230,10 +226,6 @@ public final class StorageCheck {
     }
   }
 
-  private static void refuseData(String why) {
-    throw DataClaim.refusal(why);
-  }
-
   private static void refuseJournal(String why) {
     throw new InvalidConfigException(List.of("memdi.node.journal: " + why));
   }
@@ -283,7 +275,7 @@ public final class StorageCheck {
             place,
             layoutConflict(places.inJournal("layout").read()));
       }
-      if (hasDirectory()) {
+      if (DataClaim.isClaimed(settings)) {
         return beside(
             unused(Note.inFile(places.disk(), LEADERLESS)),
             place,
