@@ -3,7 +3,6 @@ package dev.memdi.node.catalog;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Keyspaces;
-import dev.memdi.api.NodeId;
 import dev.memdi.api.Seats;
 import dev.memdi.catalog.CatalogFileWriter;
 import dev.memdi.catalog.CatalogWriter;
@@ -25,7 +24,6 @@ import dev.memdi.node.storage.CatalogFiles;
 import dev.memdi.placement.Balancer;
 import dev.memdi.placement.NodeDescription;
 import dev.memdi.placement.core.PlacementSettings;
-import dev.memdi.raft.LeaderChange;
 import dev.memdi.routing.Administration;
 import dev.memdi.routing.Router;
 import java.util.ArrayList;
@@ -58,7 +56,6 @@ public record CatalogActors(
     Router router,
     CachedCatalog cached,
     NodeParts parts) {
-
   /**
    * Starts the actors.
    *
@@ -140,12 +137,12 @@ public record CatalogActors(
    *     CatalogReplica.Followed}
    */
   public void on(CatalogReplica.Event event, Consumer<ClusterCatalog> announce) {
-    NodeId self = parts.self().id();
     switch (event) {
       case CatalogReplica.Valid(var generation) ->
           shard.follow(generation).ifPresent(generations::tell);
       case CatalogReplica.Ended(var replica) -> shard.ended(replica).ifPresent(generations::tell);
-      case CatalogReplica.LeaderChanged(var change) -> leaderChanged(change, self);
+      case CatalogReplica.LeaderChanged(var change) ->
+          leaderChanged(parts.isThisNode(change.leader()));
       case CatalogReplica.Received(int generation, ClusterCatalog catalog) -> {
         if (shard.received(generation, catalog)) {
           changed(catalog);
@@ -156,7 +153,7 @@ public record CatalogActors(
         // not earlier: other nodes conclude from the revision that this node serves a new keyspace
         generations.tell(new Generations.CatalogChanged(catalog));
         cached.changed(catalog);
-        if (catalog.has(self)) {
+        if (catalog.has(parts.self().id())) {
           parts.board().catalogCached();
         }
       }
@@ -206,10 +203,7 @@ public record CatalogActors(
     balancer.ifPresent(present -> present.tell(new Balancer.ViewChanged(view)));
   }
 
-  /** A replica may have the identity of an earlier process of its node, so names are compared. */
-  private void leaderChanged(LeaderChange change, NodeId self) {
-    boolean isThisNode =
-        change.leader().filter(peer -> peer.id().name().equals(self.name())).isPresent();
+  private void leaderChanged(boolean isThisNode) {
     writer.tell(new CatalogWriter.LeaderChanged(isThisNode));
     removals.tell(new RemovalStarter.LeaderChanged(isThisNode));
     balancer.ifPresent(present -> present.tell(new Balancer.LeaderChanged(isThisNode)));

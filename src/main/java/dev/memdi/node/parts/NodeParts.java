@@ -76,6 +76,11 @@ public record NodeParts(
     limits.viewChanged(view);
   }
 
+  /** A replica may have the identity of an earlier process of its node, so names are compared. */
+  public boolean isThisNode(Optional<Peer> leader) {
+    return leader.filter(peer -> peer.id().name().equals(self.id().name())).isPresent();
+  }
+
   public Settings settings() {
     return live.get();
   }

@@ -133,10 +133,10 @@ public final class ShardSpawner {
                       parts.self().id().incarnation(),
                       answers -> session.actor().tell(new ShardSession.Answered(answers)))),
               change -> {
-                use.leads(change.shard(), isThisNode(change.leader()));
+                use.leads(change.shard(), parts.isThisNode(change.leader()));
                 leaders.accept(change);
                 session.actor().tell(new ShardSession.LeaderChanged(change));
-                coordinator.tell(new CoordinatorActor.Leads(isThisNode(change.leader())));
+                coordinator.tell(new CoordinatorActor.Leads(parts.isThisNode(change.leader())));
               });
       spawned.add(new ShardActors(shard, replica, session.actor(), session.reads(), coordinator));
     }
@@ -173,12 +173,6 @@ public final class ShardSpawner {
       List<CreatedKeyspace.InitialVoter> initialVoters) {
     return new ShardBootstrap.InitialVoters(
         initialVoters.stream().map(voter -> new Peer(voter.id(), voter.address())).toList());
-  }
-
-  /** A replica may have the identity of an earlier process of its node, so names are compared. */
-  private boolean isThisNode(Optional<Peer> leader) {
-    String self = parts.self().id().name();
-    return leader.filter(peer -> peer.id().name().equals(self)).isPresent();
   }
 
   /** Creates this node's session with a shard. */
