@@ -43,7 +43,7 @@ final class GossipPace {
   }
 
   static Behavior<Command> create(ActorSystem system) {
-    ActorSelection daemon = system.actorSelection("/system/cluster/core/daemon");
+    ActorSelection daemon = system.actorSelection(Introduction.DAEMON);
     return create(tick -> daemon.tell(tick, org.apache.pekko.actor.ActorRef.noSender()));
   }
 
