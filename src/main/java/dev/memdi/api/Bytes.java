@@ -29,6 +29,11 @@ public final class Bytes implements Comparable<Bytes> {
     return wrap(array.clone());
   }
 
+  /** Copies a range, like {@link Arrays#copyOfRange(byte[], int, int)}. */
+  public static Bytes copyOf(byte[] array, int from, int to) {
+    return wrap(Arrays.copyOfRange(array, from, to));
+  }
+
   /** Copies the remaining bytes of {@code buffer} and moves its position to its limit. */
   public static Bytes copyOf(ByteBuffer buffer) {
     byte[] copy = new byte[buffer.remaining()];

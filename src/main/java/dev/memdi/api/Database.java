@@ -89,7 +89,7 @@ public final class Database {
     int database = of(key);
     return database == 0 || database == SCRIPTS
         ? key.bytes()
-        : Bytes.wrap(Arrays.copyOfRange(bytes, LENGTH, bytes.length));
+        : Bytes.copyOf(bytes, LENGTH, bytes.length);
   }
 
   /** The prefixes of the other databases that a scan or a count of {@code prefix} leaves out. */

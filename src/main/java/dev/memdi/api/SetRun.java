@@ -114,7 +114,7 @@ public final class SetRun implements Operation.Write {
   }
 
   private Key key(int at) {
-    return new Key(Bytes.wrap(Arrays.copyOfRange(array, keyAt(at), keyAt(at) + keyLength(at))));
+    return new Key(Bytes.copyOf(array, keyAt(at), keyAt(at) + keyLength(at)));
   }
 
   @Override
@@ -145,7 +145,7 @@ public final class SetRun implements Operation.Write {
     List<Step> steps = new ArrayList<>();
     for (int at = from; at < to; at = next(at)) {
       int end = next(at);
-      Bytes value = Bytes.wrap(Arrays.copyOfRange(array, end - valueLength(at), end));
+      Bytes value = Bytes.copyOf(array, end - valueLength(at), end);
       steps.add(new Step.Make(Operation.Set.of(key(at), value)));
       if (end == to || beginsWrite(end)) {
         all.add(new Operation.Steps(List.of(), steps));

@@ -11,7 +11,6 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
 import java.io.IOException;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -170,7 +169,7 @@ final class StoredEntries<K, V> {
 
   private Bytes withoutPrefix(Key key) {
     byte[] all = key.bytes().array();
-    return Bytes.wrap(Arrays.copyOfRange(all, prefix.length(), all.length));
+    return Bytes.copyOf(all, prefix.length(), all.length);
   }
 
   private Bytes write(Class<?> type, Object object) {

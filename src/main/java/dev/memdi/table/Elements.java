@@ -6,7 +6,6 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -49,7 +48,7 @@ public abstract class Elements {
   /** The name of the element of an entry. */
   public static Bytes nameOf(StoredValue stored) {
     byte[] cell = stored.cell();
-    return Bytes.wrap(Arrays.copyOfRange(cell, nameAt(stored), Cell.valueAt(cell)));
+    return Bytes.copyOf(cell, nameAt(stored), Cell.valueAt(cell));
   }
 
   /** The position of an element's name in its cell. */

@@ -2,7 +2,6 @@ package dev.memdi.table;
 
 import dev.memdi.api.Bytes;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -93,7 +92,7 @@ public record FieldDeadlines(OrderedCells cells, long number) {
         after(time),
         stored -> {
           byte[] name = Elements.nameOf(stored).array();
-          due.add(Bytes.wrap(Arrays.copyOfRange(name, BYTES, name.length)));
+          due.add(Bytes.copyOf(name, BYTES, name.length));
           return due.size() < limit;
         });
     return due;

@@ -104,7 +104,7 @@ public final class StoredValue {
   /** A copy of the value. */
   public Bytes value() {
     int at = Cell.valueAt(cell);
-    return at == cell.length ? Bytes.EMPTY : Bytes.wrap(Arrays.copyOfRange(cell, at, cell.length));
+    return at == cell.length ? Bytes.EMPTY : Bytes.copyOf(cell, at, cell.length);
   }
 
   /** Reads the value without a copy. */

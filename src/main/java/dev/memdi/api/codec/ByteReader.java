@@ -8,7 +8,6 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -149,7 +148,7 @@ public final class ByteReader {
     if (length == 0) {
       return Bytes.EMPTY;
     }
-    Bytes bytes = Bytes.wrap(Arrays.copyOfRange(array, at, at + length));
+    Bytes bytes = Bytes.copyOf(array, at, at + length);
     at += length;
     return bytes;
   }
@@ -194,7 +193,7 @@ public final class ByteReader {
 
   /** Reads all that is left, as a copy. */
   public Bytes takeRest() {
-    Bytes rest = Bytes.wrap(Arrays.copyOfRange(array, at, end));
+    Bytes rest = Bytes.copyOf(array, at, end);
     at = end;
     return rest;
   }

@@ -7,7 +7,6 @@ import dev.memdi.command.Keys;
 import dev.memdi.command.Numbers;
 import dev.memdi.command.Words;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 
 /** {@code BITFIELD}, which treats bits of a string as integers of any width. */
@@ -44,7 +43,7 @@ final class BitFields {
     }
 
     private static Bytes rest(Bytes word) {
-      return Bytes.wrap(Arrays.copyOfRange(word.array(), 1, word.length()));
+      return Bytes.copyOf(word.array(), 1, word.length());
     }
 
     /** The number that the low bits stand for. */

@@ -6,7 +6,6 @@ import dev.memdi.api.Database;
 import dev.memdi.api.Key;
 import dev.memdi.command.Keys;
 import dev.memdi.command.Words;
-import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,7 +33,7 @@ record KeyPattern(@Nullable Bytes prefix, Bytes suffix, @Nullable Bytes field) {
   }
 
   private static Bytes part(Bytes word, int from, int to) {
-    return Bytes.wrap(Arrays.copyOfRange(word.array(), from, to));
+    return Bytes.copyOf(word.array(), from, to);
   }
 
   /** The value for an element; null if it is missing or its key has another type. */

@@ -18,7 +18,6 @@ import dev.memdi.command.Words;
 import dev.memdi.command.list.ListView;
 import dev.memdi.command.sortedset.SortedSetView;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -193,7 +192,7 @@ public final class SortCommand implements DataCommand.ReadsByPattern {
     while (start < bytes.length && " \t\n\u000B\f\r".indexOf(bytes[start]) >= 0) {
       start++;
     }
-    double number = Doubles.parse(Bytes.wrap(Arrays.copyOfRange(bytes, start, bytes.length)));
+    double number = Doubles.parse(Bytes.copyOf(bytes, start, bytes.length));
     if (Double.isNaN(number)) {
       throw new CommandException("ERR One or more scores can't be converted into double");
     }

@@ -4,7 +4,6 @@ import dev.memdi.api.Bytes;
 import dev.memdi.command.CollectionView;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.Doubles;
-import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,6 +68,6 @@ record MemberRange(boolean byName, @Nullable Bytes from, @Nullable Bytes to) {
   }
 
   private static Bytes rest(Bytes bound) {
-    return Bytes.wrap(Arrays.copyOfRange(bound.array(), 1, bound.length()));
+    return Bytes.copyOf(bound.array(), 1, bound.length());
   }
 }

@@ -10,7 +10,6 @@ import dev.memdi.command.CollectionView;
 import dev.memdi.command.Keys;
 import dev.memdi.rdb.Piece;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.Predicate;
@@ -327,7 +326,6 @@ public final class SortedSetView {
   /** Decodes a name of part 1. */
   private static Scored scored(byte[] array, int from, int to) {
     return new Scored(
-        Bytes.wrap(Arrays.copyOfRange(array, from + Scores.length(array, from), to)),
-        Scores.decode(array, from));
+        Bytes.copyOf(array, from + Scores.length(array, from), to), Scores.decode(array, from));
   }
 }

@@ -1,7 +1,6 @@
 package dev.memdi.command.stream;
 
 import dev.memdi.api.Bytes;
-import java.util.Arrays;
 
 /** Reads what a {@link StreamEncoder} has written. */
 final class StreamDecoder {
@@ -52,6 +51,6 @@ final class StreamDecoder {
 
   private Bytes take(int length) {
     at += length;
-    return Bytes.wrap(Arrays.copyOfRange(bytes, at - length, at));
+    return Bytes.copyOf(bytes, at - length, at);
   }
 }

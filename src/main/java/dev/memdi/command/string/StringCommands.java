@@ -23,7 +23,6 @@ import dev.memdi.command.Words;
 import dev.memdi.command.key.Ttl;
 import dev.memdi.command.key.TtlUnit;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -247,6 +246,6 @@ public final class StringCommands {
     long to = Math.min(Math.max(end < 0 ? length + end : end, 0), length - 1);
     return from > to || length == 0
         ? Bytes.EMPTY
-        : Bytes.wrap(Arrays.copyOfRange(value.array(), (int) from, (int) to + 1));
+        : Bytes.copyOf(value.array(), (int) from, (int) to + 1);
   }
 }

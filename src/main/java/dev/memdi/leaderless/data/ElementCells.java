@@ -14,7 +14,6 @@ import dev.memdi.table.Elements;
 import dev.memdi.table.OrderedCells;
 import dev.memdi.table.StoredValue;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -90,15 +89,14 @@ public final class ElementCells implements OrderedCells {
   }
 
   private Bytes row(byte[] key) {
-    return start.concat(
-        Bytes.wrap(Arrays.copyOfRange(key, Math.min(NAME_AT, key.length), key.length)));
+    return start.concat(Bytes.copyOf(key, Math.min(NAME_AT, key.length), key.length));
   }
 
   private Optional<StoredValue> element(Key row, List<Version> versions) {
     return VisibleVersions.element(versions)
         .map(shown -> {
           byte[] bytes = row.bytes().array();
-          Bytes name = Bytes.wrap(Arrays.copyOfRange(bytes, start.length(), bytes.length));
+          Bytes name = Bytes.copyOf(bytes, start.length(), bytes.length);
           return StoredValue.of(
               Bytes.wrap(Elements.key(NUMBER, Elements.MAIN, name)),
               shown.value(),

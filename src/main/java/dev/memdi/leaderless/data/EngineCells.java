@@ -86,7 +86,7 @@ record EngineCells(OrderedCells keys, OrderedCells sizes, OrderedCells elements)
   }
 
   private static Bytes rest(byte[] key, int from) {
-    return Bytes.wrap(Arrays.copyOfRange(key, from, key.length));
+    return Bytes.copyOf(key, from, key.length);
   }
 
   /** Only for the prefix of a key's elements of one type. It leaves out cancelled ones. */

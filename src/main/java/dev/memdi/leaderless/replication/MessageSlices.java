@@ -4,7 +4,6 @@ import dev.memdi.api.Bytes;
 import dev.memdi.leaderless.core.replication.ResendBackoff;
 import dev.memdi.leaderless.message.PartitionMessage;
 import dev.memdi.leaderless.message.PartitionSerializer;
-import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -78,7 +77,7 @@ final class MessageSlices {
   private PartitionMessage slice(Outgoing of) {
     int size = (int) Math.min(largest, MOST_SLICE);
     int end = (int) Math.min(of.message.length, (long) of.next + size);
-    Bytes slice = Bytes.wrap(Arrays.copyOfRange(of.message, of.next, end));
+    Bytes slice = Bytes.copyOf(of.message, of.next, end);
     return new PartitionMessage.Slice(self, of.number, of.message.length, of.next, slice);
   }
 

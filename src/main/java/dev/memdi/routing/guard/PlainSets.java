@@ -58,10 +58,10 @@ public final class PlainSets {
   }
 
   public Bytes name(int set) {
-    return Bytes.wrap(Arrays.copyOfRange(array, nameAt(set), nameAt(set) + nameLength(set)));
+    return Bytes.copyOf(array, nameAt(set), nameAt(set) + nameLength(set));
   }
 
   public Bytes value(int set) {
-    return Bytes.wrap(Arrays.copyOfRange(array, valueAt(set), end(set)));
+    return Bytes.copyOf(array, valueAt(set), end(set));
   }
 }

@@ -79,7 +79,7 @@ public final class HistoryRecord {
   }
 
   public Key key() {
-    return new Key(Bytes.wrap(Arrays.copyOfRange(bytes, keyAt(), keyAt() + keyLength())));
+    return new Key(Bytes.copyOf(bytes, keyAt(), keyAt() + keyLength()));
   }
 
   public boolean startsWith(Bytes prefix) {
@@ -121,7 +121,7 @@ public final class HistoryRecord {
 
   Bytes copiedValue() {
     int from = keyAt() + keyLength();
-    return Bytes.wrap(Arrays.copyOfRange(bytes, from, from + valueLength()));
+    return Bytes.copyOf(bytes, from, from + valueLength());
   }
 
   private int keyAt() {

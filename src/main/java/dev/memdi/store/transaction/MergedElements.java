@@ -9,7 +9,6 @@ import dev.memdi.table.MemoryTable;
 import dev.memdi.table.OrderedCells;
 import dev.memdi.table.StoredValue;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -185,7 +184,7 @@ final class MergedElements extends Elements implements OrderedCells {
   }
 
   private static Bytes place(byte[] key) {
-    return Bytes.wrap(Arrays.copyOfRange(key, Long.BYTES, key.length));
+    return Bytes.copyOf(key, Long.BYTES, key.length);
   }
 
   private static @Nullable StoredValue merged(@Nullable StoredValue stored, byte[] like) {

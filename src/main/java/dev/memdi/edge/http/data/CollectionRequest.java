@@ -25,7 +25,6 @@ import dev.memdi.routing.FeatureCheck;
 import dev.memdi.routing.guard.SizeCheck;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -112,9 +111,7 @@ record CollectionRequest(
       return Optional.empty();
     }
     return Optional.of(
-        token.startsWith(MARK)
-            ? Bytes.wrap(Arrays.copyOfRange(token.array(), 1, token.length()))
-            : token);
+        token.startsWith(MARK) ? Bytes.copyOf(token.array(), 1, token.length()) : token);
   }
 
   /** The name of the element in the path. */

@@ -194,7 +194,7 @@ public final class AclUser {
   }
 
   private static Bytes from(int start, Bytes word) {
-    return Bytes.wrap(Arrays.copyOfRange(word.array(), start, word.length()));
+    return Bytes.copyOf(word.array(), start, word.length());
   }
 
   private static void require(boolean holds, String otherwise) {

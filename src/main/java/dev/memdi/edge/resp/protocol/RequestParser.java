@@ -3,7 +3,6 @@ package dev.memdi.edge.resp.protocol;
 import dev.memdi.api.Bytes;
 import dev.memdi.command.Words;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -104,9 +103,7 @@ final class RequestParser {
         return null;
       }
       taken[i] =
-          i == 0
-              ? name(array, at + 2, length)
-              : Bytes.wrap(Arrays.copyOfRange(array, at + 2, at + 2 + length));
+          i == 0 ? name(array, at + 2, length) : Bytes.copyOf(array, at + 2, at + 2 + length);
       at += length + 4;
       bytes += length;
     }
@@ -124,7 +121,7 @@ final class RequestParser {
       same = array[from + i] == lastName.at(i);
     }
     if (!same) {
-      lastName = Bytes.wrap(Arrays.copyOfRange(array, from, from + length));
+      lastName = Bytes.copyOf(array, from, from + length);
     }
     return lastName;
   }

@@ -6,7 +6,6 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -95,7 +94,7 @@ public final class SetScanner {
     while (sets.array()[behindHead] != '$') {
       behindHead--;
     }
-    Bytes command = Bytes.wrap(Arrays.copyOfRange(sets.array(), behindHead - 5, behindHead - 2));
+    Bytes command = Bytes.copyOf(sets.array(), behindHead - 5, behindHead - 2);
     return new WireRequest(List.of(command, sets.name(set), sets.value(set)));
   }
 }

@@ -133,7 +133,7 @@ public final class TableKeys {
   public static Key owner(Key row) {
     byte[] bytes = row.bytes().array();
     if (isElement(row)) {
-      return new Key(Bytes.wrap(Arrays.copyOfRange(bytes, ownerAt(bytes), ownerEnd(bytes))));
+      return new Key(Bytes.copyOf(bytes, ownerAt(bytes), ownerEnd(bytes)));
     }
     return row.bytes().startsWith(ESCAPED)
         ? new Key(Bytes.wrap(new byte[] {ESCAPE}).concat(rest(row.bytes(), 2)))
@@ -159,6 +159,6 @@ public final class TableKeys {
   }
 
   private static Bytes rest(Bytes bytes, int from) {
-    return Bytes.wrap(Arrays.copyOfRange(bytes.array(), from, bytes.length()));
+    return Bytes.copyOf(bytes.array(), from, bytes.length());
   }
 }
