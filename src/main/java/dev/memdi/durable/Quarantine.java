@@ -56,7 +56,7 @@ final class Quarantine implements LogQuarantine {
     if (config.hasPath(plugin + ".class")
         && config.getString(plugin + ".class").equals(kind.getName())) {
       Path directory = Path.of(config.getString(plugin + ".directory"));
-      disks.add(JournalDirectory.of(system, directory).disk());
+      disks.add(JournalDirectory.open(system, directory));
     }
   }
 

@@ -22,19 +22,16 @@ public final class JournalDirectory {
   static final String JOURNAL = "journal-";
   static final String SNAPSHOT = "snapshot-";
 
-  private final Disk disk;
-
-  private JournalDirectory(Disk disk) {
-    this.disk = disk;
-  }
+  private JournalDirectory() {}
 
   /**
-   * The directory of that path in this actor system; the first call opens it.
+   * The files of that directory in this actor system; the first call opens it. The result is
+   * thread-safe, as long as each file is used by one thread.
    *
    * @throws IOException if it can't be used, for example because another process has it open; the
    *     next call tries again
    */
-  public static JournalDirectory of(ActorSystem system, Path path) throws IOException {
+  public static Disk open(ActorSystem system, Path path) throws IOException {
     return Directories.ID.get(system).open(path.toAbsolutePath().normalize());
   }
 
@@ -48,24 +45,19 @@ public final class JournalDirectory {
     return file.startsWith(SNAPSHOT);
   }
 
-  /** The files of the directory. Thread-safe, as long as each file is used by one thread. */
-  public Disk disk() {
-    return disk;
-  }
-
   private static final class Directories implements Extension {
     static final Id ID = new Id();
 
     private final ActorSystem system;
-    private final Map<Path, JournalDirectory> open = new TreeMap<>();
+    private final Map<Path, Disk> open = new TreeMap<>();
 
     Directories(ActorSystem system) {
       this.system = system;
       system.registerOnTermination(this::close);
     }
 
-    synchronized JournalDirectory open(Path path) throws IOException {
-      JournalDirectory known = open.get(path);
+    synchronized Disk open(Path path) throws IOException {
+      Disk known = open.get(path);
       if (known != null) {
         return known;
       }
@@ -76,7 +68,7 @@ public final class JournalDirectory {
               .get(DiskSetup.class)
               .map(DiskSetup::opener)
               .orElse(this::openFiles);
-      var opened = new JournalDirectory(new SharedDisk(opener.open(path)));
+      Disk opened = new SharedDisk(opener.open(path));
       open.put(path, opened);
       return opened;
     }
@@ -96,11 +88,11 @@ public final class JournalDirectory {
     }
 
     private synchronized void close() {
-      for (JournalDirectory directory : open.values()) {
+      for (Disk disk : open.values()) {
         try {
-          directory.disk.close();
+          disk.close();
         } catch (IOException e) {
-          throw new UncheckedIOException("can't close " + directory.disk.place(), e);
+          throw new UncheckedIOException("can't close " + disk.place(), e);
         }
       }
       open.clear();

@@ -157,7 +157,7 @@ final class JournalWriter extends AbstractActor {
     SegmentedLog known = segments;
     if (known == null) {
       ExtendedActorSystem system = (ExtendedActorSystem) getContext().getSystem();
-      Disk disk = JournalDirectory.of(system, settings.directory()).disk();
+      Disk disk = JournalDirectory.open(system, settings.directory());
       var salts = new SplittableRandom(system.uid());
       known =
           new SegmentedLog(

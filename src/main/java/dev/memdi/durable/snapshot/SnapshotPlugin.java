@@ -202,8 +202,7 @@ public final class SnapshotPlugin extends SnapshotStore {
   private SnapshotFiles files() throws IOException {
     SnapshotFiles known = files;
     if (known == null) {
-      known =
-          new SnapshotFiles(JournalDirectory.of(context().system(), settings.directory()).disk());
+      known = new SnapshotFiles(JournalDirectory.open(context().system(), settings.directory()));
       known.sweep();
       files = known;
     }

@@ -23,7 +23,7 @@ record NodeStorage(ActorSystem<?> system, Settings settings) implements UnusedDa
   /** Opens and locks the data directory. */
   Disk disk() throws IOException {
     Path directory = Path.of(settings.node().storage().data());
-    return JournalDirectory.of(Adapter.toClassic(system), directory).disk();
+    return JournalDirectory.open(Adapter.toClassic(system), directory);
   }
 
   DurableLog.Plugins plugins() {

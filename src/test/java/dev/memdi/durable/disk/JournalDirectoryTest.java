@@ -16,8 +16,8 @@ class JournalDirectoryTest {
   void aDirectoryIsOpenedOnceAndClosedWithTheActorSystem() throws Exception {
     ActorSystem system = ActorSystem.create("directory");
     try {
-      JournalDirectory first = JournalDirectory.of(system, directory);
-      JournalDirectory second = JournalDirectory.of(system, directory.resolve("."));
+      Disk first = JournalDirectory.open(system, directory);
+      Disk second = JournalDirectory.open(system, directory.resolve("."));
       assertThat(second).isSameAs(first);
       assertThatThrownBy(() -> FileDisk.open(directory)).hasMessageContaining("in use");
     } finally {
