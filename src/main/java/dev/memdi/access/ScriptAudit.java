@@ -68,7 +68,7 @@ public final class ScriptAudit {
 
   private static Bytes commonPrefix(Bytes one, Bytes other) {
     int length = Arrays.mismatch(one.array(), other.array());
-    return length < 0 ? one : Bytes.wrap(Arrays.copyOf(one.array(), length));
+    return length < 0 ? one : Bytes.copyOf(one.array(), 0, length);
   }
 
   public void flushed(String command, int database) {
@@ -79,7 +79,7 @@ public final class ScriptAudit {
   public void denied(String word, Bytes target) {
     if (denials < AuditTrail.MOST_DENIALS) {
       int kept = Math.min(target.length(), AuditTrail.LONGEST_DENIED);
-      Action denial = new Action(word, Bytes.wrap(Arrays.copyOf(target.array(), kept)), true);
+      Action denial = new Action(word, Bytes.copyOf(target.array(), 0, kept), true);
       denials += actions.add(denial) ? 1 : 0;
     }
   }

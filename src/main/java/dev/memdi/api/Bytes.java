@@ -67,6 +67,11 @@ public final class Bytes implements Comparable<Bytes> {
         && Arrays.equals(array, 0, prefix.array.length, prefix.array, 0, prefix.array.length);
   }
 
+  /** A copy of the bytes from that index on. */
+  public Bytes from(int index) {
+    return copyOf(array, index, array.length);
+  }
+
   public Bytes concat(Bytes suffix) {
     byte[] joined = Arrays.copyOf(array, array.length + suffix.array.length);
     System.arraycopy(suffix.array, 0, joined, array.length, suffix.array.length);

@@ -48,7 +48,7 @@ public final class ByteWriter {
 
   /** Returns a copy of the written bytes. */
   public Bytes toBytes() {
-    return Bytes.wrap(Arrays.copyOf(buffer, size));
+    return Bytes.copyOf(buffer, 0, size);
   }
 
   public void putByte(int value) {

@@ -29,7 +29,7 @@ final class BitFields {
     static Field of(Bytes type, Bytes offset) {
       boolean signed = type.startsWith(Bytes.utf8("i"));
       long width =
-          signed || type.startsWith(Bytes.utf8("u")) ? Numbers.integer(rest(type)).orElse(0L) : 0;
+          signed || type.startsWith(Bytes.utf8("u")) ? Numbers.integer(type.from(1)).orElse(0L) : 0;
       if (width < 1 || width > (signed ? Long.SIZE : Long.SIZE - 1)) {
         throw new CommandException(
             "ERR Invalid bitfield type. Use something like i16 u8. Note that u64 is not supported but i64 is.");
@@ -38,12 +38,8 @@ final class BitFields {
           signed,
           (int) width,
           offset.startsWith(Bytes.utf8("#"))
-              ? Bitmap.offset(rest(offset), (int) width)
+              ? Bitmap.offset(offset.from(1), (int) width)
               : Bitmap.offset(offset, 1));
-    }
-
-    private static Bytes rest(Bytes word) {
-      return Bytes.copyOf(word.array(), 1, word.length());
     }
 
     /** The number that the low bits stand for. */

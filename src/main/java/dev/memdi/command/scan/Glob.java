@@ -1,7 +1,6 @@
 package dev.memdi.command.scan;
 
 import dev.memdi.api.Bytes;
-import java.util.Arrays;
 
 /**
  * A glob pattern of Redis, for bytes: {@code *} any, {@code ?} one, {@code [a-c]}, {@code [^a-c]},
@@ -25,7 +24,7 @@ public final class Glob {
     while (end < pattern.length && "*?[\\".indexOf((char) (pattern[end] & 0xFF)) < 0) {
       end++;
     }
-    return Bytes.wrap(Arrays.copyOf(pattern, end));
+    return Bytes.copyOf(pattern, 0, end);
   }
 
   /** About the most comparisons that {@link #matches} needs. A star at the end repeats nothing. */

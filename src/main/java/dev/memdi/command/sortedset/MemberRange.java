@@ -46,7 +46,7 @@ record MemberRange(boolean byName, @Nullable Bytes from, @Nullable Bytes to) {
   }
 
   private static double score(Bytes bound) {
-    double score = Doubles.parseLeniently(isOpen(bound) ? rest(bound) : bound);
+    double score = Doubles.parseLeniently(isOpen(bound) ? bound.from(1) : bound);
     if (Double.isNaN(score)) {
       throw new CommandException("ERR min or max is not a float");
     }
@@ -60,14 +60,10 @@ record MemberRange(boolean byName, @Nullable Bytes from, @Nullable Bytes to) {
     if (bound.isEmpty() || (bound.at(0) != '[' && bound.at(0) != '(')) {
       throw new CommandException("ERR min or max not valid string range item");
     }
-    return after ? CollectionView.Part.after(rest(bound)) : rest(bound);
+    return after ? CollectionView.Part.after(bound.from(1)) : bound.from(1);
   }
 
   private static boolean isOpen(Bytes bound) {
     return !bound.isEmpty() && bound.at(0) == '(';
-  }
-
-  private static Bytes rest(Bytes bound) {
-    return Bytes.copyOf(bound.array(), 1, bound.length());
   }
 }

@@ -53,7 +53,7 @@ final class StreamEncoder {
 
   /** Returns what was written, and starts again. */
   Bytes done() {
-    Bytes written = Bytes.wrap(Arrays.copyOf(bytes, size));
+    Bytes written = Bytes.copyOf(bytes, 0, size);
     size = 0;
     return written;
   }

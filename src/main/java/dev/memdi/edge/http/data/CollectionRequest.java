@@ -110,8 +110,7 @@ record CollectionRequest(
     if (token.isEmpty()) {
       return Optional.empty();
     }
-    return Optional.of(
-        token.startsWith(MARK) ? Bytes.copyOf(token.array(), 1, token.length()) : token);
+    return Optional.of(token.startsWith(MARK) ? token.from(1) : token);
   }
 
   /** The name of the element in the path. */

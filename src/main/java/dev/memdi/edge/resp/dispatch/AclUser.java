@@ -93,7 +93,7 @@ public final class AclUser {
   }
 
   private void applyWithArgument(Bytes rule, String lower) {
-    Bytes rest = from(1, rule);
+    Bytes rest = rule.from(1);
     switch (lower.charAt(0)) {
       case '>' -> addPassword(hashOf(rest));
       case '#' -> addPassword(rest.utf8());
@@ -103,7 +103,7 @@ public final class AclUser {
       case '&' -> grant(CHANNELS, rest);
       case '%' -> {
         int pattern = lower.indexOf('~') + 1;
-        grant(verbs(lower.substring(0, pattern)), from(pattern, rule));
+        grant(verbs(lower.substring(0, pattern)), rule.from(pattern));
       }
       case '+', '-' -> addCommandRule(lower);
       case '(' -> throw new IllegalArgumentException("memdi has no selectors: add a second user");
@@ -191,10 +191,6 @@ public final class AclUser {
 
   private static String hashOf(Bytes password) {
     return HexFormat.of().formatHex(Secrets.sha256(password).array());
-  }
-
-  private static Bytes from(int start, Bytes word) {
-    return Bytes.copyOf(word.array(), start, word.length());
   }
 
   private static void require(boolean holds, String otherwise) {

@@ -8,7 +8,6 @@ import dev.memdi.command.KeySpec;
 import dev.memdi.command.Words;
 import dev.memdi.edge.resp.client.Client;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.function.IntPredicate;
 import java.util.regex.Pattern;
@@ -76,7 +75,7 @@ public record ShownCommand(
     int more = word.length() - MOST_BYTES;
     return more <= 0
         ? word
-        : Bytes.wrap(Arrays.copyOf(word.array(), MOST_BYTES))
+        : Bytes.copyOf(word.array(), 0, MOST_BYTES)
             .concat(Bytes.utf8("... (" + more + " more bytes)"));
   }
 

@@ -53,7 +53,7 @@ public final class TableKeys {
 
   /** The prefix of the rows of all keys with this prefix. */
   public static Bytes of(Bytes prefix) {
-    return isEscaped(prefix) ? ESCAPED.concat(rest(prefix, 1)) : prefix;
+    return isEscaped(prefix) ? ESCAPED.concat(prefix.from(1)) : prefix;
   }
 
   private static boolean isEscaped(Bytes prefix) {
@@ -88,14 +88,14 @@ public final class TableKeys {
       start[at++] = (byte) (left | 0x80);
     }
     start[at++] = (byte) left;
-    return Bytes.wrap(Arrays.copyOf(start, at)).concat(key.bytes());
+    return Bytes.copyOf(start, 0, at).concat(key.bytes());
   }
 
   /** Stands for all elements of the key to which an element belongs, and comes before them. */
   public static Key collection(Key element) {
     byte[] row = element.bytes().array();
     int end = ownerEnd(row);
-    return end == row.length ? element : new Key(Bytes.wrap(Arrays.copyOf(row, end)));
+    return end == row.length ? element : new Key(Bytes.copyOf(row, 0, end));
   }
 
   public static boolean isCollection(Key row) {
@@ -136,7 +136,7 @@ public final class TableKeys {
       return new Key(Bytes.copyOf(bytes, ownerAt(bytes), ownerEnd(bytes)));
     }
     return row.bytes().startsWith(ESCAPED)
-        ? new Key(Bytes.wrap(new byte[] {ESCAPE}).concat(rest(row.bytes(), 2)))
+        ? new Key(Bytes.wrap(new byte[] {ESCAPE}).concat(row.bytes().from(2)))
         : row;
   }
 
@@ -156,9 +156,5 @@ public final class TableKeys {
       length = (length << 7) | (row[at] & 0x7F);
     }
     return begin + length;
-  }
-
-  private static Bytes rest(Bytes bytes, int from) {
-    return Bytes.copyOf(bytes.array(), from, bytes.length());
   }
 }
