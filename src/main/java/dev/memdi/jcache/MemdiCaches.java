@@ -71,7 +71,7 @@ public final class MemdiCaches implements CacheManager {
 
   /** Connects now, and not only for the first cache. */
   void connect() {
-    var _ = store();
+    store();
   }
 
   /** Whether the URI names a file with settings of memdi, and not one of another provider. */
