@@ -29,9 +29,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Three nodes with small heaps bear clients that ask for many times their memory. */
 @Tag("long")
+@Isolated("the nodes need both cores to answer within the default timeout")
 class ClientMemoryIT {
   private static final String SMALL = "s".repeat(100_000);
   private static final String MEDIUM = "m".repeat(200_000);
@@ -110,7 +112,6 @@ class ClientMemoryIT {
     neverRead(20, ports.getFirst(), "GETEX huge\r\n");
     run(20, client -> assertReply(client.call("GETEX", "huge", "PERSIST"), HUGE));
     run(10, client -> assertReply(client.call("EVAL", script, "1", "huge"), HUGE));
-    run(100, client -> assertReply(client.call("EVAL", script, "1", "large"), LARGE));
     run(
         4,
         client -> {
@@ -119,6 +120,9 @@ class ClientMemoryIT {
             assertReply(client.read() + client.read(), ":0" + MEDIUM);
           }
         });
+    serveModestClientsMeanwhile();
+    // A coordinator refuses what it can't run within the timeout, so these get it for themselves.
+    run(100, client -> assertReply(client.call("EVAL", script, "1", "large"), LARGE));
     serveModestClientsMeanwhile();
     assertThat(connect(1).call("GET", "runs")).isEqualTo("110");
   }
