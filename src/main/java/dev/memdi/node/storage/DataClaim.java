@@ -127,6 +127,7 @@ public final class DataClaim {
     }
   }
 
+  @SuppressWarnings("DoNotCallSuggester") // meant for Optional.ifPresent
   static void refuse(String why) {
     throw refusal(why);
   }
