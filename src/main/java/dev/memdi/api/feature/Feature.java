@@ -37,6 +37,12 @@ public enum Feature {
   CLUSTER_SEALS(8, "sessions that name their cluster"),
   CONNECTION_TIMES(8, "settings for idle connections and TCP keepalive"),
   SCRIPT_REPORTS(8, "audit reports of scripts"),
+  PRIMARY(8, "a primary"),
+  SHARED_CLIENTS(8, "clients, cursors and subscriptions that all nodes know"),
+  CATALOG_USERS(8, "users in the catalog"),
+  ORDERED_PIPELINES(8, "pipelines that take effect in order", Mode.LEADER),
+  ONE_CLOCK(8, "one time for all shards of a transaction", Mode.LEADER),
+  REDELIVERY(8, "returning popped elements that nobody received", Mode.LEADER),
   REDIS_8(8, "the commands of Redis 8", Mode.COMMANDS);
 
   private enum Mode {
