@@ -19,6 +19,7 @@ public final class LeaderDirectory {
   /** The leaders of shards that were created at run time. */
   private final Map<Integer, NodeId> others = new ConcurrentHashMap<>();
 
+  private final Primary primary = new Primary();
   private volatile ClusterView view = ClusterView.EMPTY;
 
   /** Starts without leaders. The first {@code shards} shards are configured and never dropped. */
@@ -31,11 +32,15 @@ public final class LeaderDirectory {
 
   public void viewChanged(ClusterView changed) {
     view = changed;
+    primary.viewChanged(changed);
   }
 
   /** Called when this node's replica of a shard learns of a change. */
   public void leaderChanged(LeaderChange change) {
     Optional<NodeId> leader = change.leader().map(Peer::id);
+    if (change.shard() == 0) {
+      leader.ifPresent(id -> primary.firstShardIsLedBy(id.name()));
+    }
     if (change.shard() < leaders.length()) {
       leaders.set(change.shard(), leader);
     } else if (leader.isPresent()) {
@@ -51,6 +56,11 @@ public final class LeaderDirectory {
    */
   public Optional<NodeId> leader(int shard) {
     return shard < leaders.length() ? leaders.get(shard) : Optional.ofNullable(others.get(shard));
+  }
+
+  /** The node that clients should use. */
+  public Primary primary() {
+    return primary;
   }
 
   public ClusterView view() {

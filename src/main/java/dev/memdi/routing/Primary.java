@@ -1,0 +1,108 @@
+package dev.memdi.routing;
+
+import dev.memdi.api.ClusterView;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
+
+/**
+ * The node that clients should use, as this node knows it. It is only advice: every node serves
+ * every key, so a stale answer loses nothing. Thread-safe.
+ *
+ * <p>The catalog names the primary. While it names none, as in a cluster with older nodes, the
+ * leader of the first shard stands in, or else the first node that answers.
+ */
+public final class Primary {
+  /** Hears of each change, in order, on the thread of a node's actor. It must not block. */
+  public interface Listener {
+    /** {@code before} may have left the cluster. The first primary is not a change. */
+    void changed(ClusterView.Node before, ClusterView.Node now);
+  }
+
+  private final List<Listener> listeners = new CopyOnWriteArrayList<>();
+  private volatile Function<String, CompletionStage<Boolean>> handOvers =
+      _ -> CompletableFuture.completedStage(false);
+  private volatile Optional<ClusterView.Node> current = Optional.empty();
+  private ClusterView view = ClusterView.EMPTY;
+  private Optional<String> ofCatalog = Optional.empty();
+  private Optional<String> firstLeader = Optional.empty();
+
+  /** The primary, with its addresses. Empty only until this node has joined its cluster. */
+  public Optional<ClusterView.Node> node() {
+    return current;
+  }
+
+  public Optional<String> name() {
+    return current.map(node -> node.id().name());
+  }
+
+  /** Adds a listener, and returns the action that removes it. */
+  public Runnable listen(Listener listener) {
+    listeners.add(listener);
+    return () -> listeners.remove(listener);
+  }
+
+  /**
+   * Asks that another node than {@code from} becomes the primary.
+   *
+   * @return true once this node names another one, which may be at once. False if no other node can
+   *     take over, or none has within a few seconds. It never fails
+   */
+  public CompletionStage<Boolean> handOver(String from) {
+    return name().filter(name -> !name.equals(from)).isPresent()
+        ? CompletableFuture.completedStage(true)
+        : handOvers.apply(from);
+  }
+
+  /** Sets what executes {@link #handOver}. */
+  public void handOverBy(Function<String, CompletionStage<Boolean>> executor) {
+    handOvers = executor;
+  }
+
+  /** The node that the catalog names, if this node is to follow it. */
+  public synchronized void catalogNames(Optional<String> name) {
+    ofCatalog = name;
+    update();
+  }
+
+  synchronized void viewChanged(ClusterView changed) {
+    view = changed;
+    update();
+  }
+
+  synchronized void firstShardIsLedBy(String name) {
+    firstLeader = Optional.of(name);
+    update();
+  }
+
+  private void update() {
+    Optional<ClusterView.Node> before = current;
+    Optional<ClusterView.Node> now =
+        ofCatalog
+            .flatMap(view::named)
+            .or(() -> ofCatalog.isPresent() ? before : Optional.empty())
+            .or(this::standIn)
+            .or(() -> before);
+    current = now;
+    if (before.isPresent() && now.isPresent() && !isSame(before.get(), now.get())) {
+      listeners.forEach(listener -> listener.changed(before.get(), now.get()));
+    }
+  }
+
+  private Optional<ClusterView.Node> standIn() {
+    return view.nodes().stream()
+        .max(
+            Comparator.comparing((ClusterView.Node node) -> view.reaches(node.id()))
+                .thenComparing(node -> node.resp().isPresent())
+                .thenComparing(node -> firstLeader.equals(Optional.of(node.id().name())))
+                .thenComparing(ClusterView.Node::id, Comparator.reverseOrder()));
+  }
+
+  private static boolean isSame(ClusterView.Node one, ClusterView.Node other) {
+    return one.id().name().equals(other.id().name()) && one.resp().equals(other.resp());
+  }
+}
