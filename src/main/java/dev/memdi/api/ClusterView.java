@@ -8,11 +8,16 @@ import java.util.Optional;
  * The nodes of the cluster as one node sees them at the moment, ordered by their IDs. Only a hint:
  * nodes see changes at different times, so no safety property may depend on it.
  */
-public record ClusterView(List<Node> nodes) {
+public record ClusterView(List<Node> nodes, Reach reach) {
   public static final ClusterView EMPTY = new ClusterView(List.of());
 
   public ClusterView {
     nodes = nodes.stream().sorted(Comparator.comparing(Node::id)).toList();
+  }
+
+  /** A view in which the links show no fault. */
+  public ClusterView(List<Node> nodes) {
+    this(nodes, Reach.WHOLE);
   }
 
   /**
@@ -21,7 +26,7 @@ public record ClusterView(List<Node> nodes) {
    * @param address {@code host:port} for connections between nodes
    * @param http {@code host:port} of its HTTP server, if it has one
    * @param resp {@code host:port} for Redis clients, if it accepts them
-   * @param reachable whether it answers
+   * @param reachable whether it answers, directly or through another node
    * @param leaving whether it is leaving the cluster
    * @param memory how many bytes its data may take; empty for versions without a limit
    * @param stopping whether it is leaving because it is stopped in order; other nodes may have
@@ -124,7 +129,7 @@ public record ClusterView(List<Node> nodes) {
   public ClusterView holders() {
     return nodes.stream().allMatch(Node::holdsData)
         ? this
-        : new ClusterView(nodes.stream().filter(Node::holdsData).toList());
+        : new ClusterView(nodes.stream().filter(Node::holdsData).toList(), reach);
   }
 
   /** Whether that process is in this view, and never holds a replica. */

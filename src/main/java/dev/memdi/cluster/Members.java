@@ -3,11 +3,13 @@ package dev.memdi.cluster;
 import dev.memdi.api.ClusterView;
 import dev.memdi.config.Address;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.eventstream.EventStream;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -26,7 +28,7 @@ import org.apache.pekko.cluster.typed.Subscribe;
  * changes.
  */
 public final class Members {
-  public sealed interface Command {}
+  public sealed interface Command permits Changed, Current, LinksChanged {}
 
   /** The cluster has changed. The state that is requested next contains the change. */
   private record Changed() implements Command {}
@@ -40,6 +42,7 @@ public final class Members {
   private final ActorRef<GossipPace.Command> pace;
   private final SharedSettingsRole.Differences differences = new SharedSettingsRole.Differences();
   private ClusterView last = ClusterView.EMPTY;
+  private LinksChanged links = LinksChanged.NONE;
   private List<String> lastConflicts = List.of();
 
   private Members(ActorContext<Command> context, ActorRef<ClusterView> receiver) {
@@ -47,6 +50,10 @@ public final class Members {
     this.cluster = Cluster.get(context.getSystem());
     this.receiver = receiver;
     this.states = context.messageAdapter(CurrentClusterState.class, Current::new);
+    context
+        .getSystem()
+        .eventStream()
+        .tell(new EventStream.Subscribe<>(LinksChanged.class, context.getSelf().narrow()));
     subscribe(MemberEvent.class);
     subscribe(ReachabilityEvent.class);
     cluster.subscriptions().tell(new GetCurrentState(states));
@@ -73,6 +80,10 @@ public final class Members {
         cluster.subscriptions().tell(new GetCurrentState(states));
         pace.tell(new GossipPace.Changed());
       }
+      case LinksChanged changed -> {
+        links = changed;
+        cluster.subscriptions().tell(new GetCurrentState(states));
+      }
       case Current(CurrentClusterState state) -> publish(state);
     }
     return Behaviors.same();
@@ -85,7 +96,11 @@ public final class Members {
     List<String> conflicts =
         members.stream().flatMap(other -> KeyspacesRole.conflict(self, other).stream()).toList();
     members.removeIf(member -> KeyspacesRole.conflict(self, member).isPresent());
-    ClusterView view = view(members, state.getUnreachable());
+    // For Pekko, a node is unreachable as soon as any one member can't reach it.
+    Set<Member> unreachable = new HashSet<>(state.getUnreachable());
+    unreachable.removeIf(member ->
+        NodeRole.of(member).filter(role -> links.linked().contains(role.id())).isPresent());
+    ClusterView view = new ClusterView(view(members, unreachable).nodes(), links.reach());
     if (view.equals(last) && conflicts.equals(lastConflicts)) {
       return;
     }

@@ -53,6 +53,7 @@ final class Link extends ByteToMessageDecoder {
   private boolean flushing;
   private boolean hasSent;
   private int silentChecks;
+  private volatile boolean wasSilent;
 
   /**
    * @param pendingBytes the most bytes that may wait to be sent
@@ -140,9 +141,15 @@ final class Link extends ByteToMessageDecoder {
             this::checkHeartbeat, HEARTBEAT_MILLIS, HEARTBEAT_MILLIS, TimeUnit.MILLISECONDS);
   }
 
+  /** Whether this end has closed the link because nothing arrived. */
+  boolean wasSilent() {
+    return wasSilent;
+  }
+
   private void checkHeartbeat() {
     if (++silentChecks > SILENT_CHECKS) {
       LOG.debug("no heartbeat from {}: closing the link", channel.remoteAddress());
+      wasSilent = true;
       close();
     } else if (!hasSent) {
       gathering().writeInt(0);

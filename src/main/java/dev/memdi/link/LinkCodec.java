@@ -2,6 +2,7 @@ package dev.memdi.link;
 
 import dev.memdi.api.codec.MalformedBytesException;
 import dev.memdi.cluster.transport.ActorLocator;
+import dev.memdi.cluster.transport.Relays;
 import io.netty.buffer.ByteBuf;
 import java.io.NotSerializableException;
 import java.nio.BufferOverflowException;
@@ -42,21 +43,25 @@ final class LinkCodec {
 
   private final ActorRefResolver resolver;
   private final Serialization serialization;
+  private final Relays relays;
   private final ReceiverNumbers numbers = new ReceiverNumbers();
   private final List<Receiver> receivers = new ArrayList<>();
 
   private static final class Receiver {
     final String path;
+    final boolean isRemote; // this node is its relay
     ActorRef<Object> ref;
 
     Receiver(String path, ActorRef<Object> ref) {
       this.path = path;
+      this.isRemote = ref.path().address().hasGlobalScope();
       this.ref = ref;
     }
   }
 
   LinkCodec(ActorSystem<?> system) {
     this.resolver = ActorRefResolver.get(system);
+    this.relays = Relays.of(system);
     this.serialization = SerializationExtension.get(Adapter.toClassic(system));
   }
 
@@ -120,6 +125,7 @@ final class LinkCodec {
    */
   void deliver(ByteBuffer in) {
     in.order(ByteOrder.LITTLE_ENDIAN);
+    int size = in.remaining();
     Receiver receiver;
     int serializer;
     String manifest;
@@ -137,7 +143,11 @@ final class LinkCodec {
       LOG.warn("a message for {} can't be read and is dropped", receiver.path, e);
       return;
     }
-    live(receiver).tell(message);
+    if (receiver.isRemote) {
+      relays.forward(receiver.ref, message, size);
+    } else {
+      live(receiver).tell(message);
+    }
   }
 
   private Receiver takeReceiver(ByteBuffer in) {

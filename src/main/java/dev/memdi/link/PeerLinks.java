@@ -1,23 +1,35 @@
 package dev.memdi.link;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.memdi.api.Bytes;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
+import dev.memdi.api.feature.Feature;
+import dev.memdi.cluster.LinksChanged;
 import dev.memdi.cluster.transport.ActorLocator;
+import dev.memdi.cluster.transport.LargeMessageReceiver;
+import dev.memdi.cluster.transport.Relays;
 import dev.memdi.config.Address;
 import dev.memdi.config.ClusterSettings;
 import dev.memdi.config.Settings;
 import io.netty.channel.Channel;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorRefResolver;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
+import org.apache.pekko.actor.typed.eventstream.EventStream;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
@@ -25,18 +37,30 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 /**
  * Keeps a link to every other node in the view. This node listens, and sends an offer with its port
  * to the nodes with smaller identities. When it has the offer of a node with a larger identity, it
- * connects there. It repeats both until there is a link.
+ * connects there. It repeats both until there is a link. Meanwhile, messages go through a relay if
+ * {@link LinkStates} names one.
  */
 public final class PeerLinks extends AbstractBehavior<PeerLinks.Command> {
   /** The actor's name. Its parent is the system guardian. */
   public static final String NAME = "memdi-links";
 
+  private static final String PATH = "/system/" + NAME;
+
   public sealed interface Command {}
 
   public record ViewChanged(ClusterView view) implements Command {}
 
+  /** A message between nodes: {@link PeerLinksSerializer} has its codec. */
+  public sealed interface Remote extends Command {}
+
   /** Informs one incarnation of a node where to connect for a link to this one. */
-  public record Offer(NodeId from, NodeId to, int port, Bytes token) implements Command {}
+  public record Offer(NodeId from, NodeId to, int port, Bytes token) implements Remote {}
+
+  /** The sender's links, and the nodes that it can't reach directly. Sent only over a link. */
+  record Report(NodeId from, List<NodeId> linked, List<NodeId> cutOff) implements Remote {}
+
+  /** The heartbeat of a node that has no link to the receiver. Sent only by Pekko's remoting. */
+  record Unlinked(NodeId from) implements Remote {}
 
   /** This node listens. */
   record Listening(Channel server, int port) implements Command {}
@@ -55,6 +79,7 @@ public final class PeerLinks extends AbstractBehavior<PeerLinks.Command> {
   private static final Duration RETRY_INTERVAL = Duration.ofMillis(300);
 
   private static final int TOKEN_BYTES = 16;
+  private static final int REPORT_SIZE = 1024;
 
   private final NodeId self;
   private final LinkRegistry linkRegistry;
@@ -62,16 +87,21 @@ public final class PeerLinks extends AbstractBehavior<PeerLinks.Command> {
   private final TimerScheduler<Command> timers;
   private final Bytes token;
   private final Map<NodeId, Peer> peers = new TreeMap<>();
+  private final LinkStates states;
+  private LinksChanged published = LinksChanged.NONE;
   private Optional<Listening> listening = Optional.empty();
 
   private static final class Peer {
     final Address address;
+    final boolean reports; // nodes of earlier releases don't
+    Optional<Report> sent = Optional.empty();
     Optional<Offer> offer = Optional.empty();
     Optional<Link> link = Optional.empty();
     boolean connecting;
 
-    Peer(Address address) {
+    Peer(Address address, boolean reports) {
       this.address = address;
+      this.reports = reports;
     }
   }
 
@@ -86,6 +116,7 @@ public final class PeerLinks extends AbstractBehavior<PeerLinks.Command> {
     super(context);
     this.self = self;
     this.timers = timers;
+    this.states = new LinkStates(self);
     this.linkRegistry = linkRegistry;
     byte[] random = new byte[TOKEN_BYTES];
     new SecureRandom().nextBytes(random);
@@ -149,9 +180,59 @@ public final class PeerLinks extends AbstractBehavior<PeerLinks.Command> {
                   not.why().toString());
       case Opened opened -> opened(opened.node(), opened.link());
       case Closed closed -> closed(closed.node(), closed.link());
-      case Retry _ -> peers.forEach(this::connect);
+      case Report report -> states.reported(report);
+      case Unlinked(NodeId from) -> states.heard(from);
+      case Retry _ -> retry();
     }
+    publish();
     return this;
+  }
+
+  private void retry() {
+    states.tick();
+    peers.forEach(this::connect);
+    for (Peer peer : peers.values()) {
+      if (peer.link.isEmpty() && peer.reports) {
+        Adapter.toClassic(getContext().getSystem())
+            .actorSelection(pekko(peer) + PATH)
+            .tell(new Unlinked(self), org.apache.pekko.actor.ActorRef.noSender());
+        retryLater();
+      }
+    }
+  }
+
+  /** Passes changes on to the other nodes, to the senders of this node, and to its view. */
+  private void publish() {
+    Report report = states.report();
+    for (Peer peer : peers.values()) {
+      if (peer.reports && peer.link.isPresent() && !peer.sent.equals(Optional.of(report))) {
+        if (peer.link.get().send(remote(peer), report, REPORT_SIZE)) {
+          peer.sent = Optional.of(report);
+        } else {
+          retryLater();
+        }
+      }
+    }
+
+    ActorSystem<?> system = getContext().getSystem();
+    Map<org.apache.pekko.actor.Address, Relays.Relay> relays = new HashMap<>();
+    states
+        .relays()
+        .forEach((node, through) -> {
+          Peer relay = requireNonNull(peers.get(through));
+          relays.put(
+              pekko(requireNonNull(peers.get(node))),
+              new Relays.Relay(
+                  relay.link.orElseThrow()::send,
+                  LargeMessageReceiver.at(pekko(relay), ActorRefResolver.get(system))));
+        });
+    Relays.of(system).use(relays, linkRegistry);
+
+    LinksChanged summary = states.summary();
+    if (!summary.equals(published)) {
+      published = summary;
+      system.eventStream().tell(new EventStream.Publish<>(summary));
+    }
   }
 
   private void follow(ClusterView view) {
@@ -166,9 +247,16 @@ public final class PeerLinks extends AbstractBehavior<PeerLinks.Command> {
         });
     for (ClusterView.Node node : view.nodes()) {
       if (!node.id().equals(self) && !peers.containsKey(node.id())) {
-        Address.parse(node.address()).ifPresent(address -> peers.put(node.id(), new Peer(address)));
+        Address.parse(node.address())
+            .ifPresent(
+                address -> peers.put(node.id(), new Peer(address, Feature.RELAYS.isOn(node))));
       }
     }
+    states.follow(
+        peers.entrySet().stream()
+            .filter(peer -> peer.getValue().reports)
+            .map(Map.Entry::getKey)
+            .toList());
     peers.forEach(this::connect);
   }
 
@@ -205,6 +293,8 @@ public final class PeerLinks extends AbstractBehavior<PeerLinks.Command> {
     peer.connecting = false;
     peer.link.ifPresent(earlier -> drop(peer, earlier));
     peer.link = Optional.of(link);
+    peer.sent = Optional.empty();
+    states.opened(id);
     linkRegistry.connect(pekko(peer), link);
   }
 
@@ -218,6 +308,7 @@ public final class PeerLinks extends AbstractBehavior<PeerLinks.Command> {
     } else if (peer.link.equals(link)) {
       linkRegistry.disconnect(pekko(peer), link.get());
       peer.link = Optional.empty();
+      states.closed(id, link.get().wasSilent());
     }
     retryLater();
   }
@@ -241,7 +332,6 @@ public final class PeerLinks extends AbstractBehavior<PeerLinks.Command> {
   }
 
   private ActorRef<Command> remote(Peer peer) {
-    return new ActorLocator(getContext().getSystem())
-        .actorAt(peer.address.toString(), "/system/" + NAME);
+    return new ActorLocator(getContext().getSystem()).actorAt(peer.address.toString(), PATH);
   }
 }

@@ -37,6 +37,7 @@ public enum Feature {
   CLUSTER_SEALS(8, "sessions that name their cluster"),
   CONNECTION_TIMES(8, "settings for idle connections and TCP keepalive"),
   SCRIPT_REPORTS(8, "audit reports of scripts"),
+  RELAYS(8, "messages through a third node"),
   PRIMARY(8, "a primary"),
   SHARED_CLIENTS(8, "clients, cursors and subscriptions that all nodes know"),
   CATALOG_USERS(8, "users in the catalog"),

@@ -54,7 +54,9 @@ final class AdmittedView {
       }
     }
     undecidedSince.keySet().retainAll(undecided);
-    return isHeldBack(now) ? Optional.empty() : Optional.of(new ClusterView(nodes));
+    return isHeldBack(now)
+        ? Optional.empty()
+        : Optional.of(new ClusterView(nodes, peers.view().reach()));
   }
 
   boolean isHeldBack(Duration now) {

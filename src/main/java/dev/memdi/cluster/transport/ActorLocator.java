@@ -21,6 +21,9 @@ import scala.runtime.BoxedUnit;
  * to the root of the other node's actors, which always exists.
  */
 public final class ActorLocator {
+  private static final int USUAL_SIZE = 256;
+
+  private final Relays relays;
   private final org.apache.pekko.actor.ActorSystem system;
   private final ActorRefProvider provider;
   private final ActorRefResolver resolver;
@@ -29,6 +32,7 @@ public final class ActorLocator {
     this.system = Adapter.toClassic(system);
     this.provider = this.system.provider();
     this.resolver = ActorRefResolver.get(system);
+    this.relays = Relays.of(system);
   }
 
   /**
@@ -51,7 +55,11 @@ public final class ActorLocator {
             provider,
             system,
             (sender, message) -> {
-              selection.tell(message, sender);
+              // A relay would lose the sender, which only Pekko's own messages have.
+              if (sender != null
+                  || !relays.send(resolved.unsafeUpcast(), message, USUAL_SIZE, false)) {
+                selection.tell(message, sender);
+              }
               return BoxedUnit.UNIT;
             }));
   }

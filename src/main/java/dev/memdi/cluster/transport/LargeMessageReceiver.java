@@ -26,8 +26,14 @@ public final class LargeMessageReceiver {
 
   /** A message for an actor of the receiving node. */
   public record LargeMessage<T>(ActorRef<T> to, T message) implements Command {
-    void deliver() {
-      to.tell(message);
+    /** The receiver is on another node if this one is its {@linkplain Relays relay}. */
+    void deliver(ActorRefResolver resolver) {
+      Address node = to.path().address();
+      if (node.hasGlobalScope()) {
+        at(node, resolver).tell(this);
+      } else {
+        to.tell(message);
+      }
     }
   }
 
@@ -46,7 +52,7 @@ public final class LargeMessageReceiver {
       }
       return Behaviors.receiveMessage(command -> {
         switch (command) {
-          case LargeMessage<?> large -> large.deliver();
+          case LargeMessage<?> large -> large.deliver(ActorRefResolver.get(context.getSystem()));
         }
         return Behaviors.same();
       });
@@ -54,7 +60,7 @@ public final class LargeMessageReceiver {
   }
 
   /** The actor on the node at that address. */
-  static ActorRef<Command> at(Address address, ActorRefResolver resolver) {
+  public static ActorRef<Command> at(Address address, ActorRefResolver resolver) {
     return resolver.resolveActorRef(address + PATH);
   }
 

@@ -9,14 +9,16 @@ import org.apache.pekko.actor.typed.ActorSystem;
 /**
  * Sends messages of any size to actors of any node. Messages that take more than three quarters of
  * an ordinary frame (192 of 256 KiB) go through the receiving node's {@link LargeMessageReceiver}.
- * Others use the {@link DirectTransport} if that accepts them. Two messages to one actor may arrive
- * in any order if they take different routes. Thread-safe.
+ * Others use the {@link DirectTransport} if that accepts them, and {@link Relays} if a link is
+ * broken. Two messages to one actor may arrive in any order if they take different routes.
+ * Thread-safe.
  */
 public final class MessageSender {
   private static final String FRAME = "pekko.remote.artery.advanced.maximum-frame-size";
 
   private final ActorRefResolver resolver;
   private final DirectTransport direct;
+  private final Relays relays;
   private final long largestOrdinary;
   private final Predicate<String> admitted;
 
@@ -32,6 +34,7 @@ public final class MessageSender {
    */
   public MessageSender(ActorSystem<?> system, DirectTransport direct, Predicate<String> admitted) {
     this.direct = direct;
+    this.relays = Relays.of(system);
     this.admitted = admitted;
     this.resolver = ActorRefResolver.get(system);
     // leaves room for the envelope, and for estimates that are slightly too low
@@ -48,9 +51,13 @@ public final class MessageSender {
     Address node = to.path().address();
     boolean remote = node.hasGlobalScope();
     if (remote && sizeEstimate > largestOrdinary) {
-      LargeMessageReceiver.at(node, resolver)
-          .tell(new LargeMessageReceiver.LargeMessage<>(to, message));
-    } else if (!remote || !direct.send(to, message, sizeEstimate)) {
+      if (!relays.send(to, message, sizeEstimate, true)) {
+        LargeMessageReceiver.at(node, resolver)
+            .tell(new LargeMessageReceiver.LargeMessage<>(to, message));
+      }
+    } else if (!remote
+        || !(direct.send(to, message, sizeEstimate)
+            || relays.send(to, message, sizeEstimate, false))) {
       to.tell(message);
     }
   }

@@ -1,0 +1,70 @@
+package dev.memdi.cluster.transport;
+
+import dev.memdi.cluster.transport.LargeMessageReceiver.LargeMessage;
+import java.util.HashMap;
+import java.util.Map;
+import org.apache.pekko.actor.Address;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Extension;
+import org.apache.pekko.actor.typed.ExtensionId;
+
+/**
+ * Sends messages through a third node to the nodes that this one can't reach directly. {@link
+ * MessageSender} and the references of {@link ActorLocator} use it, so no actor has to know of a
+ * broken link. A message passes one relay at most. Thread-safe.
+ */
+public final class Relays implements Extension {
+  private static final ExtensionId<Relays> ID =
+      new ExtensionId<>() {
+        @Override
+        public Relays createExtension(ActorSystem<?> system) {
+          return new Relays();
+        }
+      };
+
+  /**
+   * A node that forwards messages.
+   *
+   * @param link the link to that node, whatever node the receiver is on
+   * @param large takes the messages that the link can't
+   */
+  public record Relay(DirectTransport link, ActorRef<LargeMessageReceiver.Command> large) {}
+
+  private volatile Map<Address, Relay> relays = new HashMap<>();
+  private volatile DirectTransport links = DirectTransport.NONE;
+
+  private Relays() {}
+
+  public static Relays of(ActorSystem<?> system) {
+    return ID.apply(system);
+  }
+
+  /**
+   * @param byNode the relay for each node that needs one
+   * @param onward carries the messages that this node forwards for others
+   */
+  public void use(Map<Address, Relay> byNode, DirectTransport onward) {
+    relays = new HashMap<>(byNode);
+    links = onward;
+  }
+
+  /** Returns false if the receiver's node has no relay. */
+  <T> boolean send(ActorRef<T> to, T message, int sizeEstimate, boolean isLarge) {
+    Relay relay = relays.get(to.path().address());
+    if (relay == null) {
+      return false;
+    }
+    if (isLarge || !relay.link().send(to, message, sizeEstimate)) {
+      relay.large().tell(new LargeMessage<>(to, message));
+    }
+    return true;
+  }
+
+  /** Passes on a message that has arrived for an actor of another node. */
+  public <T> void forward(ActorRef<T> to, T message, int size) {
+    if (!links.send(to, message, size)) {
+      to.tell(message);
+    }
+  }
+}

@@ -1,0 +1,133 @@
+package dev.memdi.link;
+
+import dev.memdi.api.NodeId;
+import dev.memdi.api.Reach;
+import dev.memdi.cluster.LinksChanged;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/**
+ * Decides which nodes this one can't reach directly, and which node relays for each of them. Nodes
+ * report their links to each other.
+ *
+ * <p>A missing link alone proves nothing: a firewall may block only its port. So a node is <i>cut
+ * off</i> only if nothing arrives through Pekko's remoting either. Time is counted in ticks, so a
+ * process that was paused blames no other node.
+ */
+final class LinkStates {
+  /** A node without a link is cut off after this many quiet ticks: about two seconds. */
+  static final int CUT_OFF = 7;
+
+  /** Other nodes notice a dead node a moment later, and until then it looks like a broken link. */
+  static final int BROKEN = CUT_OFF + 3;
+
+  /** A new node gets more ticks, since it may not know this one yet. */
+  static final int GRACE = 10;
+
+  private static final class State {
+    boolean linked;
+    int quiet = -GRACE;
+    Optional<PeerLinks.Report> report = Optional.empty();
+  }
+
+  private final NodeId self;
+  private final SortedMap<NodeId, State> peers = new TreeMap<>();
+
+  LinkStates(NodeId self) {
+    this.self = self;
+  }
+
+  /** Sets the other nodes. Calls about any other node have no effect. */
+  void follow(Collection<NodeId> nodes) {
+    peers.keySet().retainAll(nodes);
+    nodes.forEach(node -> peers.putIfAbsent(node, new State()));
+  }
+
+  private State of(NodeId node) {
+    return peers.getOrDefault(node, new State());
+  }
+
+  void opened(NodeId node) {
+    of(node).linked = true;
+    of(node).quiet = 0;
+  }
+
+  /**
+   * @param wasSilent whether the link was closed because nothing arrived
+   */
+  void closed(NodeId node, boolean wasSilent) {
+    State state = of(node);
+    state.linked = false;
+    state.quiet = wasSilent ? CUT_OFF - 1 : 0;
+    state.report = Optional.empty();
+  }
+
+  /** A message of that node has arrived through Pekko's remoting. */
+  void heard(NodeId node) {
+    of(node).quiet = Math.min(of(node).quiet, 0);
+  }
+
+  void reported(PeerLinks.Report report) {
+    of(report.from()).report = Optional.of(report);
+  }
+
+  void tick() {
+    for (State state : peers.values()) {
+      if (!state.linked) {
+        state.quiet = Math.min(state.quiet + 1, BROKEN);
+      }
+    }
+  }
+
+  /** This node's report for the others. */
+  PeerLinks.Report report() {
+    return new PeerLinks.Report(
+        self, nodes(state -> state.linked), nodes(state -> state.quiet >= BROKEN));
+  }
+
+  private List<NodeId> nodes(Predicate<State> test) {
+    return peers.keySet().stream().filter(node -> test.test(of(node))).toList();
+  }
+
+  private List<PeerLinks.Report> reports() {
+    return peers.values().stream()
+        .filter(state -> state.linked)
+        .flatMap(state -> state.report.stream())
+        .toList();
+  }
+
+  /** The relay for each node that is cut off and has one. */
+  Map<NodeId, NodeId> relays() {
+    Map<NodeId, NodeId> relays = new TreeMap<>();
+    for (NodeId node : nodes(state -> state.quiet >= CUT_OFF)) {
+      reports().stream()
+          .filter(report -> report.linked().contains(node))
+          .findFirst()
+          .ifPresent(report -> relays.put(node, report.from()));
+    }
+    return relays;
+  }
+
+  LinksChanged summary() {
+    List<NodeId> linked = new ArrayList<>(nodes(state -> state.linked));
+    linked.addAll(relays().keySet());
+    List<NodeId> silent = new ArrayList<>(nodes(state -> state.quiet >= CUT_OFF));
+    silent.removeAll(linked);
+
+    List<PeerLinks.Report> reports = new ArrayList<>(reports());
+    reports.add(report());
+    List<Reach.BrokenLink> broken = new ArrayList<>();
+    for (PeerLinks.Report report : reports) {
+      report.cutOff().stream()
+          .filter(linked::contains)
+          .forEach(node -> broken.add(Reach.BrokenLink.between(report.from(), node)));
+    }
+    return new LinksChanged(linked, new Reach(silent, broken));
+  }
+}

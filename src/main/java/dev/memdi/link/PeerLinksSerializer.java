@@ -1,0 +1,74 @@
+package dev.memdi.link;
+
+import dev.memdi.api.NodeId;
+import dev.memdi.api.codec.ByteReader;
+import dev.memdi.api.codec.ByteWriter;
+import dev.memdi.api.codec.StatusCodec;
+import dev.memdi.cluster.transport.ActorMessageSerializer;
+import java.io.NotSerializableException;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Serializes {@link PeerLinks.Remote}. Registered in {@code reference.conf}. */
+public final class PeerLinksSerializer extends ActorMessageSerializer<PeerLinks.Remote> {
+  private static final int IDENTIFIER = 4105;
+  private static final String OFFER = "o1";
+  private static final String REPORT = "r1";
+  private static final String UNLINKED = "u1";
+
+  public PeerLinksSerializer() {
+    super(IDENTIFIER, PeerLinks.Remote.class, "message about links");
+  }
+
+  @Override
+  protected String nameOf(PeerLinks.Remote message) {
+    return switch (message) {
+      case PeerLinks.Offer _ -> OFFER;
+      case PeerLinks.Report _ -> REPORT;
+      case PeerLinks.Unlinked _ -> UNLINKED;
+    };
+  }
+
+  @Override
+  protected void write(PeerLinks.Remote message, ByteWriter out) {
+    switch (message) {
+      case PeerLinks.Offer offer -> {
+        StatusCodec.writeNodeId(offer.from(), out);
+        StatusCodec.writeNodeId(offer.to(), out);
+        out.putInt(offer.port());
+        out.putBytes(offer.token());
+      }
+      case PeerLinks.Report report -> {
+        StatusCodec.writeNodeId(report.from(), out);
+        writeNodes(report.linked(), out);
+        writeNodes(report.cutOff(), out);
+      }
+      case PeerLinks.Unlinked(NodeId from) -> StatusCodec.writeNodeId(from, out);
+    }
+  }
+
+  private static void writeNodes(List<NodeId> nodes, ByteWriter out) {
+    out.putInt(nodes.size());
+    nodes.forEach(node -> StatusCodec.writeNodeId(node, out));
+  }
+
+  @Override
+  protected PeerLinks.Remote read(String name, ByteReader in) throws NotSerializableException {
+    return switch (name) {
+      case OFFER ->
+          new PeerLinks.Offer(
+              StatusCodec.readNodeId(in), StatusCodec.readNodeId(in), in.takeInt(), in.takeBytes());
+      case REPORT -> new PeerLinks.Report(StatusCodec.readNodeId(in), readNodes(in), readNodes(in));
+      case UNLINKED -> new PeerLinks.Unlinked(StatusCodec.readNodeId(in));
+      default -> throw unknown(name);
+    };
+  }
+
+  private static List<NodeId> readNodes(ByteReader in) {
+    List<NodeId> nodes = new ArrayList<>();
+    for (int left = in.takeInt(); left > 0; left--) {
+      nodes.add(StatusCodec.readNodeId(in));
+    }
+    return nodes;
+  }
+}
