@@ -10,9 +10,11 @@ import dev.memdi.catalog.entry.CatalogCodec;
 import dev.memdi.catalog.entry.CatalogEntry;
 import dev.memdi.catalog.entry.CatalogFile;
 import dev.memdi.catalog.entry.ClusterCatalog;
+import dev.memdi.catalog.entry.SettingEntries;
 import dev.memdi.routing.Router;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
@@ -35,12 +37,18 @@ public final class CatalogFileWriter extends AbstractBehavior<CatalogFileWriter.
 
   public record CatalogChanged(ClusterCatalog catalog) implements Command {}
 
+  /** Runs {@code next} when the earlier changes of settings and users are in the file. */
+  public record Afterwards(Runnable next) implements Command {}
+
   private record Due() implements Command {}
 
   private record Named(Outcome outcome) implements Command {}
 
   /** Between two writes of the file. */
   static final Duration PAUSE = Duration.ofSeconds(1);
+
+  /** A node that restarts uses these entries before it reaches the catalog. */
+  private static final List<String> URGENT = List.of(SettingEntries.SETTING);
 
   private static final Logger LOG = LoggerFactory.getLogger(CatalogFileWriter.class);
 
@@ -92,9 +100,15 @@ public final class CatalogFileWriter extends AbstractBehavior<CatalogFileWriter.
   private Behavior<Command> on(Command command) {
     switch (command) {
       case CatalogChanged(ClusterCatalog catalog) -> {
+        boolean isUrgent = URGENT.stream().anyMatch(prefix -> differs(catalog, prefix));
         latest = catalog;
-        soon();
+        if (isUrgent && latest.entries().containsKey(ClusterCatalog.CLUSTER)) {
+          write();
+        } else {
+          soon();
+        }
       }
+      case Afterwards(Runnable next) -> next.run();
       case Named _ -> {
         isNaming = false;
         soon();
@@ -108,6 +122,10 @@ public final class CatalogFileWriter extends AbstractBehavior<CatalogFileWriter.
       }
     }
     return this;
+  }
+
+  private boolean differs(ClusterCatalog catalog, String prefix) {
+    return !catalog.startingWith(prefix).equals(latest.startingWith(prefix));
   }
 
   private void soon() {

@@ -32,6 +32,9 @@ public final class SettingsFollower extends AbstractBehavior<SettingsFollower.Co
 
   public record CatalogChanged(ClusterCatalog catalog) implements Command {}
 
+  /** Runs {@code next} when the earlier changes are in force. */
+  public record Afterwards(Runnable next) implements Command {}
+
   private record Answered(Outcome outcome) implements Command {}
 
   private record TryAgain() implements Command {}
@@ -98,6 +101,7 @@ public final class SettingsFollower extends AbstractBehavior<SettingsFollower.Co
         }
         readers.accept(settings);
       }
+      case Afterwards(Runnable next) -> next.run();
       case Answered _ -> {
         isWriting = false;
         timers.startSingleTimer(TryAgain.class, new TryAgain(), PAUSE);

@@ -49,6 +49,15 @@ final class LiveKeys {
    *     level is wrong; other values are checked when the settings are read
    */
   static Config with(Config config, String key, String value) {
+    Optional<SettingRow> parameter = SettingTable.withKey(key).filter(SettingRow::isParameter);
+    if (parameter.isPresent()) {
+      try {
+        var _ = parameter.get().parser().apply(value);
+      } catch (IllegalArgumentException e) {
+        throw invalid("%s = \"%s\": %s".formatted(key, value, e.getMessage()));
+      }
+      return config; // the Redis server asks for the cluster's value itself
+    }
     if (UnknownKeys.LOGGING.contains(key)) {
       if (!LEVELS.contains(value)) {
         throw invalid(

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -28,6 +29,7 @@ public final class LiveSettings implements Supplier<Settings> {
   private final Optional<Config> own;
   private volatile InForce inForce;
   private volatile boolean caughtUp;
+  private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
 
   /**
    * The catalog's part: the cluster-wide settings, the keyspaces created at run time, and the
@@ -189,6 +191,16 @@ public final class LiveSettings implements Supplier<Settings> {
     caughtUp = own.isPresent();
   }
 
+  /** Whether {@link #caughtUp} has happened. */
+  public boolean isCurrent() {
+    return caughtUp;
+  }
+
+  /** Calls {@code listener} after each change, before other nodes learn that this one has it. */
+  public void listen(Runnable listener) {
+    listeners.add(listener);
+  }
+
   /** The name of the setting that has a keyspace's eviction policy. */
   public static String evictionKey(String keyspace) {
     return LiveKeys.path(keyspace, "eviction");
@@ -260,6 +272,7 @@ public final class LiveSettings implements Supplier<Settings> {
     Settings all = Settings.from(config);
     Settings configured = Settings.from(LiveKeys.withKeyspacesOf(own.get(), config));
     inForce = InForce.of(config, configured, all, agreed, differing);
+    listeners.forEach(Runnable::run);
     return problems;
   }
 
@@ -281,7 +294,9 @@ public final class LiveSettings implements Supplier<Settings> {
   private static Change check(Config config, UnaryOperator<Config> changing) {
     try {
       Config changed = changing.apply(config);
-      Settings.from(changed);
+      if (!changed.equals(config)) {
+        Settings.from(changed);
+      }
       return new Change(changed, Optional.empty());
     } catch (InvalidConfigException e) {
       return new Change(config, Optional.of(String.join("; ", e.problems())));

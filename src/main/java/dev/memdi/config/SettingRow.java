@@ -11,7 +11,7 @@ import java.util.function.UnaryOperator;
 /**
  * A row of the {@link SettingTable}.
  *
- * @param key in the configuration; empty if only Redis' clients know the setting
+ * @param key in the configuration; or only in the catalog; empty if neither has it
  * @param names in {@code CONFIG GET} and {@code CONFIG SET}, today's first; may be empty
  * @param parser returns the value of {@code CONFIG SET} as {@code CONFIG GET} shows it, or throws
  *     an {@link IllegalArgumentException} with Redis' reason
@@ -38,9 +38,12 @@ public record SettingRow(
     LOG,
     /** In the catalog, as part of a keyspace's quota. */
     QUOTA,
-    /** In one node's Redis server, until it restarts. */
-    NODE,
-    /** Like {@link #NODE}, but nothing uses it. A program that tunes Redis can thus run. */
+    /**
+     * In the catalog, for all nodes. As in Redis, it also overrides a node's command line. Beside
+     * nodes of earlier releases, only the asked node has it.
+     */
+    PARAMETER,
+    /** Like {@link #PARAMETER}, but nothing uses it. A program that tunes Redis can thus run. */
     NO_EFFECT,
     /** Nowhere. Redis can change it, so {@code CONFIG SET} accepts the present value. */
     KEPT,
@@ -75,6 +78,11 @@ public record SettingRow(
   /** Today's name in Redis, which the row must have. */
   public String name() {
     return names.getFirst();
+  }
+
+  /** Whether it is a {@link Scope#PARAMETER}, with or without an effect. */
+  public boolean isParameter() {
+    return scope == Scope.PARAMETER || scope == Scope.NO_EFFECT;
   }
 
   /** The name of the setting within a keyspace. */

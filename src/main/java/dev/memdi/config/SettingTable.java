@@ -12,11 +12,7 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/**
- * One row for each setting that can change while nodes run, or that {@code CONFIG GET} shows. To
- * move a parameter from one node into the catalog, give its row a key, the scope {@code CLUSTER},
- * and the feature of the release that does so.
- */
+/** One row for each setting that can change while nodes run, or that {@code CONFIG GET} shows. */
 public final class SettingTable {
   private static final UnaryOperator<String> COUNT = integer(0, Long.MAX_VALUE);
   private static final UnaryOperator<String> INT = integer(0, Integer.MAX_VALUE);
@@ -52,19 +48,21 @@ public final class SettingTable {
           row(Scope.LOG, "memdi.log.level"),
           row(Scope.LOG, "memdi.log.pekko.level"),
           row(Scope.QUOTA, "").redis("maxmemory", BYTES, _ -> "").forStatus(),
-          row(Scope.NODE, "memdi.node.resp.max-clients")
+          row(Scope.PARAMETER, "memdi.node.resp.max-clients")
               .redis("maxclients", integer(1, 4294967295L), s -> s.node().resp().maxClients())
+              .needs(Feature.CATALOG_PARAMETERS)
               .forStatus(),
-          row(Scope.NODE, "memdi.node.resp.notify-keyspace-events")
+          row(Scope.PARAMETER, "memdi.node.resp.notify-keyspace-events")
               .redis(
                   "notify-keyspace-events",
                   RedisValues::events,
-                  s -> s.node().resp().notifyKeyspaceEvents()),
-          ofNode("min-replicas-to-write", INT, 0),
-          ofNode("tracking-table-max-keys", COUNT, 1_000_000),
-          ofNode("slowlog-log-slower-than", integer(-1, Long.MAX_VALUE), 10_000),
-          ofNode("slowlog-max-len", integer(0, 10_000), 128),
-          ofNode("latency-monitor-threshold", COUNT, 0),
+                  s -> s.node().resp().notifyKeyspaceEvents())
+              .needs(Feature.CATALOG_PARAMETERS),
+          parameter("min-replicas-to-write", INT, 0),
+          parameter("tracking-table-max-keys", COUNT, 1_000_000),
+          parameter("slowlog-log-slower-than", integer(-1, Long.MAX_VALUE), 10_000),
+          parameter("slowlog-max-len", integer(0, 10_000), 128),
+          parameter("latency-monitor-threshold", COUNT, 0),
           row(Scope.KEPT, "").redis("appendonly", TEXT, _ -> ""),
           row(Scope.KEPT, "").redis("appendfsync", TEXT, _ -> ""),
           row(Scope.KEPT, "").redis("save", TEXT, _ -> ""),
@@ -97,12 +95,20 @@ public final class SettingTable {
 
   private SettingTable() {}
 
-  private static SettingRow ofNode(String name, UnaryOperator<String> parser, long initial) {
-    return row(Scope.NODE, "").redis(name, parser, _ -> initial);
+  private static SettingRow parameter(String name, UnaryOperator<String> parser, long initial) {
+    return ofCatalog(Scope.PARAMETER, name, parser, initial);
   }
 
   private static SettingRow noEffect(String names, UnaryOperator<String> parser, Object initial) {
-    return row(Scope.NO_EFFECT, "").redis(names, parser, _ -> initial);
+    return ofCatalog(Scope.NO_EFFECT, names, parser, initial);
+  }
+
+  /** No configuration file has these keys. */
+  private static SettingRow ofCatalog(
+      Scope scope, String names, UnaryOperator<String> parser, Object initial) {
+    return row(scope, "memdi.redis." + names.split(" ", 2)[0])
+        .redis(names, parser, _ -> initial)
+        .needs(Feature.CATALOG_PARAMETERS);
   }
 
   /** The row of a parameter of Redis, by one of its names in lower case. */
@@ -119,7 +125,7 @@ public final class SettingTable {
     return withKey(key).flatMap(SettingRow::minimum).flatMap(least -> least.problem(config, key));
   }
 
-  private static Optional<SettingRow> withKey(String key) {
+  static Optional<SettingRow> withKey(String key) {
     return ROWS.stream().filter(row -> row.key().equals(key)).findFirst();
   }
 

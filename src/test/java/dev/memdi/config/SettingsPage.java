@@ -29,7 +29,7 @@ final class SettingsPage {
 
   private static String live() {
     return "\n## Live settings\n\n| setting | a keyspace's own value | minimum for `memdi set` |\n|---|---|---|\n"
-        + SettingTable.in(Scope.CLUSTER, Scope.KEYSPACE, Scope.LOG)
+        + SettingTable.in(Scope.CLUSTER, Scope.KEYSPACE, Scope.LOG, Scope.PARAMETER)
             .sorted(Comparator.comparing(SettingRow::key))
             .map(row ->
                 "| `%s` | %s | %s |\n"
@@ -83,13 +83,13 @@ final class SettingsPage {
   private static String entry(String key, String value) {
     List<SettingRow> rows =
         SettingTable.ROWS.stream().filter(row -> row.key().equals(key)).toList();
-    boolean isLive = SettingTable.in(Scope.CLUSTER, Scope.KEYSPACE).anyMatch(rows::contains);
+    boolean isLive =
+        SettingTable.in(Scope.CLUSTER, Scope.KEYSPACE, Scope.PARAMETER).anyMatch(rows::contains);
     StringBuilder notes = new StringBuilder(isLive ? "**live**" : "restart");
     for (SettingRow row : rows) {
       if (!row.names().isEmpty()) {
         boolean sets = row.scope() != Scope.KEPT && row.scope() != Scope.IMMUTABLE;
         notes.append("; `CONFIG %s %s`".formatted(sets ? "SET" : "GET", row.name()));
-        notes.append(row.scope() == Scope.NODE ? " for one node" : "");
       }
     }
     return "\n" + wrap("**`%s = %s`** (%s)".formatted(key, value, notes), "- ", "  ");
@@ -162,10 +162,9 @@ final class SettingsPage {
 
   private static String effect(Scope scope) {
     return switch (scope) {
-      case CLUSTER, LOG -> "changes it on all nodes";
+      case CLUSTER, LOG, PARAMETER -> "changes it on all nodes";
       case KEYSPACE -> "changes it for the connection's keyspace, on all nodes";
       case QUOTA -> "changes the quota of the connection's keyspace, on all nodes";
-      case NODE -> "changes it on one node, until that restarts";
       case NO_EFFECT -> "has no effect; the node logs that once";
       case KEPT -> "accepts only the present value";
       case IMMUTABLE -> "is refused";

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.Main;
+import dev.memdi.config.SettingTable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,7 +34,6 @@ class InlineCodeTest {
       Set.of(
           "ALTER",
           "CLIENT PAUSE",
-          "CONFIG REWRITE",
           "GOAWAY",
           "LASTSAVE",
           "MEMORY STATS",
@@ -177,6 +177,10 @@ class InlineCodeTest {
     assertPagesPass(
         code ->
             firstGroups(SETTING, code).stream()
+                // Only the catalog has most parameters of CONFIG SET.
+                .filter(name ->
+                    SettingTable.ROWS.stream()
+                        .noneMatch(row -> row.isParameter() && row.key().equals(name)))
                 // The keyspaces are a list, so their keys have no path.
                 .map(name -> name.replaceFirst("^(memdi\\.keyspaces)\\..*", "$1"))
                 .allMatch(

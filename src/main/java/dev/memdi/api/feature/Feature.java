@@ -40,6 +40,7 @@ public enum Feature {
   RELAYS(8, "messages through a third node"),
   PRIMARY(8, "a primary"),
   SHARED_CLIENTS(8, "clients, cursors and subscriptions that all nodes know"),
+  CATALOG_PARAMETERS(8, "the parameters of CONFIG SET in the catalog"),
   CATALOG_USERS(8, "users in the catalog"),
   ORDERED_PIPELINES(8, "pipelines that take effect in order", Mode.LEADER),
   ONE_CLOCK(8, "one time for all shards of a transaction", Mode.LEADER),

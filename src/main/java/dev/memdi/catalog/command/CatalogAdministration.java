@@ -185,23 +185,21 @@ public final class CatalogAdministration implements CommandExecutor {
       return KeyspaceChanges.needsUpgrade(parts.level(), needed);
     }
     Key entry = SettingEntries.keyOf(key);
-    Verdict done =
-        new Verdict.Accepted(
-            value
-                .map(given -> "%s = %s for the cluster".formatted(key, given))
-                .orElse(key + " follows each node's own configuration again"));
-    return begin()
-        .write(
-            value.isPresent()
-                ? Operation.Set.of(entry, SettingEntries.entry(value.get()).toBytes())
-                : Operation.Delete.of(entry),
-            result ->
-                answer(
-                    result instanceof Result.Deleted deleted && !deleted.existed()
-                        ? new Verdict.NotFound(key + " is not set for the cluster")
-                        : done),
-            () -> impossible(key + " has just changed: try again"),
-            "look at the settings before you try again");
+    String done =
+        value
+            .map(given -> "%s = %s for the cluster".formatted(key, given))
+            .orElse(key + " follows each node's own configuration again");
+    CatalogClient client = begin();
+    return client.write(
+        value.isPresent()
+            ? Operation.Set.of(entry, SettingEntries.entry(value.get()).toBytes())
+            : Operation.Delete.of(entry),
+        result ->
+            result instanceof Result.Deleted deleted && !deleted.existed()
+                ? answer(new Verdict.NotFound(key + " is not set for the cluster"))
+                : new CatalogSpread(this::catalogState, client).accept(result, done),
+        () -> impossible(key + " has just changed: try again"),
+        "look at the settings before you try again");
   }
 
   private <T> CompletionStage<T> askGenerations(

@@ -208,7 +208,7 @@ record CatalogClient(Router router, CachedCatalog cache, Deadline deadline) {
   }
 
   /** The last one that the write has made; 0 if it has changed nothing. */
-  private static long revision(Result result) {
+  static long revision(Result result) {
     return switch (result) {
       case Result.Written written -> written.revision().index();
       case Result.Deleted deleted -> deleted.existed() ? deleted.revision().index() : 0;

@@ -20,16 +20,13 @@ import dev.memdi.config.ClusterSettings;
 import dev.memdi.routing.Administration;
 import dev.memdi.routing.Administration.Verdict;
 import dev.memdi.routing.ClusterLimits;
-import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -51,11 +48,6 @@ record KeyspaceChanges(
 
   /** The most attempts while other commands keep changing the keyspaces. */
   private static final int ATTEMPTS = 20;
-
-  /**
-   * The catalog state is then queried again: a node that has just failed may be unreachable by now.
-   */
-  private static final Duration NODES_ANSWER_IN = Duration.ofSeconds(1);
 
   /** See {@link Administration#createKeyspace}. */
   CompletionStage<Verdict> create(Keyspace wanted, String engine) {
@@ -237,16 +229,6 @@ record KeyspaceChanges(
         Objects.requireNonNull(catalog.entries().get(ClusterCatalog.keyOfKeyspace(name)))
             .revision()
             .index();
-    // a node reports the revision that it will read next
-    Predicate<CatalogState.Copy> hasIt =
-        cached ->
-            cached.generation() > catalog.generation()
-                || (cached.generation() == catalog.generation() && cached.revision() > written);
-    return catalogState
-        .get()
-        .thenApply(state -> state.copies().stream().allMatch(hasIt))
-        .toCompletableFuture()
-        .completeOnTimeout(
-            false, client.deadline().leftUpTo(NODES_ANSWER_IN).toMillis(), TimeUnit.MILLISECONDS);
+    return new CatalogSpread(catalogState, client).isEverywhere(catalog.generation(), written);
   }
 }

@@ -17,7 +17,7 @@ import java.util.TreeMap;
  * </pre>
  */
 public final class SettingEntries {
-  private static final String SETTING = "setting/";
+  public static final String SETTING = "setting/";
   private static final String OF_NODE = "own-settings/";
   private static final String VALUE = "value";
 

@@ -60,7 +60,6 @@ import io.netty.util.concurrent.GlobalEventExecutor;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.time.Duration;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -202,7 +201,9 @@ public final class RespEdge {
         .register(meters);
     backend.statistics().node().countScriptsIn(backend.statistics());
     channels.listen(backend.subscriptions());
-    backend.parameters().apply(backend, Map.of(), () -> {});
+    Runnable apply = () -> backend.parameters().apply(backend, () -> {});
+    backend.live().listen(apply);
+    apply.run();
     Duration second = Duration.ofSeconds(1);
     var _ =
         system
@@ -211,7 +212,6 @@ public final class RespEdge {
   }
 
   private void eachSecond() {
-    backend.parameters().apply(backend, Map.of(), () -> {});
     var _ = backend.minReplicas().refresh();
     long limit = backend.settings().node().resp().idleTimeout().toSeconds();
     if (limit > 0) {

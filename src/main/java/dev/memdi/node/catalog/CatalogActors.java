@@ -151,13 +151,20 @@ public record CatalogActors(
       }
       case CatalogReplica.Followed(ClusterCatalog catalog) -> {
         // not earlier: other nodes conclude from the revision that this node serves a new keyspace
-        generations.tell(new Generations.CatalogChanged(catalog));
+        afterwards(() -> generations.tell(new Generations.CatalogChanged(catalog)));
         cached.changed(catalog);
         if (catalog.has(parts.self().id())) {
           parts.board().catalogCached();
         }
       }
     }
+  }
+
+  /** Runs {@code next} when the settings so far are in force and on the disk. */
+  private void afterwards(Runnable next) {
+    Runnable applied = () -> follower.tell(new SettingsFollower.Afterwards(next));
+    fileWriter.ifPresentOrElse(
+        disk -> disk.tell(new CatalogFileWriter.Afterwards(applied)), applied);
   }
 
   private void changed(ClusterCatalog catalog) {

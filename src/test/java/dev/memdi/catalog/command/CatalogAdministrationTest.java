@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.tuple;
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.MachineClock;
 import dev.memdi.api.Ack;
+import dev.memdi.api.CatalogState;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Key;
@@ -26,6 +27,7 @@ import dev.memdi.catalog.rebuild.Generations;
 import dev.memdi.config.LiveSettings;
 import dev.memdi.config.Settings;
 import dev.memdi.routing.Administration;
+import dev.memdi.testing.Await;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +43,7 @@ import org.junit.jupiter.api.Test;
 
 /** Commands to move a replica of shard 0 from a to b. */
 class CatalogAdministrationTest {
+  private final TestInbox<Generations.Command> generations = TestInbox.create();
   private final OneShardRouter router = new OneShardRouter();
 
   @BeforeEach
@@ -64,7 +67,7 @@ class CatalogAdministrationTest {
         new OneReplica(),
         new CatalogAdministration.Parts(
             new CachedCatalog(copy),
-            TestInbox.<Generations.Command>create().getRef(),
+            generations.getRef(),
             TestInbox.<CatalogWriter.Command>create().getRef(),
             router,
             LiveSettings.of(ConfigFactory.empty()),
@@ -79,7 +82,7 @@ class CatalogAdministrationTest {
     Administration patient = administration(CatalogClients.AHEAD).within(Duration.ofSeconds(60));
     List<Supplier<CompletionStage<?>>> commands =
         List.of(
-            () -> patient.changeSetting("memdi.requests.timeout", Optional.of("9s")),
+            () -> answered(patient.changeSetting("memdi.requests.timeout", Optional.of("9s"))),
             () -> patient.moveReplica(0, "a", "b"),
             () -> patient.takeBackMove(0),
             () -> patient.drainNode("b"),
@@ -111,8 +114,40 @@ class CatalogAdministrationTest {
         .isInstanceOf(Administration.Verdict.Accepted.class);
   }
 
-  private static Administration.Verdict set(Administration at, String key, Optional<String> value) {
-    return at.changeSetting(key, value).toCompletableFuture().join();
+  private Administration.Verdict set(Administration at, String key, Optional<String> value) {
+    return answered(at.changeSetting(key, value)).join();
+  }
+
+  /** Answers for the nodes: none of them lacks a change. */
+  private <T> CompletableFuture<T> answered(CompletionStage<T> command) {
+    if (generations.hasMessages()) {
+      reportRevision(Long.MAX_VALUE);
+    }
+    return command.toCompletableFuture();
+  }
+
+  private void reportRevision(long revision) {
+    Await.that("the nodes are asked", generations::hasMessages);
+    var copies = List.of(new CatalogState.Copy("b", 0, revision));
+    ((Generations.GetState) generations.receiveMessage())
+        .whenDone()
+        .accept(new CatalogState(true, 0, copies, List.of()));
+  }
+
+  @Test
+  void aSettingIsAcceptedOnlyWhenAllReachableNodesHaveIt() {
+    var verdict =
+        administration(CatalogClients.AHEAD)
+            .changeSetting("memdi.requests.timeout", Optional.of("9s"))
+            .toCompletableFuture();
+
+    reportRevision(0);
+    assertThat(verdict).isNotDone();
+    reportRevision(Long.MAX_VALUE);
+
+    assertThat(verdict.join())
+        .isEqualTo(
+            new Administration.Verdict.Accepted("memdi.requests.timeout = 9s for the cluster"));
   }
 
   @Test

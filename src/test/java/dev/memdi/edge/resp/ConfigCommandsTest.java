@@ -68,6 +68,24 @@ class ConfigCommandsTest {
   }
 
   @Test
+  void parameterHoldsAtAllNodesWhenTheReplyComes() {
+    RespNode nodes = RespNode.sharedThree();
+    try (RawRespClient a = nodes.raw(0);
+        RawRespClient b = nodes.raw(1);
+        RawRespClient c = nodes.raw(2)) {
+      assertThat(b.call("SUBSCRIBE", "__keyevent@0__:set")).contains("subscribe");
+      assertThat(a.call("CONFIG", "SET", "notify-keyspace-events", "E$", "lua-time-limit", "7"))
+          .isEqualTo("+OK");
+
+      assertThat(c.call("CONFIG", "GET", "notify-*", "lua-*"))
+          .isEqualTo("[lua-time-limit, 7, notify-keyspace-events, $E]");
+      assertThat(c.call("SET", "t", "1")).isEqualTo("+OK");
+      assertThat(b.read()).isEqualTo("[message, __keyevent@0__:set, t]");
+      assertThat(c.call("CONFIG", "REWRITE")).isEqualTo("+OK");
+    }
+  }
+
+  @Test
   void parameterWithoutEffectIsLoggedOnce() {
     Logger logger = (Logger) LoggerFactory.getLogger("dev.memdi.edge.resp.dispatch.NodeParameters");
     ListAppender<ILoggingEvent> log = new ListAppender<>();

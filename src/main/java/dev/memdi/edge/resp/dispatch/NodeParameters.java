@@ -1,38 +1,57 @@
 package dev.memdi.edge.resp.dispatch;
 
+import dev.memdi.config.LiveSettings;
 import dev.memdi.config.SettingRow;
 import dev.memdi.config.SettingTable;
-import dev.memdi.config.Settings;
 import dev.memdi.edge.resp.pubsub.EventClasses;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The parameters in force on one Redis server: its own values, or else the settings. */
+/** Gives the parameters of {@code CONFIG SET} to the parts of one Redis server. */
 public final class NodeParameters {
   private static final Logger LOG = LoggerFactory.getLogger(NodeParameters.class);
 
-  private final Map<String, String> own = new ConcurrentHashMap<>();
+  /** A value that only this node has. It holds while the cluster's value is {@code ofCluster}. */
+  private record Own(String value, Optional<String> ofCluster) {}
 
-  public String value(SettingRow row, Settings settings) {
-    return own.getOrDefault(row.name(), row.value(settings));
+  private final Map<SettingRow, Own> own = new ConcurrentHashMap<>();
+  private final Set<SettingRow> logged = ConcurrentHashMap.newKeySet();
+
+  public String value(SettingRow row, LiveSettings live) {
+    Optional<String> ofCluster = row.isParameter() ? live.ofCluster(row.key()) : Optional.empty();
+    Own here = own.get(row);
+    return here != null && here.ofCluster().equals(ofCluster)
+        ? here.value()
+        : ofCluster.map(row.parser()).orElseGet(() -> row.value(live.get()));
   }
 
   /**
-   * Keeps the parsed {@code values} until the node restarts. Then gives the parts of the server all
-   * their values, also those of the catalog.
+   * Notes a parsed value that a client has set.
+   *
+   * @param isStored false beside nodes of earlier releases: this node then keeps it in memory
    */
-  public synchronized void apply(
-      RespBackend backend, Map<SettingRow, String> values, Runnable whenWatching) {
-    values.forEach((row, value) -> {
-      if (own.put(row.name(), value) == null && row.scope() == SettingRow.Scope.NO_EFFECT) {
-        LOG.info("CONFIG SET {} is accepted, but has no effect in memdi", row.name());
-      }
-    });
-    UnaryOperator<String> of =
-        name -> value(SettingTable.named(name).orElseThrow(), backend.settings());
+  public void set(SettingRow row, String value, LiveSettings live, boolean isStored) {
+    if (row.scope() == SettingRow.Scope.NO_EFFECT && logged.add(row)) {
+      LOG.info("CONFIG SET {} is accepted, but has no effect in memdi", row.name());
+    }
+    if (isStored) {
+      own.remove(row);
+    } else {
+      own.put(row, new Own(value, live.ofCluster(row.key())));
+    }
+  }
+
+  /** Puts all values in force. */
+  public synchronized void apply(RespBackend backend, Runnable whenWatching) {
+    LiveSettings live = backend.live();
+    own.entrySet()
+        .removeIf(it -> !it.getValue().ofCluster().equals(live.ofCluster(it.getKey().key())));
+    UnaryOperator<String> of = name -> value(SettingTable.named(name).orElseThrow(), live);
     backend.clients().setLimit(Long.parseLong(of.apply("maxclients")));
     backend.tracking().setMaxKeys(Long.parseLong(of.apply("tracking-table-max-keys")));
     backend.minReplicas().require(Long.parseLong(of.apply("min-replicas-to-write")));

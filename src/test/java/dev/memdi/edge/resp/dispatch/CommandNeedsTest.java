@@ -87,6 +87,7 @@ class CommandNeedsTest {
       CONFIG GET save
       CONFIG HELP
       CONFIG RESETSTAT
+      CONFIG REWRITE
       CONFIG SET maxclients 1000
       DBSIZE
       DISCARD

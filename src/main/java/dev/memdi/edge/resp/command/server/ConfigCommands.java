@@ -10,6 +10,7 @@ import dev.memdi.api.admin.AdminCommand;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.Words;
 import dev.memdi.command.scan.Glob;
+import dev.memdi.config.LiveSettings;
 import dev.memdi.config.SettingRow;
 import dev.memdi.config.SettingRow.Scope;
 import dev.memdi.config.SettingTable;
@@ -19,6 +20,7 @@ import dev.memdi.edge.resp.dispatch.Call;
 import dev.memdi.edge.resp.dispatch.RespBackend;
 import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Reply;
+import dev.memdi.routing.Administration.Verdict;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -41,6 +43,7 @@ public final class ConfigCommands {
         server("config|get", -3, ConfigCommands::get).admin(Need.USER),
         server("config|set", -4, ConfigCommands::set).admin(Need.OPERATE).alone(),
         server("config|resetstat", 2, ConfigCommands::resetStat).admin(Need.OPERATE).alone(),
+        server("config|rewrite", 2, _ -> Plan.now(Reply.OK)).admin(Need.OPERATE),
         help("config"));
   }
 
@@ -58,7 +61,7 @@ public final class ConfigCommands {
       case MemoryParameters.LIMIT -> Long.toString(MemoryParameters.limit(call));
       case MemoryParameters.POLICY -> MemoryParameters.policy(call).text();
       case "notify-keyspace-events" -> backend.events().classes().text();
-      default -> backend.parameters().value(row, backend.settings());
+      default -> backend.parameters().value(row, backend.live());
     };
   }
 
@@ -99,14 +102,14 @@ public final class ConfigCommands {
       }
     }
     List<Change> ofCluster = new ArrayList<>();
-    Map<SettingRow, String> ofNode = new LinkedHashMap<>();
+    Map<SettingRow, String> parameters = new LinkedHashMap<>();
     for (String name : wanted.keySet()) {
       SettingRow row = SettingTable.named(name).orElseThrow();
       String value = parse(call, row, name, wanted);
       switch (row.scope()) {
         case CLUSTER, KEYSPACE, LOG -> changeSetting(call, row, value).ifPresent(ofCluster::add);
         case QUOTA -> ofCluster.add(MemoryParameters.changeLimit(call, Long.parseLong(value)));
-        case NODE, NO_EFFECT -> ofNode.put(row, value);
+        case PARAMETER, NO_EFFECT -> parameters.put(row, value);
         case KEPT, IMMUTABLE -> {
           if (row.scope() == Scope.IMMUTABLE || !value.equalsIgnoreCase(value(call, row))) {
             throw refused(name, "can't set immutable config");
@@ -120,7 +123,11 @@ public final class ConfigCommands {
       Runnable ok = () -> whenDone.accept(Reply.OK);
       Runnable last =
           wanted.containsKey(MIN_REPLICAS) ? () -> backend.minReplicas().refresh().thenRun(ok) : ok;
-      Runnable all = () -> backend.parameters().apply(backend, ofNode, last);
+      Runnable all = () -> backend.parameters().apply(backend, last);
+      for (var each : parameters.entrySet()) {
+        Runnable next = all;
+        all = () -> setParameter(call, each.getKey(), each.getValue(), whenDone, next);
+      }
       for (Change change : ofCluster.reversed()) { // each starts the next, unless it fails
         Runnable next = all;
         Consumer<String> fail =
@@ -129,6 +136,34 @@ public final class ConfigCommands {
       }
       all.run();
     });
+  }
+
+  /**
+   * A value that the catalog has already needs no leader of the catalog: some programs set theirs
+   * at each start.
+   */
+  private static void setParameter(
+      Call call, SettingRow row, String value, Consumer<Reply> whenFailed, Runnable next) {
+    LiveSettings live = call.backend().live();
+    Consumer<Boolean> done =
+        isStored -> {
+          call.backend().parameters().set(row, value, live, isStored);
+          next.run();
+        };
+    if (live.isCurrent() && live.ofCluster(row.key()).equals(Optional.of(value))) {
+      done.accept(true);
+      return;
+    }
+    new ClusterChange(call, row.feature(), row.change("", value, live.get()))
+        .run(
+            () -> done.accept(false),
+            verdict -> {
+              if (verdict instanceof Verdict.Impossible(String why)) {
+                whenFailed.accept(Reply.error(refused(row.name(), why).line()));
+              } else {
+                done.accept(live.isCurrent());
+              }
+            });
   }
 
   /** Checks one value, beside {@code all} of the same command. */
@@ -174,6 +209,7 @@ public final class ConfigCommands {
         "CONFIG SET failed (possibly related to argument '%s') - %s".formatted(name, why));
   }
 
+  /** Only at this node, since {@code INFO} shows the counts of one node. */
   private static Plan resetStat(Call call) {
     return Plan.ok(() -> {
       call.backend().clients().resetStats();

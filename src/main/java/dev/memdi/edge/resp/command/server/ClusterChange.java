@@ -1,0 +1,54 @@
+package dev.memdi.edge.resp.command.server;
+
+import dev.memdi.api.admin.AdminCommand;
+import dev.memdi.api.feature.Feature;
+import dev.memdi.edge.resp.dispatch.Call;
+import dev.memdi.routing.Administration.Verdict;
+import dev.memdi.routing.ClusterLimits;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/**
+ * A change of the catalog that a Redis command asks for.
+ *
+ * @param feature what all nodes need for it
+ */
+record ClusterChange(Call call, Feature feature, AdminCommand command) {
+  private static final int PAUSE_MILLIS = 10;
+  private static final Executor LATER =
+      CompletableFuture.delayedExecutor(PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+
+  /**
+   * Executes the command. The verdict comes when all reachable nodes have the change.
+   *
+   * @param inMixedCluster runs instead if a node lacks the feature
+   */
+  void run(Runnable inMixedCluster, Consumer<Verdict> whenDone) {
+    long polls = call.backend().settings().requests().timeout().toMillis() / PAUSE_MILLIS;
+    run(polls, inMixedCluster, whenDone);
+  }
+
+  /** A node that has just started does not know the other nodes' releases yet. */
+  private void run(long polls, Runnable inMixedCluster, Consumer<Verdict> whenDone) {
+    if (!call.router().knowsCluster()) {
+      if (polls == 0) {
+        whenDone.accept(new Verdict.Impossible(ClusterLimits.NOT_JOINED.message()));
+      } else {
+        LATER.execute(() -> run(polls - 1, inMixedCluster, whenDone));
+      }
+    } else if (feature.isIn(call.router().level())) {
+      Verdict unknown =
+          new Verdict.Impossible("the cluster has not confirmed it: check it, or repeat it");
+      var _ =
+          call.client()
+              .node()
+              .administration()
+              .execute(command)
+              .whenComplete((verdict, _) -> whenDone.accept(verdict == null ? unknown : verdict));
+    } else {
+      inMixedCluster.run();
+    }
+  }
+}
