@@ -373,6 +373,11 @@ public final class StatusBoard implements ReplicaListener, NodeReport, NodeStati
   }
 
   @Override
+  public long usedMemory() {
+    return memory.used();
+  }
+
+  @Override
   public long evicted() {
     return evicted.sum();
   }

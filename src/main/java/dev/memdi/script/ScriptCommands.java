@@ -42,17 +42,19 @@ final class ScriptCommands {
    */
   private static final int STEPS_PER_PUBLISHED_BYTE = 8;
 
+  private static final int STEPS_OF_INFO = 20_000;
+
   /** Redis 7.4 runs these in scripts, and no row of memdi has its flags for them. */
   private static final Set<String> ONLY_IN_REDIS =
       Set.of(
-          ("asking cluster lastsave lolwut memory|doctor memory|malloc-stats memory|purge"
-                  + " memory|stats migrate module|help pfdebug pfselftest restore-asking waitaof")
+          ("asking cluster lolwut memory|doctor memory|malloc-stats memory|purge"
+                  + " memory|stats migrate pfdebug pfselftest restore-asking waitaof")
               .split(" "));
 
   /** Redis forbids these in scripts, and memdi has no row for them. */
   private static final Set<String> FORBIDDEN_IN_REDIS =
       Set.of(
-          "bgrewriteaof bgsave debug failover module psync replconf replicaof role shutdown slaveof sync"
+          "bgrewriteaof debug failover module psync replconf replicaof shutdown slaveof sync"
               .split(" "));
 
   private ScriptCommands() {}
@@ -63,7 +65,7 @@ final class ScriptCommands {
       case "echo" -> (_, in) -> ReplyValue.bulk(in.word(1));
       case "time" -> (_, in) -> time(in.epochMillis());
       case "select" -> ScriptCommands::select;
-      case "info" -> (_, _) -> info();
+      case "info" -> ScriptCommands::info;
       case "wait" -> (_, in) -> waitForReplicas(in);
       case "publish" -> (run, in) -> publish(run, in, false);
       case "spublish" -> (run, in) -> publish(run, in, true);
@@ -295,11 +297,19 @@ final class ScriptCommands {
     return ReplyValue.OK;
   }
 
-  private static ReplyValue info() {
+  /**
+   * A script does not carry the right {@code status}, so the right to all keys stands in for it.
+   */
+  private static ReplyValue info(ScriptRun run, Words in) {
+    run.lua.step(STEPS_OF_INFO);
+    ScriptRights rights = run.request.rights();
+    boolean detailed = rights.read().isAll() && rights.write().isAll();
     String text =
-        "# Server\r\nredis_version:"
-            + RedisLibrary.VERSION
-            + "\r\n\r\n# Replication\r\nrole:master\r\n";
+        run.charged(() -> run.scripts.host.info(in.all(), detailed))
+            .orElse(
+                "# Server\r\nredis_version:"
+                    + RedisLibrary.VERSION
+                    + "\r\n\r\n# Replication\r\nrole:master\r\n");
     return new ReplyValue.Verbatim(Bytes.utf8("txt"), Bytes.utf8(text));
   }
 

@@ -27,6 +27,11 @@ public interface ScriptHost {
   /** The refusal of a step that is over a limit of the node, such as the length of keys. */
   Optional<Refusal> refuse(Step step);
 
+  /** The text of {@code INFO}; empty if this node does not serve the Redis protocol. */
+  default Optional<String> info(List<Bytes> words, boolean detailed) {
+    return Optional.empty();
+  }
+
   /** The reply to {@code PUBLISH}. */
   long subscribers(boolean sharded, Bytes channel);
 

@@ -1,5 +1,6 @@
 package dev.memdi.statistics;
 
+import dev.memdi.api.Bytes;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Request;
@@ -8,10 +9,13 @@ import dev.memdi.routing.Latencies;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.Routers;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -61,7 +65,14 @@ public final class NodeStatistics implements Extension {
   private final LongAdder misses = new LongAdder();
   private final long startedAt = System.nanoTime();
   private volatile KeyCounts keys = new KeyCounts() {};
+  private final Instant started = Instant.now();
   private volatile ScriptCounts scripts = new ScriptCounts() {};
+  private volatile Optional<InfoSource> info = Optional.empty();
+
+  /** Answers {@code INFO} for the scripts that this node runs. */
+  public interface InfoSource {
+    String text(List<Bytes> words, boolean detailed);
+  }
 
   /** Takes the commands and the caught errors of the scripts that this node runs. */
   public interface ScriptCounts {
@@ -77,6 +88,11 @@ public final class NodeStatistics implements Extension {
     }
 
     default long evicted() {
+      return 0;
+    }
+
+    /** The bytes of all data on this node. */
+    default long usedMemory() {
       return 0;
     }
 
@@ -108,6 +124,19 @@ public final class NodeStatistics implements Extension {
 
   public ScriptCounts scripts() {
     return scripts;
+  }
+
+  public void answerInfoBy(InfoSource source) {
+    info = Optional.of(source);
+  }
+
+  /** Empty if this node does not serve the Redis protocol. */
+  public Optional<InfoSource> info() {
+    return info;
+  }
+
+  public Instant startedAt() {
+    return started;
   }
 
   public Duration uptime() {

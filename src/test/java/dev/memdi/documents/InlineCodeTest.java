@@ -35,7 +35,6 @@ class InlineCodeTest {
           "ALTER",
           "CLIENT PAUSE",
           "GOAWAY",
-          "LASTSAVE",
           "MEMORY STATS",
           "MIGRATE",
           "PFDEBUG",

@@ -3,7 +3,10 @@ package dev.memdi.edge.resp;
 import dev.memdi.access.Access;
 import dev.memdi.admin.EdgeFindings;
 import dev.memdi.admin.RedisGateway;
+import dev.memdi.api.Bytes;
 import dev.memdi.api.Clock;
+import dev.memdi.api.Keyspace;
+import dev.memdi.api.Keyspaces;
 import dev.memdi.api.NodeId;
 import dev.memdi.cluster.admission.AdmissionStatus;
 import dev.memdi.config.LiveSettings;
@@ -18,6 +21,7 @@ import dev.memdi.edge.resp.client.UnguardedNode;
 import dev.memdi.edge.resp.cluster.MinReplicas;
 import dev.memdi.edge.resp.cluster.Redirection;
 import dev.memdi.edge.resp.cluster.Topology;
+import dev.memdi.edge.resp.command.server.InfoSections;
 import dev.memdi.edge.resp.dispatch.AclUsers;
 import dev.memdi.edge.resp.dispatch.CommandStatistics;
 import dev.memdi.edge.resp.dispatch.DenialLog;
@@ -60,6 +64,8 @@ import io.netty.util.concurrent.GlobalEventExecutor;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -200,6 +206,8 @@ public final class RespEdge {
         .description("Memory of the queued requests of Redis and Java clients")
         .register(meters);
     backend.statistics().node().countScriptsIn(backend.statistics());
+    backend.statistics().node().answerInfoBy(this::infoForScript);
+    backend.statistics().sample(0, backend.clock().nanos());
     channels.listen(backend.subscriptions());
     Runnable apply = () -> backend.parameters().apply(backend, () -> {});
     backend.live().listen(apply);
@@ -211,7 +219,18 @@ public final class RespEdge {
             .scheduleWithFixedDelay(second, second, this::eachSecond, system.executionContext());
   }
 
+  /** A script does not know its keyspace, so that is only certain if there is no other. */
+  private String infoForScript(List<Bytes> words, boolean detailed) {
+    Keyspaces all = node.routers().keyspaces();
+    Optional<Keyspace> only =
+        all.inOrder().size() == 1 ? Optional.of(all.inOrder().getFirst()) : Optional.empty();
+    return InfoSections.text(
+        new InfoSections(backend, only, all.shards(), false)
+            .sections(detailed, InfoSections.wantedBy(words)));
+  }
+
   private void eachSecond() {
+    backend.statistics().sample(backend.clients().requests(), backend.clock().nanos());
     var _ = backend.minReplicas().refresh();
     long limit = backend.settings().node().resp().idleTimeout().toSeconds();
     if (limit > 0) {
@@ -286,6 +305,7 @@ public final class RespEdge {
                 : "too few file descriptors are left (raise ulimit -n)");
       }
       rejecting = true;
+      backend.statistics().rejectedConnections().increment();
       ReplyWriter out = new ReplyWriter(2);
       out.error("ERR max number of clients reached");
       channel.writeAndFlush(out.toBuffer(channel.alloc())).addListener(ChannelFutureListener.CLOSE);

@@ -32,6 +32,11 @@ record NodeScriptHost(
   }
 
   @Override
+  public Optional<String> info(List<Bytes> words, boolean detailed) {
+    return statistics.info().map(source -> source.text(words, detailed));
+  }
+
+  @Override
   public long subscribers(boolean sharded, Bytes channel) {
     return channels.receivers(sharded, channel);
   }

@@ -19,6 +19,10 @@ class DurabilityCommandsTest {
     String settings = "memdi.node.data = \"%s\", memdi.cluster.durability = sync".formatted(data);
     try (RespNode node = RespNode.start(1, settings);
         RawRespClient client = node.raw(0)) {
+      long second = System.currentTimeMillis() / 1000;
+      assertThat(client.call("BGSAVE", "SCHEDULE")).isEqualTo("+Background saving started");
+      assertThat(Long.parseLong(client.call("LASTSAVE").substring(1))).isGreaterThan(second - 1);
+      assertThat(client.call("INFO")).contains("aof_enabled:1", "rdb_changes_since_last_save:0");
       assertThat(client.call("SAVE")).isEqualTo("+OK");
       List<Status.Replica> before = replicas(node);
       assertThat(client.call("SAVE")).isEqualTo("+OK");

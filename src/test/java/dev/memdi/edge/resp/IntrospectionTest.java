@@ -155,6 +155,43 @@ class IntrospectionTest {
   }
 
   @Test
+  void infoHasTheFieldsThatProgramsRead() {
+    try (RawRespClient client = nodes.raw(0)) {
+      String info = client.call("INFO");
+      assertThat(info)
+          .contains(
+              "\nos:" + System.getProperty("os.name"),
+              "\nrun_id:" + client.call("CLUSTER", "MYID") + "\r",
+              "\nprocess_id:" + ProcessHandle.current().pid() + "\r",
+              "\narch_bits:64\r",
+              "\nloading:0\r",
+              "\naof_enabled:0\r",
+              "\nconnected_slaves:0\r",
+              "\nmaster_repl_offset:0\r",
+              "\nrdb_bgsave_in_progress:0\r",
+              "\nrdb_last_save_time" + client.call("LASTSAVE") + "\r")
+          .containsPattern("\nused_memory_rss_human:\\d+\\.\\d\\d[MG]\r")
+          .containsPattern("\ntotal_system_memory:[1-9]\\d{8,}\r")
+          .containsPattern("\nused_memory_peak_human:[0-9.]+[BKM]\r")
+          .containsPattern("\nmaxclients:[1-9]");
+      assertThat(client.call("ROLE")).isEqualTo("[master, :0, []]");
+      assertThat(client.call("MODULE", "LIST")).isEqualTo("[]");
+      assertThat(client.call("BGSAVE")).startsWith("-ERR BGSAVE needs a keyspace with durability");
+    }
+  }
+
+  @Test
+  void scriptGetsTheSectionsOfInfoThatItAsksFor() {
+    try (RawRespClient client = nodes.raw(0)) {
+      assertThat(client.call("EVAL", "return redis.call('info', 'memory')", "0"))
+          .contains("\nused_memory:")
+          .doesNotContain("redis_version");
+      assertThat(client.call("EVAL", "return redis.call('info')", "0"))
+          .contains("\nos:", "\nrole:master", "\nloading:0");
+    }
+  }
+
+  @Test
   void infoReportsMemoryAndKeys() {
     try (RawRespClient client = nodes.raw(0)) {
       Await.value("no keys", () -> client.call("INFO", "keyspace"), "# Keyspace\r\n"::equals);

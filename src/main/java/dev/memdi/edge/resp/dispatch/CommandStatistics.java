@@ -6,6 +6,7 @@ import dev.memdi.statistics.NodeStatistics;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.ToLongFunction;
 
@@ -19,7 +20,12 @@ public final class CommandStatistics implements NodeStatistics.ScriptCounts {
   private final NodeStatistics node;
   private final ErrorCounts errors;
   private final Map<String, Calls> calls = new ConcurrentHashMap<>();
+  private final LongAdder rejectedConnections = new LongAdder();
+  private final AtomicLong peakMemory = new AtomicLong();
   private volatile NodeStatistics.Snapshot atReset;
+  private volatile long requestsPerSecond;
+  private long sampledRequests;
+  private long sampledAt;
 
   public CommandStatistics(NodeStatistics node, ErrorCounts errors) {
     this.errors = errors;
@@ -70,7 +76,31 @@ public final class CommandStatistics implements NodeStatistics.ScriptCounts {
     return counter.applyAsLong(node.snapshot()) - before;
   }
 
+  /** Updates the rate and the peak of memory. Called about once a second. */
+  public synchronized void sample(long requests, long nanos) {
+    requestsPerSecond =
+        Math.round((requests - sampledRequests) * 1e9 / Math.max(1, nanos - sampledAt));
+    sampledRequests = requests;
+    sampledAt = nanos;
+    var _ = peakMemory(node.keys().usedMemory());
+  }
+
+  public long requestsPerSecond() {
+    return requestsPerSecond;
+  }
+
+  /** The most memory in all samples, and in this one. */
+  public long peakMemory(long used) {
+    return peakMemory.accumulateAndGet(used, Math::max);
+  }
+
+  public LongAdder rejectedConnections() {
+    return rejectedConnections;
+  }
+
   public void reset() {
+    rejectedConnections.reset();
+    peakMemory.set(0);
     calls.clear();
     atReset = node.snapshot();
   }

@@ -143,6 +143,10 @@ class CommandNeedsTest {
       READONLY
       READWRITE
       RESET
+      ROLE
+      BGSAVE
+      LASTSAVE
+      MODULE LIST
       SAVE
       SCAN 0
       SELECT 0

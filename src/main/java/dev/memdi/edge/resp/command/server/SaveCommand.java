@@ -11,14 +11,16 @@ import dev.memdi.api.Request;
 import dev.memdi.command.CommandException;
 import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.dispatch.Call;
+import dev.memdi.edge.resp.dispatch.Category;
 import dev.memdi.edge.resp.dispatch.Command.Flag;
+import dev.memdi.edge.resp.dispatch.RespBackend;
 import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Reply;
 import java.util.List;
 
 /**
- * {@code SAVE}. It commits an empty write in each shard. All earlier entries are then on the disks
- * of a majority, also those with {@code ack=leader}.
+ * {@code SAVE}, {@code BGSAVE} and {@code LASTSAVE}. A save commits an empty write in each shard.
+ * All earlier entries are then on the disks of a majority, also those with {@code ack=leader}.
  */
 public final class SaveCommand {
   private static final Operation NOTHING = new Operation.Steps(List.of(), List.of());
@@ -27,25 +29,57 @@ public final class SaveCommand {
 
   public static List<CommandRow> rows() {
     return List.of(
-        CommandRow.plain("save", 1, SaveCommand::save)
+        CommandRow.plain("save", 1, call -> save(call, Reply.OK))
             .admin(Need.OPERATE)
             .flags(Flag.NO_ASYNC_LOADING, Flag.NO_MULTI)
-            .noMulti());
+            .noMulti(),
+        CommandRow.plain("bgsave", -1, SaveCommand::saveInBackground)
+            .admin(Need.OPERATE)
+            .flags(Flag.NO_ASYNC_LOADING)
+            .noMulti(),
+        CommandRow.server("lastsave", 1, SaveCommand::lastSave)
+            .fast()
+            .also(Category.ADMIN)
+            .also(Category.DANGEROUS));
   }
 
-  private static Plan save(Call call) {
+  /** Replies only after the save, which takes milliseconds, so that a failure is not hidden. */
+  private static Plan saveInBackground(Call call) {
+    if (call.size() > 2 || (call.size() == 2 && !call.option(1).equals("SCHEDULE"))) {
+      throw CommandException.syntax();
+    }
+    return save(call, Reply.simple("Background saving started"));
+  }
+
+  private static Plan lastSave(Call call) {
+    return new Plan.Now(
+        () -> Reply.integer(lastSave(call.backend(), call.client().router().keyspace())));
+  }
+
+  /**
+   * With {@code durability = sync}, all committed writes are on disk at any time. Otherwise this is
+   * the start of the node, as in a Redis that has never saved.
+   */
+  static long lastSave(RespBackend backend, Keyspace keyspace) {
+    return keyspace.durability() == Durability.SYNC
+        ? backend.clock().epochMillis() / 1000
+        : backend.statistics().node().startedAt().getEpochSecond();
+  }
+
+  private static Plan save(Call call, Reply reply) {
     Keyspace keyspace = call.client().router().keyspace();
     CommandException.throwIf(keyspace.refuseLeadersWork("this command"));
     if (keyspace.durability() != Durability.SYNC) {
       throw new CommandException(
-          "ERR SAVE needs a keyspace with durability = sync; for a file, run: memdi backup");
+          "ERR %s needs a keyspace with durability = sync; for a file, run: memdi backup"
+              .formatted(call.option(0)));
     }
-    return commitFrom(0, call);
+    return commitFrom(0, call, reply);
   }
 
-  private static Plan commitFrom(int shard, Call call) {
+  private static Plan commitFrom(int shard, Call call, Reply reply) {
     if (shard == call.client().router().shards()) {
-      return Plan.now(Reply.OK);
+      return Plan.now(reply);
     }
     Request request =
         new Request(
@@ -54,7 +88,7 @@ public final class SaveCommand {
         whenDone -> call.client().router().submit(shard, request, whenDone),
         outcome ->
             switch (outcome) {
-              case Outcome.Done _ -> commitFrom(shard + 1, call);
+              case Outcome.Done _ -> commitFrom(shard + 1, call, reply);
               case Outcome.Refused refused -> throw new CommandException(refused.refusal());
               case Outcome.Unknown unknown -> throw new CommandException(unknown);
             });
