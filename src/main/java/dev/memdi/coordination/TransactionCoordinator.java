@@ -111,6 +111,15 @@ final class TransactionCoordinator {
       dropOldLocks();
     }
     List<WaitingExec> requests = queue.next(messenger.silent(), context.host().millis());
+    if (!requests.isEmpty() && isBlind(requests.getFirst())) {
+      busy = true;
+      new BlindAttempt(
+              new BatchId(context.home(), epoch, ++count),
+              requests.stream().filter(this::isBlind).toList())
+          .run();
+      return;
+    }
+    requests = requests.stream().filter(request -> !isBlind(request)).toList();
     int others = 0;
     while (others < requests.size() && !requests.get(others).opensSnapshots()) {
       others++;
@@ -133,6 +142,15 @@ final class TransactionCoordinator {
             proceed();
           });
     }
+  }
+
+  /** The two kinds of batches take turns. Only a run deals with refusals and silent shards. */
+  private boolean isBlind(WaitingExec request) {
+    return request.blind
+        && request.refusal.isEmpty()
+        && request.bytes <= context.limits().batchBytes()
+        && context.home() == 0
+        && messenger.silent().isEmpty();
   }
 
   /**
@@ -300,6 +318,46 @@ final class TransactionCoordinator {
               next();
             }
           });
+    }
+  }
+
+  /** One attempt to commit a {@link BlindBatch}. */
+  private final class BlindAttempt {
+    private final BlindBatch batch;
+
+    BlindAttempt(BatchId id, List<WaitingExec> requests) {
+      this.batch = new BlindBatch(context, id, requests);
+    }
+
+    void run() {
+      offLoopIf(
+          batch.isLarge(),
+          () -> batch.lock(this::commit, this::abort, TransactionCoordinator.this::begin));
+    }
+
+    private void commit() {
+      CommitMessage.Commit commit = batch.commit(amended);
+      messenger.send(
+          context.home(),
+          commit,
+          reply -> {
+            if (reply instanceof CommitReply.Applied(long index)) {
+              context.host().count(CoordinatorEvent.BATCH, 1);
+              answer(commit.answers());
+              release(commit.decisionAt(index), TransactionCoordinator.this::next);
+            } else if (reply instanceof CommitReply.Fenced(long byEpoch)) {
+              begin(byEpoch);
+            } else {
+              answer(((CommitReply.Rejected) reply).settled());
+              abort();
+            }
+          });
+    }
+
+    private void abort() {
+      context.host().count(CoordinatorEvent.ABORT, 1);
+      batch.abort();
+      next();
     }
   }
 

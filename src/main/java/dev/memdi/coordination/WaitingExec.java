@@ -7,6 +7,7 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.WriteBounds;
 import dev.memdi.api.codec.LoggedCommand;
+import dev.memdi.routing.BlindSets;
 import dev.memdi.routing.ShardCopy;
 import dev.memdi.store.transaction.BatchAnswer;
 import java.util.Optional;
@@ -29,6 +30,9 @@ final class WaitingExec {
   /** Its edge has sent it again, so the follower there may have stalled. */
   boolean repeated;
 
+  /** Whether it may join a {@link BlindBatch}. */
+  boolean blind;
+
   /** Its answer, if it must not run any more. */
   Optional<Refusal> refusal = Optional.empty();
 
@@ -45,6 +49,7 @@ final class WaitingExec {
     this.arrivedMillis = nowMillis;
     this.floor = write.floor();
     this.replyTo = replyTo;
+    this.blind = BlindSets.isMarked(exec);
   }
 
   /** Whether it needs a {@link BackupPause}. */

@@ -72,6 +72,7 @@ public final class FeatureCheck {
       case Operation.Steps steps when steps.isAllOrNothing() -> Feature.TRANSACTIONS;
       case Operation.Elements read -> needed(read.type());
       case Operation.Call call -> Feature.ofCommand(call.call().level());
+      case Operation.Exec exec when BlindSets.isMarked(exec) -> Feature.ORDERED_PIPELINES;
       case Operation.Exec _, Operation.Coordination _, Operation.Fetch _ -> Feature.TRANSACTIONS;
       case SetRun _ -> Feature.SET_RUNS;
       case Operation.UnchangedSince _ -> Feature.UNCHANGED_SINCE;

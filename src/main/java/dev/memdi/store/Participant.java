@@ -4,7 +4,9 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
+import dev.memdi.api.SetRun;
 import dev.memdi.api.WriteBounds;
+import dev.memdi.store.history.Causes;
 import dev.memdi.store.transaction.BatchAnswer;
 import dev.memdi.store.transaction.BatchId;
 import dev.memdi.store.transaction.CommitDecision;
@@ -92,7 +94,7 @@ final class Participant {
     ShardLock own =
         held != null && held.id().equals(id) ? held : new ShardLock(id, List.of(), false);
     List<Long> revisions = new ArrayList<>();
-    for (Key key : lock.keys()) {
+    for (Key key : lock.blind() ? List.<Key>of() : lock.keys()) {
       if (executor.hasDueKeys() && !own.holds(key)) {
         executor.removeIfDue(key);
       }
@@ -179,7 +181,19 @@ final class Participant {
         && effects.writes().stream().allMatch(write -> lock.holds(new Key(write.stored().key())));
   }
 
+  private void apply(SetRun sets) {
+    List<Key> keys = sets.keys();
+    if (executor.hasDueKeys()) {
+      keys.forEach(executor::removeIfDue); // a blind lock has left them
+    }
+    for (int i = 0, at = sets.start(); i < keys.size(); i++, at = sets.next(at)) {
+      StoredValue cell = StoredValue.of(sets, at, transaction.revision().index());
+      var _ = transaction.put(keys.get(i), cell, Causes.SET);
+    }
+  }
+
   private void apply(ShardEffects effects) {
+    effects.sets().ifPresent(this::apply);
     // All keys give up their collections first, since others may have got them by a rename.
     effects.writes().forEach(write -> clear(write, effects.shardTime()));
     for (ShardEffects.KeyWrite write : effects.writes()) {

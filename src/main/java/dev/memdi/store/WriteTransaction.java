@@ -229,7 +229,8 @@ final class WriteTransaction {
     return put(key, content.as(key.bytes(), index, deadline), causes);
   }
 
-  private @Nullable StoredValue put(Key key, StoredValue after, List<Cause> causes) {
+  /** Stores a cell that has the revision of this write. */
+  @Nullable StoredValue put(Key key, StoredValue after, List<Cause> causes) {
     StoredValue before = table.put(key.bytes().array(), after);
     stored(key, before, after, causes);
     return before;

@@ -175,7 +175,7 @@ public final class ByteReader {
   }
 
   /** Reads a byte string as a run, without a copy. */
-  SetRun takeRun() {
+  public SetRun takeRun() {
     int length = takeCount("bytes");
     at += length;
     try {

@@ -19,8 +19,16 @@ public sealed interface CommitMessage {
    */
   record Begin(int home, long above) implements CommitMessage {}
 
-  /** Locks keys, or the whole shard, in addition to what the batch has locked before. */
-  record Lock(BatchId id, List<Key> keys, boolean whole) implements CommitMessage {}
+  /**
+   * Locks keys, or the whole shard, in addition to what the batch has locked before.
+   *
+   * @param blind whether the batch has read nothing, so that the reply needs no revisions
+   */
+  record Lock(BatchId id, List<Key> keys, boolean whole, boolean blind) implements CommitMessage {
+    public Lock(BatchId id, List<Key> keys, boolean whole) {
+      this(id, keys, whole, false);
+    }
+  }
 
   /**
    * Commits a batch at its home, and unlocks the home.

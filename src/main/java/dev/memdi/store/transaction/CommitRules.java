@@ -83,6 +83,11 @@ public interface CommitRules {
     return true;
   }
 
+  /** Sets that read nothing lock their keys too, so no shard shows them before another. */
+  default boolean locksBlindSets() {
+    return true;
+  }
+
   /** A decision is replaced only when all its shards have applied it. */
   default int awaitedReleases(int sent) {
     return sent;

@@ -2,19 +2,22 @@ package dev.memdi.store.transaction;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Cause;
+import dev.memdi.api.SetRun;
 import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
 import dev.memdi.api.codec.MalformedBytesException;
 import dev.memdi.table.StoredValue;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * What a batch changes in one shard. A shard can always apply it, since it holds results and no
  * commands. The encoding is a stored format.
  *
  * @param shardTime the time at which the batch ran
+ * @param sets the plain sets of a batch that has read nothing, in their order
  */
-public record ShardEffects(long shardTime, List<KeyWrite> writes) {
+public record ShardEffects(long shardTime, List<KeyWrite> writes, Optional<SetRun> sets) {
   private static final int REMOVAL = 0;
   private static final int VALUE = 1;
   private static final int OLD_COLLECTION = 2;
@@ -43,16 +46,27 @@ public record ShardEffects(long shardTime, List<KeyWrite> writes) {
     record RemoveRange(Bytes from, Bytes to) implements ElementWrite {}
   }
 
+  public ShardEffects(long shardTime, List<KeyWrite> writes) {
+    this(shardTime, writes, Optional.empty());
+  }
+
   public Bytes toBytes() {
-    ByteWriter out = new ByteWriter(256);
+    ByteWriter out = new ByteWriter(256 + sets.map(SetRun::sizeInBytes).orElse(0));
     out.putSigned(shardTime);
     TransactionCodec.putAll(writes, out, write -> put(write, out));
+    sets.ifPresent(run -> {
+      out.putVarint(run.sizeInBytes());
+      out.putRaw(run.array(), run.start(), run.sizeInBytes());
+    });
     return out.toBytes();
   }
 
   public static ShardEffects read(Bytes bytes) {
     ByteReader in = new ByteReader(bytes);
-    return new ShardEffects(in.takeSigned(), in.takeList("keys", () -> takeKey(in)));
+    return new ShardEffects(
+        in.takeSigned(),
+        in.takeList("keys", () -> takeKey(in)),
+        in.remaining() == 0 ? Optional.empty() : Optional.of(in.takeRun()));
   }
 
   private static void put(KeyWrite write, ByteWriter out) {

@@ -9,23 +9,37 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The keys of a shard that a batch has locked. Only its coordinator reads and changes them. */
 public final class ShardLock {
   private final BatchId id;
-  private final Set<Key> keys;
-  private final Set<Bytes> names;
+  private final List<Key> keys;
   private final boolean whole;
   private final KeyUses.Match held = this::holds; // so that no read allocates it
+  private @Nullable Index index; // any thread may build it, since its fields are final
+
+  /** Is built on demand, since most locks end before anything meets them. */
+  private record Index(Set<Key> keys, Set<Bytes> names) {}
 
   public ShardLock(BatchId id, Collection<Key> keys, boolean whole) {
     this.id = id;
-    this.keys = Collections.unmodifiableSet(new LinkedHashSet<>(keys));
+    this.keys = List.copyOf(keys);
     this.whole = whole;
-    this.names = HashSet.newHashSet(keys.size());
-    keys.forEach(key -> names.add(KeyUses.nameOf(key)));
+  }
+
+  private Index index() {
+    Index built = index;
+    if (built == null) {
+      Set<Bytes> names = HashSet.newHashSet(keys.size());
+      keys.forEach(key -> names.add(KeyUses.nameOf(key)));
+      built = new Index(Collections.unmodifiableSet(new LinkedHashSet<>(keys)), names);
+      index = built;
+    }
+    return built;
   }
 
   public BatchId id() {
@@ -34,7 +48,7 @@ public final class ShardLock {
 
   /** The keys that were named. */
   public Set<Key> keys() {
-    return keys;
+    return index().keys;
   }
 
   public boolean isWhole() {
@@ -42,13 +56,14 @@ public final class ShardLock {
   }
 
   public boolean holds(Key key) {
-    return whole || keys.contains(key);
+    return whole || keys().contains(key);
   }
 
   /** This lock, and what a further message of its batch adds. */
   public ShardLock and(CommitMessage.Lock more) {
-    return new ShardLock(
-        id, Stream.concat(keys.stream(), more.keys().stream()).toList(), whole || more.whole());
+    List<Key> all =
+        keys.isEmpty() ? more.keys() : Stream.concat(keys.stream(), more.keys().stream()).toList();
+    return new ShardLock(id, all, whole || more.whole());
   }
 
   /** Whether an operation must wait until this lock is gone. Replay depends on each answer. */
@@ -73,7 +88,8 @@ public final class ShardLock {
 
   private boolean holds(Key key, Use use) {
     return switch (use) {
-      case READ, WRITE, CHECK, MARK, HISTORY -> whole || names.contains(KeyUses.nameOf(key));
+      case READ, WRITE, CHECK, MARK, HISTORY ->
+          whole || index().names.contains(KeyUses.nameOf(key));
       case SCAN, PATTERN ->
           whole || keys.stream().anyMatch(it -> it.bytes().startsWith(key.bytes()));
       case UNKNOWN -> false;

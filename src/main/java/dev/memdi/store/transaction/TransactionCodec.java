@@ -31,6 +31,7 @@ public final class TransactionCodec {
   private static final int COMMIT = 3;
   private static final int RELEASE = 4;
   private static final int COMMIT_WITH_EDGE = 5;
+  private static final int BLIND_LOCK = 6;
 
   private static final int BEGUN = 1;
   private static final int LOCKED = 2;
@@ -48,8 +49,8 @@ public final class TransactionCodec {
         out.putVarint(home);
         out.putVarint(above);
       }
-      case CommitMessage.Lock(BatchId id, List<Key> keys, boolean whole) -> {
-        out.putByte(LOCK);
+      case CommitMessage.Lock(BatchId id, List<Key> keys, boolean whole, boolean blind) -> {
+        out.putByte(blind ? BLIND_LOCK : LOCK);
         putLock(id, keys, whole, out);
       }
       case CommitMessage.Commit commit -> {
@@ -83,7 +84,9 @@ public final class TransactionCodec {
     int tag = in.takeByte();
     return switch (tag) {
       case BEGIN -> new CommitMessage.Begin(takeShard(in), in.takeVarint());
-      case LOCK -> new CommitMessage.Lock(BatchId.read(in), takeKeys(in), in.takeBoolean());
+      case LOCK, BLIND_LOCK ->
+          new CommitMessage.Lock(
+              BatchId.read(in), takeKeys(in), in.takeBoolean(), tag == BLIND_LOCK);
       case COMMIT, COMMIT_WITH_EDGE -> {
         BatchId id = BatchId.read(in);
         long edge = tag == COMMIT ? 0 : in.takeLong();
