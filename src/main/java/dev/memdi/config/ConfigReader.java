@@ -69,6 +69,18 @@ final class ConfigReader {
     return read(key, "on or off", false, config::getBoolean);
   }
 
+  /** Empty for {@code auto}. */
+  Optional<Boolean> flagOrAuto(String key) {
+    return read(
+        key,
+        "auto, on or off",
+        Optional.empty(),
+        path ->
+            config.getString(path).equals("auto")
+                ? Optional.empty()
+                : Optional.of(config.getBoolean(path)));
+  }
+
   int integer(String key) {
     return Math.toIntExact(whole(key, Integer.MIN_VALUE, Integer.MAX_VALUE));
   }

@@ -91,7 +91,7 @@ public record NodeSettings(
    * @param advertised {@code host:port} at which clients reach this node, if it differs from the
    *     address that it listens on
    * @param redirect whether to redirect clients to the leader of a key, like Redis Cluster
-   * @param orderedWrites whether all writes of a pipeline take effect in order
+   * @param orderedWrites whether the commands of a pipeline take effect in order; empty for auto
    * @param linger the longest time that plain sets wait for the answers to earlier ones
    * @param inFlightBytes the size of a connection's pending requests at which the node stops
    *     reading from it
@@ -105,7 +105,7 @@ public record NodeSettings(
       String keyspace,
       Optional<String> advertised,
       boolean redirect,
-      boolean orderedWrites,
+      Optional<Boolean> orderedWrites,
       Duration linger,
       int maxClients,
       long inFlightBytes,
@@ -203,7 +203,7 @@ public record NodeSettings(
             reader.text("memdi.node.resp.keyspace"),
             Optional.of(reader.text("memdi.node.resp.advertise")).filter(a -> !a.isEmpty()),
             reader.flag("memdi.node.resp.redirect"),
-            reader.flag("memdi.node.resp.ordered-writes"),
+            reader.flagOrAuto("memdi.node.resp.ordered-writes"),
             reader.duration("memdi.node.resp.linger"),
             reader.integer("memdi.node.resp.max-clients"),
             reader.bytes("memdi.node.resp.in-flight-bytes"),

@@ -8,6 +8,7 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
+import dev.memdi.command.registry.KeyUses;
 import dev.memdi.raft.DirectReads;
 import java.util.ArrayList;
 import java.util.List;
@@ -101,19 +102,26 @@ final class DoubleRead {
         parts.add(part);
       }
       part.reads.add(read);
-      part.keys.add(key);
+      part.keys.addAll(read.keys());
       partOfRead.add(part);
     }
   }
 
-  /** Whether an operation consists of reads of one key each. */
-  static boolean takes(Operation operation) {
+  /** Whether an operation consists of reads that each name all their keys, and use one shard. */
+  static boolean takes(Operation operation, int shards) {
     return operation instanceof Operation.ReadEach(List<Operation.Read> reads)
         && reads.stream()
             .allMatch(read ->
                 read instanceof Operation.Get
                     || read instanceof Operation.Contains
-                    || read instanceof Operation.Elements);
+                    || read instanceof Operation.Elements
+                    || (read instanceof Operation.Call call && staysInShard(call, shards)));
+  }
+
+  private static boolean staysInShard(Operation.Call call, int shards) {
+    return !call.keys().isEmpty()
+        && KeyUses.find(call, (_, use) -> use == KeyUses.Use.READ ? null : use) == null
+        && KeyUses.find(call, new KeyUses.BeyondShard(shards)) == null;
   }
 
   void start() {

@@ -108,7 +108,7 @@ public record ExecRouting(int shards, Sender sender) {
   }
 
   /** A read has no effect, whatever has become of it. */
-  static Outcome ofRead(Outcome outcome) {
+  public static Outcome ofRead(Outcome outcome) {
     return switch (outcome) {
       case Outcome.Done done -> new Outcome.Done(done.result(), new Assurance.Linearizable());
       case Outcome.Unknown(String why) -> new Outcome.Refused(new Refusal.Unavailable(why));

@@ -88,7 +88,7 @@ public final class ShardRouter implements Router {
     Operation operation = request.operation();
     Optional<Refusal> refusal = FeatureCheck.ofKeyspace(keyspace, request);
     if (refusal.isEmpty() && coordinators.isNeededFor(operation) && hasCoordinators()) {
-      if (DoubleRead.takes(operation)) {
+      if (DoubleRead.takes(operation, shards())) {
         new DoubleRead(coordinators, reads, request, whenDone).start();
       } else {
         coordinators.submit(request, answer(request, whenDone));

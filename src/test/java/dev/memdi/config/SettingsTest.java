@@ -66,7 +66,7 @@ class SettingsTest {
                         "default",
                         Optional.empty(),
                         false,
-                        false,
+                        Optional.empty(),
                         Duration.ofMillis(5),
                         10_000,
                         1 << 20,

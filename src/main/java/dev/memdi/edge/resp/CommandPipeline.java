@@ -9,6 +9,7 @@ import dev.memdi.command.CommandException;
 import dev.memdi.command.StepAnswers;
 import dev.memdi.edge.resp.client.Client;
 import dev.memdi.edge.resp.client.ClientStats;
+import dev.memdi.edge.resp.client.Tracker;
 import dev.memdi.edge.resp.dispatch.BatchRecord;
 import dev.memdi.edge.resp.dispatch.Command;
 import dev.memdi.edge.resp.dispatch.CommandDispatcher;
@@ -23,6 +24,7 @@ import dev.memdi.routing.BlockingCall;
 import dev.memdi.routing.ExecRouting;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.command.CommandBatch;
+import dev.memdi.routing.command.PipelineOrder;
 import dev.memdi.routing.guard.PlainSets;
 import dev.memdi.routing.guard.SetRuns;
 import io.netty.channel.ChannelHandlerContext;
@@ -63,6 +65,8 @@ final class CommandPipeline {
   private final Command set;
   private final long maxBatchBytes;
   private final BatchSize batchSize = new BatchSize();
+  private final PipelineOrder order = new PipelineOrder();
+  private int glancedShard; // of the last direct read
   private boolean busy; // a batch is being executed
   private int unanswered; // commands of that batch
   private boolean flushing; // a flush is scheduled
@@ -128,7 +132,7 @@ final class CommandPipeline {
     PlainSets sets = inbox.plainSets(batchSize.limit(), usualCommands);
     if (sets == null
         || !CommandDispatcher.runsUnchanged(set, client, backend)
-        || (sets.count() > 1 && backend.settings().node().resp().orderedWrites())) {
+        || (!sets.areOfOneShard(client.router().shards()) && isOrdered())) {
       return false;
     }
     CommandBatch.Options options = client.options();
@@ -150,6 +154,24 @@ final class CommandPipeline {
     return true;
   }
 
+  /**
+   * Without coordinators, and with clients that expect a cluster, the order is not worth its cost.
+   */
+  private boolean isOrdered() {
+    Optional<Boolean> chosen = backend.settings().node().resp().orderedWrites();
+    return chosen.isPresent()
+        ? chosen.get()
+        : client.router().has(Feature.TRANSACTIONS) && !backend.redirection().isOn();
+  }
+
+  private CommandBatch newBatch(boolean ordered) {
+    Tracker tracker = client.tracker();
+    boolean needsRevisions = tracker != null && tracker.has(Tracker.Option.NOLOOP);
+    return ordered
+        ? order.batch(client.router(), client.options(), needsRevisions)
+        : new CommandBatch(client.router(), client.options());
+  }
+
   private void finishPlainSets(List<Outcome> unlessAllDone) {
     List<Supplier<Reply>> replies =
         unlessAllDone.isEmpty()
@@ -168,11 +190,12 @@ final class CommandPipeline {
   void startBatch() {
     busy = true;
     record = new BatchRecord(backend, client, usualCommands);
-    CommandBatch batch = new CommandBatch(client.router(), client.options());
+    boolean ordered = isOrdered();
+    CommandBatch batch = newBatch(ordered);
     Router.@Nullable Glance[] glances = new Router.Glance[client.router().shards()];
     ReplyWriter out = newWriter();
     List<Supplier<Reply>> waiting = new ArrayList<>(); // all replies from the first pending one on
-    WriteOrder order = new WriteOrder(client, backend);
+    WriteOrder writes = new WriteOrder(client, backend, ordered);
     long now = backend.clock().epochMillis();
     long weight = 0;
     int taken = 0;
@@ -183,7 +206,8 @@ final class CommandPipeline {
       boolean blocks = found.isPresent() && mayBlock(found.get(), request);
       boolean batched = found.isEmpty() || (found.get().mode() == Command.Mode.BATCHED && !blocks);
       weight += request.weight();
-      boolean inOrder = found.isEmpty() || order.admits(found.get(), request.words());
+      boolean inOrder =
+          found.isEmpty() || writes.admits(found.get(), request.words(), waiting.isEmpty());
       if (taken > 0 && (!batched || !inOrder || weight > maxBatchBytes)) {
         break;
       }
@@ -329,7 +353,7 @@ final class CommandPipeline {
         batch.extendsLastRead(keyed.steps())
             || (!command.keys().isOneKey() && needsCoordinator(keyed.steps()));
     Outcome outcome =
-        waiting.isEmpty() && !coordinated ? glance(keyed.steps(), batch.options(), glances) : null;
+        waiting.isEmpty() && !coordinated ? glance(keyed.steps(), batch, glances) : null;
     if (outcome != null) {
       record.read(outcome);
       writeReply(keyed.replyTo(new StepAnswers(outcome)), out);
@@ -379,11 +403,12 @@ final class CommandPipeline {
   }
 
   /**
-   * Answers a single read from this node's own state; null if it may not. All reads of a batch can
-   * share one check of a shard's lease, since their requests had arrived before it.
+   * Answers a single read from this node's own state; null if it may not. Adjacent reads of a shard
+   * share one check of its lease, since their requests had arrived before it. In an ordered batch,
+   * a read must not use a view that is older than that of the read before it.
    */
   private @Nullable Outcome glance(
-      List<Step> steps, CommandBatch.Options options, Router.@Nullable Glance[] glances) {
+      List<Step> steps, CommandBatch batch, Router.@Nullable Glance[] glances) {
     Operation.Read read =
         steps.size() == 1 && CommandBatch.isRead(steps.getFirst())
             ? CommandBatch.readOf(steps.getFirst())
@@ -392,11 +417,12 @@ final class CommandPipeline {
       return null;
     }
     int shard = client.router().shardOf(CommandBatch.firstKey(steps.getFirst()));
-    Router.Glance glance = glances[shard];
+    Router.Glance glance = shard == glancedShard || !batch.isOrdered() ? glances[shard] : null;
+    glancedShard = shard;
     if (glance == null && !backend.memory().isTight()) {
-      glance = client.router().glance(shard, options.consistencyOf(shard));
-      glances[shard] = glance;
+      glance = client.router().glance(shard, batch.options().consistencyOf(shard));
     }
+    glances[shard] = glance;
     return glance == null ? null : glance.read(read);
   }
 

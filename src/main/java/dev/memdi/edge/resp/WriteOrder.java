@@ -13,43 +13,48 @@ import java.util.BitSet;
 import java.util.List;
 
 /**
- * Decides where a batch must end, since its shards execute their parts in any order. After {@code
- * HSET job} and {@code LPUSH queue}, a worker must find the hash. So a write to a list, a sorted
- * set or a stream waits for other kinds of writes to other shards. With {@code
- * memdi.node.resp.ordered-writes}, each write waits for all writes to other shards.
+ * Decides where a batch must end. In an ordered batch, that is behind messages that wait for
+ * earlier commands, since they are published when the whole batch is done.
+ *
+ * <p>The shards execute their parts of other batches in any order. After {@code HSET job} and
+ * {@code LPUSH queue}, a worker must still find the hash. So a write to a list, a sorted set or a
+ * stream waits for other kinds of writes to other shards.
  */
 final class WriteOrder {
   private final Client client;
   private final RespBackend backend;
-  private final boolean ordersAll;
+  private final boolean ordered;
   private final List<Call> unplaced = new ArrayList<>(); // most batches never need their shards
   private final BitSet shards = new BitSet(); // of the writes that others wait for
+  private boolean publishes;
 
-  WriteOrder(Client client, RespBackend backend) {
+  WriteOrder(Client client, RespBackend backend, boolean ordered) {
     this.client = client;
     this.backend = backend;
-    this.ordersAll = backend.settings().node().resp().orderedWrites();
+    this.ordered = ordered;
   }
 
-  /** Takes a command into the batch; false if it must begin the next one. */
-  boolean admits(Command command, List<Bytes> words) {
+  /**
+   * Takes a command into the batch; false if it must begin the next one.
+   *
+   * @param allDone whether all earlier commands of the batch have their replies
+   */
+  boolean admits(Command command, List<Bytes> words, boolean allDone) {
+    if (ordered) {
+      publishes |= !allDone && command.isIn(Category.PUBSUB);
+      return !publishes || command.isIn(Category.PUBSUB);
+    }
     if (!command.has(Command.Flag.WRITE)
         || client.router().shards() == 1
         || client.transaction().isPresent()) {
       return true;
     }
-    boolean waits = ordersAll || mayFeedWorkers(command);
-    if (waits && !ordersAll && unplaced.isEmpty() && shards.isEmpty()) {
+    if (!mayFeedWorkers(command)) {
+      unplaced.add(new Call(command, words, client, backend));
       return true;
     }
-    Call call = new Call(command, words, client, backend);
-    if (waits && overtakes(call)) {
-      return false;
-    }
-    if (ordersAll || !waits) {
-      unplaced.add(call);
-    }
-    return true;
+    return (unplaced.isEmpty() && shards.isEmpty())
+        || !overtakes(new Call(command, words, client, backend));
   }
 
   private static boolean mayFeedWorkers(Command command) {

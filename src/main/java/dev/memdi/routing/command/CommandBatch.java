@@ -16,7 +16,9 @@ import dev.memdi.api.codec.Allowance;
 import dev.memdi.api.feature.Feature;
 import dev.memdi.command.StepAnswers;
 import dev.memdi.command.registry.KeyUses;
+import dev.memdi.routing.BlindSets;
 import dev.memdi.routing.ClientMemory;
+import dev.memdi.routing.ExecRouting;
 import dev.memdi.routing.FeatureCheck;
 import dev.memdi.routing.PacedCallback;
 import dev.memdi.routing.Router;
@@ -39,6 +41,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Adjacent commands for a coordinator are one operation. It begins when the commands before it
  * are done, and those after it wait for it.
+ *
+ * <p>A batch of a {@link PipelineOrder} goes in {@link PipelineRounds} instead.
  *
  * <p>An operation has no effect if it is over a limit, or if its answer is too large for the memory
  * of clients. Its commands are then deferred, and sent again in their order, a few at a time. So no
@@ -90,13 +94,16 @@ public final class CommandBatch {
     }
   }
 
-  private static final int COORDINATOR = -1; // in place of a shard
+  private static final int COORDINATOR = PipelineRounds.COORDINATOR;
   private static final int USUAL_STEPS = 6;
   private static final int USUAL_COMMANDS = 16;
   private static final Outcome[] NO_OUTCOMES = {};
 
   private final Router router;
   private final Options options;
+  private @Nullable PipelineRounds rounds; // null if the order does not matter
+  private PipelineRounds.@Nullable Round round; // the latest one
+  private long unsentBytes; // of the outcomes since the last pause
   private final ArrayList<Step> steps = new ArrayList<>(USUAL_COMMANDS);
   private int[] begins = new int[USUAL_COMMANDS]; // first step of each command
   private int commands;
@@ -114,12 +121,22 @@ public final class CommandBatch {
   private int forgotten; // steps
 
   public CommandBatch(Router router, Options options) {
+    this(router, options, null);
+  }
+
+  CommandBatch(Router router, Options options, @Nullable PipelineRounds rounds) {
+    this.rounds = rounds;
     this.router = router;
     this.options = options;
   }
 
   public Options options() {
     return options;
+  }
+
+  /** Whether its commands take effect in order. Ask before it is submitted. */
+  public boolean isOrdered() {
+    return rounds != null;
   }
 
   /** Adds the steps of one command; returns the number for {@link #answers}. */
@@ -151,6 +168,7 @@ public final class CommandBatch {
    */
   public boolean extendsLastRead(List<Step> ofCommand) {
     return coordinated != null
+        && rounds == null
         && coordinated.get(steps.size() - 1)
         && arePlainReads(ofCommand)
         && arePlainReads(steps.subList(begins[commands - 1], steps.size()));
@@ -178,6 +196,11 @@ public final class CommandBatch {
     this.whenDone = whenDone;
     outcomes = new Outcome[steps.size()];
     window = commands;
+    rounds = commands > 1 ? rounds : null;
+    for (int i = 0; rounds != null && i < commands; i++) {
+      rounds.add(
+          steps.subList(begins[i], endOf(i)), coordinated != null && coordinated.get(begins[i]));
+    }
     proceed();
   }
 
@@ -229,11 +252,13 @@ public final class CommandBatch {
 
   /** Ends a round. Returns whether the next one starts at once. */
   private boolean endRound() {
-    if (overflowed || end < submitted) {
+    boolean mustPause = pauses && (rounds == null || overflowed);
+    if (overflowed || end < submitted || (rounds != null && !isLastRoundDone())) {
       long bytes = 0;
       while (answered < submitted && outcomes[answered] != null) {
         bytes += SizeEstimate.of(outcomes[answered++]);
       }
+      unsentBytes += bytes;
       if (overflowed) {
         window = Math.max(1, window / 8);
       } else if (bytes < ClientMemory.SMALL) {
@@ -243,30 +268,72 @@ public final class CommandBatch {
     } else {
       answered = submitted;
     }
-    boolean goesOn = !pauses && isPaused();
+    boolean goesOn = isPaused() && !mustPause && !(pauses && unsentBytes >= ClientMemory.SMALL);
     if (!goesOn) {
+      unsentBytes = 0;
       whenDone.run();
     }
     return goesOn;
+  }
+
+  private boolean isLastRoundDone() {
+    return end == steps.size() && outcomes[end - 1] != null;
   }
 
   /** Submits the remaining steps until some have to be waited for. */
   private void proceed() {
     do {
       waiting.set(1);
-      boolean atCoordinator = coordinated != null && coordinated.get(answered);
-      if (answered == submitted) {
-        submitted = endOfRun(atCoordinator);
-      }
-      end = window == commands ? submitted : Math.min(submitted, endOfWindow());
-      if (atCoordinator) {
-        ShardSteps group = new ShardSteps(COORDINATOR, false);
-        IntStream.range(answered, end).forEach(group::add);
-        submit(group);
+      if (rounds == null) {
+        submitRun();
       } else {
-        submitToShards(answered, end);
+        submitRound(rounds);
       }
     } while (waiting.decrementAndGet() == 0 && endRound());
+  }
+
+  private void submitRun() {
+    boolean atCoordinator = coordinated != null && coordinated.get(answered);
+    if (answered == submitted) {
+      submitted = endOfRun(atCoordinator);
+    }
+    end = window == commands ? submitted : Math.min(submitted, endOfWindow());
+    if (atCoordinator) {
+      submit(nextSteps(COORDINATOR, false));
+    } else {
+      submitToShards(answered, end);
+    }
+  }
+
+  private void submitRound(PipelineRounds plan) {
+    if (plan.mustProbe()) {
+      waiting.incrementAndGet();
+      plan.probe(this::countDown);
+      return;
+    }
+    int first = commandOf(answered);
+    PipelineRounds.Round next = plan.next(first, Math.min(commands, first + window));
+    round = next;
+    end = endOf(next.end() - 1);
+    submitted = Math.max(submitted, end);
+    Outcome refusal = plan.refusal(next, steps.subList(answered, end));
+    if (refusal != null) {
+      for (int step = answered; step < end; step++) {
+        outcomes[step] = Objects.requireNonNullElse(outcomes[step], refusal);
+      }
+    } else if (next.place() == PipelineRounds.EACH_SHARD) {
+      submitToShards(answered, end);
+    } else {
+      submit(nextSteps(next.place(), next.reads()));
+    }
+  }
+
+  private ShardSteps nextSteps(int shard, boolean reads) {
+    ShardSteps group = new ShardSteps(shard, reads);
+    for (int step = answered; step < end; step++) {
+      group.add(step);
+    }
+    return group;
   }
 
   /** The end of the next steps that all need a coordinator, or all need none. */
@@ -360,23 +427,31 @@ public final class CommandBatch {
     // only the first command waits for room, since later replies would be held behind it
     boolean divisible = pauses && commands > 1 && group.reachesBeyond(answered);
     PacedCallback callback = new PacedCallback(divisible, outcome -> onOutcome(group, outcome));
+    // the next round must not overtake a set that only the leader has
+    Ack ack =
+        rounds != null && end < steps.size() && options.ack() == Ack.LEADER
+            ? Ack.QUORUM
+            : options.ack();
     if (group.shard == COORDINATOR) {
-      List<Step> all = group.steps();
-      Operation atomic =
-          arePlainReads(all) && router.has(Feature.TRANSACTIONS)
-              ? readEach(all) // mostly needs no coordinator
-              : new Operation.Exec(new Operation.Steps(List.of(), all), false);
       router.submit(
-          new Request(atomic, options.ack(), Consistency.LINEARIZABLE, options.timeout()),
-          callback);
+          new Request(atomic(group), ack, Consistency.LINEARIZABLE, options.timeout()), callback);
       return;
     }
     Operation operation = group.reads ? read(group.steps()) : write(group.steps());
     router.submit(
         group.shard,
-        new Request(
-            operation, options.ack(), options.consistencyOf(group.shard), options.timeout()),
+        new Request(operation, ack, options.consistencyOf(group.shard), options.timeout()),
         callback);
+  }
+
+  private Operation atomic(ShardSteps group) {
+    List<Step> all = group.steps();
+    if ((group.reads || arePlainReads(all)) && router.has(Feature.TRANSACTIONS)) {
+      return readEach(all); // mostly needs no coordinator
+    }
+    return rounds != null && BlindSets.are(all) && router.has(Feature.ORDERED_PIPELINES)
+        ? BlindSets.marked(all)
+        : new Operation.Exec(new Operation.Steps(List.of(), all), false);
   }
 
   private Operation read(List<Step> reads) {
@@ -413,11 +488,30 @@ public final class CommandBatch {
     } else if (Allowance.excess(outcome) != null
         || (mayBeOfNeighbours(outcome) && group.reachesBeyond(group.numbers[0]))) {
       overflowed = true;
+    } else if (rounds != null && !(outcome instanceof Outcome.Done)) {
+      onFailure(rounds, group, outcome);
     } else {
       for (int i = 0; i < group.size; i++) {
         outcomes[group.numbers[i]] = outcome;
       }
     }
+    countDown();
+  }
+
+  private void onFailure(PipelineRounds plan, ShardSteps group, Outcome outcome) {
+    if (plan.failed(Objects.requireNonNull(round), group.shard, outcome)) {
+      return; // its commands are sent again
+    }
+    for (int i = 0; i < group.size; i++) {
+      int step = group.numbers[i];
+      outcomes[step] = isRead(steps.get(step)) ? ExecRouting.ofRead(outcome) : outcome;
+      if (outcomes[step] instanceof Outcome.Unknown) {
+        plan.unknown();
+      }
+    }
+  }
+
+  private void countDown() {
     if (waiting.decrementAndGet() == 0 && endRound()) {
       proceed();
     }

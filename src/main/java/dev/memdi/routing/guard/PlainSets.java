@@ -1,6 +1,7 @@
 package dev.memdi.routing.guard;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.HashSlot;
 import java.util.Arrays;
 
 /** The names and values of a pipeline's sets, as positions in the bytes that a client has sent. */
@@ -55,6 +56,21 @@ public final class PlainSets {
   /** The position behind the value of a set. */
   public int end(int set) {
     return valueAt(set) + valueLength(set);
+  }
+
+  /** A name has the same slot in each database. */
+  int shardOf(int set, int shards) {
+    return HashSlot.shardOf(HashSlot.of(array, nameAt(set), nameAt(set) + nameLength(set)), shards);
+  }
+
+  public boolean areOfOneShard(int shards) {
+    int first = count > 1 && shards > 1 ? shardOf(0, shards) : -1;
+    for (int set = 1; first >= 0 && set < count; set++) {
+      if (shardOf(set, shards) != first) {
+        return false;
+      }
+    }
+    return true;
   }
 
   public Bytes name(int set) {

@@ -5,7 +5,6 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Clock;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Database;
-import dev.memdi.api.HashSlot;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
@@ -290,11 +289,8 @@ public final class SetRuns {
       this.places = new int[sets.count()];
     }
 
-    /** A name has the same slot in each database. */
     int shardOf(int set) {
-      int at = sets.nameAt(set);
-      return HashSlot.shardOf(
-          HashSlot.of(sets.array(), at, at + sets.nameLength(set)), runs.length);
+      return sets.shardOf(set, runs.length);
     }
 
     void end() {

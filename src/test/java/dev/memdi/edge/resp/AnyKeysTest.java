@@ -97,7 +97,7 @@ class AnyKeysTest {
                   "DEL A B",
                   "GET B"))
           .containsExactly("+OK", "+OK", ":2", "nil", ":1", "2", ":2", "nil");
-      assertThat(execSizes).containsExactly(1, 1, 2);
+      assertThat(execSizes).containsExactly(8); // the steps up to the last write
     }
   }
 

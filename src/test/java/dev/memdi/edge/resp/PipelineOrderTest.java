@@ -4,27 +4,39 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.Memdi;
 import dev.memdi.access.FixedAccess;
+import dev.memdi.api.Assurance;
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Consistency;
 import dev.memdi.api.Key;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Request;
+import dev.memdi.api.Result;
+import dev.memdi.api.Revision;
 import dev.memdi.routing.ForwardingRouter;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.Routers;
 import dev.memdi.testing.SharedClusters;
 import dev.memdi.testing.SharesClusters;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** Pipelines with commands that run in their shard. */
+/** The order in which the commands of a pipeline take effect. */
 @Tag("cluster")
 @SharesClusters
 class PipelineOrderTest {
+  private static final String OFF = "memdi.node.resp.ordered-writes = off";
+
   private final Memdi node = SharedClusters.oneNode().node(0);
   private final Router router = node.routers().byDefault();
   private final BlockingQueue<Runnable> held = new LinkedBlockingQueue<>();
@@ -45,23 +57,107 @@ class PipelineOrderTest {
 
   @Test
   void pushWaitsForTheHashInAnotherShard() throws Exception {
-    assertThat(sentTogether("", "HSET " + job + " f v", "LPUSH " + queue + " job")).isFalse();
+    assertThat(sentTogether(OFF, "HSET " + job + " f v", "LPUSH " + queue + " job")).isFalse();
   }
 
   @Test
   void otherWritesTravelTogether() throws Exception {
-    assertThat(sentTogether("", "LPUSH " + queue + " job", "HSET " + job + " f v")).isTrue();
+    assertThat(sentTogether(OFF, "LPUSH " + queue + " job", "HSET " + job + " f v")).isTrue();
   }
 
   @Test
   void pushesTravelTogether() throws Exception {
-    assertThat(sentTogether("", "LPUSH " + job + " a", "LPUSH " + queue + " b")).isTrue();
+    assertThat(sentTogether(OFF, "LPUSH " + job + " a", "LPUSH " + queue + " b")).isTrue();
   }
 
   @Test
-  void settingOrdersAllWrites() throws Exception {
-    String setting = "memdi.node.resp.ordered-writes = on";
-    assertThat(sentTogether(setting, "INCR " + job, "INCR " + queue)).isFalse();
+  void allWritesWaitByDefault() throws Exception {
+    assertThat(sentTogether("", "INCR " + job, "INCR " + queue)).isFalse();
+  }
+
+  /** Others would act on the second write, so the first must be there when the second is sent. */
+  @ParameterizedTest
+  @CsvSource({
+    "SET %s 1, DEL %s", // a counter and its lock
+    "SET %s 1, SET %s 1", // data and a flag
+    "HSET %s a 1, SADD %s 1" // a hash and its index
+  })
+  void secondWriteIsSentAfterTheFirstTookEffect(String first, String second) {
+    List<Boolean> firstExisted = new CopyOnWriteArrayList<>();
+    Router slowForTheFirst =
+        new ForwardingRouter() {
+          private volatile boolean done;
+
+          @Override
+          protected Router delegate() {
+            return router;
+          }
+
+          @Override
+          public void submit(int shard, Request request, Consumer<Outcome> whenDone) {
+            if (shard != router.shardOf(Key.utf8(job))) {
+              firstExisted.add(done);
+            }
+            router.submit(
+                shard,
+                request,
+                outcome -> {
+                  done = true;
+                  whenDone.accept(outcome);
+                });
+          }
+        };
+    try (RawRespClient client = connect(slowForTheFirst)) {
+      var _ = client.pipeline(List.of(words(first.formatted(job)), words(second.formatted(queue))));
+      assertThat(client.call("EXISTS", job)).isEqualTo(":1");
+    }
+    assertThat(firstExisted).containsExactly(true);
+  }
+
+  @Test
+  void readUsesNoOlderViewThanTheReadBeforeIt() {
+    AtomicInteger moment = new AtomicInteger();
+    Router numbering =
+        new ForwardingRouter() {
+          @Override
+          protected Router delegate() {
+            return router;
+          }
+
+          @Override
+          public Glance glance(int shard, Consistency consistency) {
+            Bytes now = Bytes.utf8("" + moment.incrementAndGet());
+            var found = new Result.Found(now, new Revision(1), Optional.empty());
+            return _ -> new Outcome.Done(found, new Assurance.Linearizable());
+          }
+        };
+    try (RawRespClient client = connect(numbering)) {
+      client.write("GET %s\r\nGET %s\r\nGET %1$s\r\n".formatted(job, queue));
+      assertThat(List.of(client.read(), client.read(), client.read()))
+          .containsExactly("1", "2", "3");
+    }
+  }
+
+  @Test
+  void writeWaitsForTheMessageBeforeIt() {
+    try (RawRespClient listener = RespNode.sharedOne().raw(0);
+        RawRespClient client = RespNode.sharedOne().raw(0)) {
+      assertThat(listener.call("SUBSCRIBE", "order")).contains("subscribe");
+      client.write(
+          "SET %s 1\r\nPUBLISH order 1\r\nEVAL \"redis.call('publish','order',2)\" 0\r\n"
+              .formatted(job));
+      assertThat(List.of(listener.read(), listener.read()))
+          .containsExactly("[message, order, 1]", "[message, order, 2]");
+    }
+  }
+
+  private RawRespClient connect(Router other) {
+    return new RawRespClient(
+        RespNode.serve(node, "", new Routers(List.of(other)), FixedAccess.OPEN));
+  }
+
+  private static List<String> words(String command) {
+    return List.of(command.split(" "));
   }
 
   /** The answer to PING is flushed after its batch was submitted. */

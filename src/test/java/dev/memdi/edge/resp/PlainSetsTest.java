@@ -123,7 +123,7 @@ class PlainSetsTest {
 
   @Test
   void runsReachTheirShardsDatabaseStatisticsAndMonitors() {
-    int port = serve("");
+    int port = serve("memdi.node.resp.ordered-writes = off");
     try (RawRespClient client = new RawRespClient(port);
         RawRespClient monitor = new RawRespClient(port)) {
       assertThat(client.call("SELECT", "3")).isEqualTo("+OK");
@@ -157,8 +157,8 @@ class PlainSetsTest {
   }
 
   @Test
-  void mixedClusterAndOrderedWritesTakeTheGeneralPath() {
-    try (RawRespClient client = new RawRespClient(serve("memdi.node.resp.ordered-writes = on"))) {
+  void mixedClusterAndSetsOfSeveralShardsTakeTheGeneralPath() {
+    try (RawRespClient client = new RawRespClient(serve(""))) {
       assertThat(set(client, "run:a", "run:b")).containsOnly("OK");
       level = ClusterView.Node.SET_RUNS - 1;
       assertThat(set(client, "run:a")).containsOnly("OK");
@@ -172,7 +172,7 @@ class PlainSetsTest {
       scripted = secondOfThreeRefused();
       assertThat(set(client, "{a}1", "{a}2", "{a}3")).containsExactly("OK", "OOM", "OK");
       scripted = new Outcome.Unknown("no answer");
-      assertThat(set(client, "a", "b")).containsExactly("UNKNOWN", "UNKNOWN");
+      assertThat(set(client, "{a}1", "{a}2")).containsExactly("UNKNOWN", "UNKNOWN");
       assertThat(client.call("INFO", "commandstats")).contains("rejected_calls=1,failed_calls=2");
     }
   }

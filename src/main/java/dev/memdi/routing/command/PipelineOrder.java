@@ -1,0 +1,48 @@
+package dev.memdi.routing.command;
+
+import dev.memdi.api.Ack;
+import dev.memdi.api.Consistency;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Request;
+import dev.memdi.routing.Router;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * Makes the batches of one connection, whose commands take effect in their order. After the
+ * coordinator of shard 0 has failed a batch, later ones avoid it until it answers again. So an
+ * outage of other shards than their own costs them one timeout. Thread-safe.
+ */
+public final class PipelineOrder {
+  private static final Operation NOTHING =
+      new Operation.Exec(new Operation.Steps(List.of(), List.of()), false);
+
+  private volatile boolean failed;
+  private volatile boolean asking;
+
+  /**
+   * @param needsRevisions whether the revisions in the results of writes must be true
+   */
+  public CommandBatch batch(Router router, CommandBatch.Options options, boolean needsRevisions) {
+    return new CommandBatch(
+        router, options, new PipelineRounds(router, options, this, needsRevisions));
+  }
+
+  void coordinatorFailed() {
+    failed = true;
+  }
+
+  boolean trustsCoordinator(Router router, Duration timeout) {
+    if (failed && !asking) {
+      asking = true;
+      router.submit(
+          new Request(NOTHING, Ack.QUORUM, Consistency.LINEARIZABLE, timeout),
+          outcome -> {
+            failed = !(outcome instanceof Outcome.Done);
+            asking = false;
+          });
+    }
+    return !failed;
+  }
+}

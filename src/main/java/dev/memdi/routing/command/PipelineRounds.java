@@ -1,0 +1,228 @@
+package dev.memdi.routing.command;
+
+import dev.memdi.api.Consistency;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Refusal;
+import dev.memdi.api.Request;
+import dev.memdi.api.Step;
+import dev.memdi.api.feature.Feature;
+import dev.memdi.routing.FeatureCheck;
+import dev.memdi.routing.Router;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Divides a {@link CommandBatch} into rounds, so that its commands take effect in order. A round is
+ * one operation that takes effect at one moment, and it begins when the round before it is done.
+ *
+ * <ul>
+ *   <li>Adjacent commands of one shard are a round, and so are adjacent reads of any shards.
+ *   <li>If that takes many rounds with writes, a coordinator executes all of them as one.
+ *   <li>If such a mixed round is refused, the rest goes shard by shard, and reads apart from
+ *       writes. So each command gets its own outcome.
+ * </ul>
+ */
+final class PipelineRounds {
+  /** In place of a shard: one operation over several. */
+  static final int COORDINATOR = -1;
+
+  /** In place of a shard: one operation for each, in any order. */
+  static final int EACH_SHARD = -2;
+
+  /** A coordinator takes three rounds too, and more log entries. */
+  private static final int MOST_WRITE_ROUNDS = 3;
+
+  private static final Outcome AFTER_UNKNOWN =
+      new Outcome.Refused(
+          new Refusal.Unavailable(
+              "not executed, since an earlier write of the pipeline may still take effect"));
+
+  /**
+   * The commands up to {@code end}, exclusive.
+   *
+   * @param mixed whether some of them might succeed where the others are refused
+   */
+  record Round(int place, int end, boolean reads, boolean mixed) {}
+
+  private final Router router;
+  private final CommandBatch.Options options;
+  private final PipelineOrder order;
+  private final boolean needsRevisions;
+  private int[] places = {}; // by command
+  private boolean[] reads = {};
+  private int count;
+  private boolean apart; // a mixed round was refused, or a shard did not answer
+  private boolean unknown; // a write may still take effect
+  private boolean mustProbe;
+  private @Nullable Outcome @Nullable [] unavailable; // by shard, after the first such refusal
+  private @Nullable Outcome ofCoordinator; // the same
+
+  PipelineRounds(
+      Router router, CommandBatch.Options options, PipelineOrder order, boolean needsRevisions) {
+    this.router = router;
+    this.options = options;
+    this.order = order;
+    this.needsRevisions = needsRevisions;
+  }
+
+  /** Adds the next command. */
+  void add(List<Step> steps, boolean coordinated) {
+    if (count == places.length) {
+      places = Arrays.copyOf(places, 16 + 2 * count);
+      reads = Arrays.copyOf(reads, places.length);
+    }
+    int place = coordinated ? COORDINATOR : router.shardOf(CommandBatch.firstKey(steps.getFirst()));
+    boolean onlyReads = !coordinated || CommandBatch.arePlainReads(steps);
+    for (int i = 0; i < steps.size(); i++) {
+      onlyReads &= CommandBatch.isRead(steps.get(i));
+      if (i > 0 && place >= 0 && router.shardOf(CommandBatch.firstKey(steps.get(i))) != place) {
+        place = EACH_SHARD;
+      }
+    }
+    places[count] = place;
+    reads[count++] = onlyReads;
+  }
+
+  /** The round that begins with the command {@code first}, and ends at {@code limit} or before. */
+  Round next(int first, int limit) {
+    Round round = inTurn(first, limit);
+    if (round.reads || round.end == limit || apart) {
+      return round;
+    }
+    int writeRounds = 1;
+    for (int at = round.end; at < limit && writeRounds <= MOST_WRITE_ROUNDS; ) {
+      Round later = inTurn(at, limit);
+      writeRounds += later.reads ? 0 : 1;
+      at = later.end;
+    }
+    if (writeRounds <= MOST_WRITE_ROUNDS || !mayJoinWrites()) {
+      return round;
+    }
+    int end = limit;
+    while (reads[end - 1]) { // these need no locks
+      end--;
+    }
+    return new Round(COORDINATOR, end, false, true);
+  }
+
+  /** A coordinator refuses writes that add data if any of their shards is full. */
+  private boolean mayJoinWrites() {
+    return !needsRevisions
+        && router.has(Feature.TRANSACTIONS)
+        && !router.isMemoryFull()
+        && order.trustsCoordinator(router, options.timeout());
+  }
+
+  private Round inTurn(int first, int limit) {
+    int place = places[first];
+    int end = first + 1;
+    boolean alike = true; // all read, or all write
+    while (end < limit && places[end] == place && mayShare(first, end)) {
+      alike &= reads[end++] == reads[first];
+    }
+    int endOfReads = first;
+    while (endOfReads < limit && reads[endOfReads] && !apart) {
+      endOfReads++;
+    }
+    if (endOfReads > end && acceptsStaleReads()) {
+      return new Round(EACH_SHARD, endOfReads, true, false);
+    }
+    if (endOfReads > end && router.has(Feature.TRANSACTIONS)) {
+      return new Round(COORDINATOR, endOfReads, true, true);
+    }
+    boolean mixed = !alike || (place == COORDINATOR && end > first + 1);
+    return new Round(place, end, alike && reads[first], mixed);
+  }
+
+  private boolean mayShare(int first, int other) {
+    return apart ? places[first] >= 0 && reads[other] == reads[first] : places[first] != EACH_SHARD;
+  }
+
+  private boolean acceptsStaleReads() {
+    return IntStream.range(0, router.shards())
+        .anyMatch(shard -> options.consistencyOf(shard) == Consistency.LOCAL);
+  }
+
+  /** Notes an outcome that is not done. Returns whether the commands must be sent again. */
+  synchronized boolean failed(Round round, int place, Outcome outcome) {
+    boolean silent =
+        outcome instanceof Outcome.Refused(Refusal.Unavailable why) && !FeatureCheck.isOfLevel(why);
+    boolean again = round.mixed && outcome instanceof Outcome.Refused;
+    if (place == COORDINATOR && !round.reads && (silent || outcome instanceof Outcome.Unknown)) {
+      order.coordinatorFailed();
+    }
+    if (silent) {
+      if (unavailable == null) {
+        unavailable = new Outcome[router.shards()];
+        mustProbe = true;
+      }
+      if (place >= 0) {
+        unavailable[place] = outcome;
+      } else if (!again) {
+        ofCoordinator = outcome;
+      }
+    }
+    apart |= again || silent;
+    return again;
+  }
+
+  /** A write of the last round has an unknown outcome. */
+  void unknown() {
+    unknown = true;
+  }
+
+  /** Whether {@link #probe} must come before the next round. */
+  boolean mustProbe() {
+    return mustProbe;
+  }
+
+  /** Asks all shards at once whether they answer. Otherwise each would cost a timeout in turn. */
+  void probe(Runnable whenDone) {
+    mustProbe = false;
+    @Nullable Outcome[] found = Objects.requireNonNull(unavailable);
+    Request nothing =
+        new Request(
+            new Operation.GetMany(List.of()),
+            options.ack(),
+            Consistency.LINEARIZABLE,
+            options.timeout().dividedBy(4));
+    AtomicInteger missing = new AtomicInteger(found.length);
+    for (int number = 0; number < found.length; number++) {
+      int shard = number;
+      router.submit(
+          shard,
+          nothing,
+          outcome -> {
+            if (outcome instanceof Outcome.Refused(Refusal.Unavailable _)) {
+              found[shard] = outcome;
+            }
+            if (missing.decrementAndGet() == 0) {
+              whenDone.run();
+            }
+          });
+    }
+  }
+
+  /** The outcome of a round that must not be sent; null if it may be. */
+  @Nullable Outcome refusal(Round round, List<Step> steps) {
+    @Nullable Outcome[] known = unavailable;
+    if (unknown || known == null) {
+      return unknown ? AFTER_UNKNOWN : null;
+    }
+    if (round.place == COORDINATOR && ofCoordinator != null) {
+      return ofCoordinator;
+    }
+    return steps.stream()
+        .flatMap(step -> step.keys().stream())
+        .map(router::shardOf)
+        .filter(shard -> known[shard] != null)
+        .findFirst()
+        .map(shard -> known[shard])
+        .orElse(null);
+  }
+}
