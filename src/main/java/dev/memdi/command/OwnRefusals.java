@@ -30,7 +30,7 @@ public final class OwnRefusals {
   /** The end of the error for one library too many. */
   public static final String TOO_MANY_LIBRARIES = " libraries: delete or merge some";
 
-  /** The end of the error for a cursor that another node or an earlier process has returned. */
+  /** The end of the error for a cursor that the node does not remember. */
   public static final String UNKNOWN_CURSOR = ": start again with 0";
 
   /** The end of the error of a script that is over a limit. */

@@ -19,4 +19,12 @@ public interface Scripts {
   default boolean publishTooFast() {
     return false;
   }
+
+  /**
+   * Runs {@code answer}, on any thread, when the other nodes have the messages and cursors of all
+   * committed scripts. A client's next command then comes after them, at any node.
+   */
+  default void whenShared(Runnable answer) {
+    answer.run();
+  }
 }

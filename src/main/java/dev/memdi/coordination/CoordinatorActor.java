@@ -300,6 +300,10 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
 
     @Override
     public void answer(Map<WaitingExec, Outcome> outcomes) {
+      setup.scripts.whenShared(() -> send(outcomes));
+    }
+
+    private void send(Map<WaitingExec, Outcome> outcomes) {
       var answers =
           new AnswerBatcher(
               setup.firstShard + home, StoreBounds.DEFAULT.pieceBytes(), setup.delivery);

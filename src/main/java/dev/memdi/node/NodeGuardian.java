@@ -13,6 +13,8 @@ import dev.memdi.catalog.CatalogWriter;
 import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.catalog.entry.CreatedKeyspaces;
 import dev.memdi.cluster.admission.AdmissionStatus;
+import dev.memdi.cluster.peer.PeerReceiver;
+import dev.memdi.cluster.peer.Peers;
 import dev.memdi.cluster.transport.LargeMessageReceiver;
 import dev.memdi.cluster.transport.MessageSender;
 import dev.memdi.node.catalog.CatalogActors;
@@ -23,13 +25,14 @@ import dev.memdi.node.parts.NodeParts;
 import dev.memdi.node.shard.CreatedShards;
 import dev.memdi.node.shard.LogsSettled;
 import dev.memdi.node.shard.ShardSpawner;
-import dev.memdi.pubsub.Broadcaster;
 import dev.memdi.pubsub.Channels;
+import dev.memdi.pubsub.NodeChannels;
 import dev.memdi.raft.DirectReads;
 import dev.memdi.raft.ShardReplica;
 import dev.memdi.routing.LeaderDirectory;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.ShardSession;
+import dev.memdi.routing.command.NodeCursors;
 import dev.memdi.store.capacity.KeyspaceUse;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -147,7 +150,7 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
   private final LeaderlessPartitions leaderless;
   private final Optional<CatalogActors> catalog;
   private final ActorRef<Administrator.Command> administrator;
-  private final ActorRef<Broadcaster.Command> broadcaster;
+  private final NodeChannels pubsub;
   private final Channels channels;
   private final LeaderDirectory leaders;
   private final Consumer<ClusterView> limits;
@@ -180,11 +183,13 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
             parts.transport(),
             AdmissionStatus.of(context.getSystem())::maySendTo);
     context.spawn(LargeMessageReceiver.create(), LargeMessageReceiver.NAME);
-    broadcaster =
-        context.spawn(
-            Broadcaster.create(parts.self().id(), Broadcaster.byPath(context.getSystem())),
-            Broadcaster.NAME);
-    channels = Broadcaster.channels(broadcaster);
+    Peers peers =
+        PeerReceiver.peersOf(
+            context.getSystem(), parts.self().id(), parts.self().address(), sender, parts.clock());
+    NodeCursors.share(NodeCursors.of(context.getSystem()), peers);
+    boolean redirects = parts.settings().node().resp().redirect();
+    pubsub = NodeChannels.spawn(context, peers, !redirects);
+    channels = pubsub.channels();
     ShardSpawner spawner = new ShardSpawner(context, parts, sender, channels);
     for (Keyspace keyspace : parts.settings().cluster().keyspaces().inOrder()) {
       KeyspaceUse used = new KeyspaceUse(keyspace.shards(), Quota.NONE);
@@ -264,7 +269,7 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
         limits.accept(view);
         leaderless.viewChanged(view);
         administrator.tell(new Administrator.ViewChanged(view));
-        broadcaster.tell(new Broadcaster.ViewChanged(view));
+        pubsub.viewChanged(view);
         forwardView();
       }
       case RemoveNodes removal -> {

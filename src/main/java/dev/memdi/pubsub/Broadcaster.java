@@ -2,14 +2,13 @@ package dev.memdi.pubsub;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.ClusterView;
-import dev.memdi.api.NodeId;
+import dev.memdi.api.feature.Feature;
 import dev.memdi.cluster.transport.ActorLocator;
 import dev.memdi.cluster.transport.MessageSender;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -18,10 +17,11 @@ import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Sends each message that is published at this node to all nodes, and delivers those of other nodes
- * to local listeners.
+ * Exchanges published messages with the nodes of releases that lack {@link Feature#SHARED_CLIENTS}.
+ * They get all messages, and confirm none.
  */
 public final class Broadcaster extends AbstractBehavior<Broadcaster.Command> {
   /** The broadcaster's name among its node's actors. */
@@ -50,32 +50,29 @@ public final class Broadcaster extends AbstractBehavior<Broadcaster.Command> {
     }
   }
 
-  /** A message to publish at all nodes; {@code here} are its local receivers. */
-  record Publish(Published published, List<Channels.Audience> here, SendBacklog backlog)
-      implements Command {}
+  /** A message that was published at this node. */
+  record Publish(Published published, SendBacklog backlog) implements Command {}
 
-  record Listen(Channels.Listener listener) implements Command {}
+  /** Where the messages of other nodes go from now on. */
+  public record DeliverTo(ClusterChannels channels) implements Command {}
 
-  public record ViewChanged(ClusterView view) implements Command {}
+  record ViewChanged(ClusterView view) implements Command {}
 
-  private final NodeId self;
   private final Function<String, ActorRef<Command>> refs;
   private final MessageSender sender;
-  private final List<Channels.Listener> listeners = new ArrayList<>();
+  private @Nullable ClusterChannels channels;
   private List<ActorRef<Command>> others = List.of();
   private Map<ActorRef<Command>, Long> unreachable = Map.of(); // with the bytes sent since
 
-  private Broadcaster(
-      ActorContext<Command> context, NodeId self, Function<String, ActorRef<Command>> refs) {
+  private Broadcaster(ActorContext<Command> context, Function<String, ActorRef<Command>> refs) {
     super(context);
-    this.self = self;
     this.refs = refs;
     this.sender = new MessageSender(context.getSystem());
   }
 
-  /** Creates the broadcaster of node {@code self}; {@code refs} finds those at other addresses. */
-  public static Behavior<Command> create(NodeId self, Function<String, ActorRef<Command>> refs) {
-    return Behaviors.setup(context -> new Broadcaster(context, self, refs));
+  /** Creates the broadcaster of a node; {@code refs} finds those at other addresses. */
+  public static Behavior<Command> create(Function<String, ActorRef<Command>> refs) {
+    return Behaviors.setup(context -> new Broadcaster(context, refs));
   }
 
   /** Finds broadcasters by their path, which is the same on every node. */
@@ -84,50 +81,33 @@ public final class Broadcaster extends AbstractBehavior<Broadcaster.Command> {
     return address -> locator.actorAt(address, PATH);
   }
 
-  /** The interface of a broadcaster for the edges. */
-  public static Channels channels(ActorRef<Command> broadcaster) {
-    List<Channels.Listener> listeners = new CopyOnWriteArrayList<>();
-    SendBacklog backlog = new SendBacklog();
-    return new Channels() {
-      @Override
-      public boolean isCongested(long nowMillis) {
-        return backlog.isFull(nowMillis);
-      }
+  /** Passes messages to a broadcaster while the cluster has an earlier node. Thread-safe. */
+  public static final class Outlet implements ClusterChannels.EarlierNodes {
+    private final ActorRef<Command> broadcaster;
+    private final SendBacklog backlog = new SendBacklog();
+    private volatile boolean isNeeded;
 
-      @Override
-      public boolean isCongestedForScripts(long nowMillis) {
-        return backlog.isTwiceFull(nowMillis);
-      }
+    public Outlet(ActorRef<Command> broadcaster) {
+      this.broadcaster = broadcaster;
+    }
 
-      @Override
-      public long publish(boolean sharded, Bytes channel, Bytes message) {
-        List<Audience> here =
-            listeners.stream().map(listener -> listener.audience(sharded, channel)).toList();
-        broadcaster.tell(
-            new Publish(
-                new Published(sharded, channel, message).countedIn(backlog), here, backlog));
-        return here.stream().mapToLong(Audience::size).sum();
-      }
+    public void viewChanged(ClusterView view) {
+      broadcaster.tell(new ViewChanged(view));
+      isNeeded = !Feature.SHARED_CLIENTS.isOnAll(view);
+    }
 
-      @Override
-      public long receivers(boolean sharded, Bytes channel) {
-        return listeners.stream().mapToLong(one -> one.audience(sharded, channel).size()).sum();
+    @Override
+    public void send(boolean sharded, Bytes channel, Bytes message) {
+      if (isNeeded) {
+        Published published = new Published(sharded, channel, message).countedIn(backlog);
+        broadcaster.tell(new Publish(published, backlog));
       }
+    }
 
-      @Override
-      public Subscribers subscribers() {
-        return listeners.stream()
-            .flatMap(one -> one.subscribers().stream())
-            .findFirst()
-            .orElse(Subscribers.NONE);
-      }
-
-      @Override
-      public void listen(Listener listener) {
-        listeners.add(listener);
-        broadcaster.tell(new Listen(listener));
-      }
-    };
+    @Override
+    public boolean isCongested(int times, long nowMillis) {
+      return times == 1 ? backlog.isFull(nowMillis) : backlog.isTwiceFull(nowMillis);
+    }
   }
 
   @Override
@@ -137,14 +117,16 @@ public final class Broadcaster extends AbstractBehavior<Broadcaster.Command> {
 
   private Behavior<Command> on(Command command) {
     switch (command) {
-      case Publish(Published published, List<Channels.Audience> here, SendBacklog backlog) -> {
-        here.forEach(audience -> audience.tell(published.message()));
+      case Publish(Published published, SendBacklog backlog) -> {
         others.forEach(other -> send(other, published, backlog));
         published.whenSent().run();
       }
-      case Published(boolean sharded, Bytes channel, Bytes message, _) ->
-          listeners.forEach(listener -> listener.audience(sharded, channel).tell(message));
-      case Listen(Channels.Listener listener) -> listeners.add(listener);
+      case Published(boolean sharded, Bytes channel, Bytes message, _) -> {
+        if (channels != null) {
+          var _ = channels.deliver(sharded, channel, message);
+        }
+      }
+      case DeliverTo(ClusterChannels chosen) -> channels = chosen;
       case ViewChanged(ClusterView view) -> viewChanged(view);
     }
     return this;
@@ -155,7 +137,7 @@ public final class Broadcaster extends AbstractBehavior<Broadcaster.Command> {
     unreachable = new HashMap<>();
     others = new ArrayList<>();
     for (ClusterView.Node node : view.nodes()) {
-      if (!node.id().equals(self)) {
+      if (!Feature.SHARED_CLIENTS.isOn(node)) {
         ActorRef<Command> other = refs.apply(node.address());
         others.add(other);
         if (!node.reachable()) {

@@ -1,64 +1,58 @@
 package dev.memdi.pubsub;
 
 import dev.memdi.api.Bytes;
-import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
+import dev.memdi.cluster.peer.Peers;
+import dev.memdi.command.Subscribed;
+import java.util.List;
 
 /**
- * Publishes messages to all current listeners of all nodes. Messages are neither stored nor
- * repeated: each node receives a message at most once. Messages of one node arrive in the order in
- * which they were published, unless some are larger than an ordinary frame. Thread-safe, never
- * blocks.
+ * Publishes messages to the current subscribers at all nodes. Messages are not stored, and each
+ * node receives one at most once. Those of one node arrive in the order in which they were
+ * published. For an order between nodes, a publisher waits for {@link Peers#whenHandled} before it
+ * replies. Thread-safe, never blocks.
  */
 public interface Channels {
-  /** The transport's queues hold too few messages of this size to matter. */
+  /** The queues hold too few messages of this size to matter. */
   int SMALL = 4096;
 
+  /** The other nodes. */
+  Peers peers();
+
   /** Whether the publishers of larger messages must pause, since too many wait to be sent. */
-  default boolean isCongested(long nowMillis) {
-    return false;
-  }
+  boolean isCongested(long nowMillis);
 
   /** Scripts pause only at twice that backlog, so that other publishers can't starve them. */
-  default boolean isCongestedForScripts(long nowMillis) {
-    return false;
-  }
+  boolean isCongestedForScripts(long nowMillis);
 
   /**
-   * Publishes to the listeners of shard channels if {@code sharded}, else to those of other
-   * channels. Returns the number of receivers at this node. They are those that listen at the
-   * moment of the call, not at the moment of delivery.
+   * Publishes to the subscribers of shard channels if {@code sharded}, else to those of other
+   * channels. Returns the number of receivers at the moment of the call.
    */
   long publish(boolean sharded, Bytes channel, Bytes message);
 
   /** The number of receivers that {@link #publish} would return now. */
   long receivers(boolean sharded, Bytes channel);
 
-  /** Asks {@code listener} for the audience of every later message. */
+  /** The number of clients that are subscribed to exactly this name. */
+  long subscribers(Subscribed kind, Bytes name);
+
+  /** The names that have a subscriber, in any order. */
+  List<Bytes> names(Subscribed kind);
+
+  /** Adds subscribers of this node. Only its Redis servers have any. */
   void listen(Listener listener);
 
-  /** The subscribers at this node. Only its Redis edge has any. */
-  default Subscribers subscribers() {
-    return Subscribers.NONE;
-  }
+  /** A listener has another number of subscribers for a name. */
+  void subscribersChanged(Subscribed kind, Bytes name);
 
-  /** Live views of the subscribers of each name, which must not be changed. */
-  record Subscribers(
-      Map<Bytes, ? extends Set<?>> ofChannels,
-      Map<Bytes, ? extends Set<?>> ofShardChannels,
-      Map<Bytes, ? extends Set<?>> ofPatterns) {
-    static final Subscribers NONE = new Subscribers(Map.of(), Map.of(), Map.of());
-  }
-
-  /** Knows the subscribers of each channel. Thread-safe. */
+  /** Knows the subscribers at this node. Thread-safe. */
   interface Listener {
-    /** The current listeners of that channel. */
+    /** The current receivers of a message on that channel. */
     Audience audience(boolean sharded, Bytes channel);
 
-    default Optional<Subscribers> subscribers() {
-      return Optional.empty();
-    }
+    long subscribers(Subscribed kind, Bytes name);
+
+    List<Bytes> names(Subscribed kind);
   }
 
   /** The receivers of one message. */

@@ -55,6 +55,11 @@ public final class KeyspaceScripts implements Scripts {
     return lua.host.publishesTooFast();
   }
 
+  @Override
+  public void whenShared(Runnable answer) {
+    lua.host.whenShared(answer);
+  }
+
   /** Whether a command compiles no text but its own, and does little besides its Lua steps. */
   private boolean isBoundedBySteps(ScriptCommand command, Step.Script step) {
     return switch (command) {

@@ -3,9 +3,9 @@ package dev.memdi.script;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.command.CommandException;
+import dev.memdi.command.Subscribed;
 import dev.memdi.command.Words;
 import dev.memdi.command.scan.Glob;
-import dev.memdi.script.ScriptHost.Subscribed;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -21,7 +21,7 @@ final class ScriptChannels {
     }
     Glob glob = Glob.of(in.size() == 3 ? in.word(2) : Bytes.utf8("*"));
     List<Bytes> found = new ArrayList<>();
-    for (Bytes name : run.scripts.host.subscriptions(kind).keySet()) {
+    for (Bytes name : run.scripts.host.subscriptions(kind)) {
       run.lua.step(STEPS_PER_NAME + glob.work(name));
       if (glob.matches(name) && run.request.rights().terms().subscribe().contains(name)) {
         found.add(name);
@@ -34,14 +34,15 @@ final class ScriptChannels {
     List<ReplyValue> counts = new ArrayList<>();
     for (int at = 2; at < in.size(); at++) {
       run.lua.step(STEPS_PER_NAME);
-      var clients = run.scripts.host.subscriptions(kind).get(in.word(at));
       counts.add(ReplyValue.bulk(in.word(at)));
-      counts.add(ReplyValue.integer(clients == null ? 0 : clients.size()));
+      counts.add(ReplyValue.integer(run.scripts.host.subscribers(kind, in.word(at))));
     }
     return ReplyValue.array(counts);
   }
 
   static ReplyValue patterns(ScriptRun run) {
-    return ReplyValue.integer(run.scripts.host.subscriptions(Subscribed.PATTERNS).size());
+    int count = run.scripts.host.subscriptions(Subscribed.PATTERNS).size();
+    run.lua.step((long) STEPS_PER_NAME * count); // the lists of the nodes were merged
+    return ReplyValue.integer(count);
   }
 }

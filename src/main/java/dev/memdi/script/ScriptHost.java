@@ -4,21 +4,13 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Step;
 import dev.memdi.command.CommandInfo;
+import dev.memdi.command.Subscribed;
 import dev.memdi.command.scan.Cursors;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /** The services of a node that scripts need besides keys. Several threads call it. */
 public interface ScriptHost {
-  /** The kinds of names that clients subscribe to. */
-  enum Subscribed {
-    CHANNELS,
-    SHARD_CHANNELS,
-    PATTERNS
-  }
-
   /** The row of a command in the table of the node. */
   Optional<? extends CommandInfo> command(List<Bytes> words);
 
@@ -35,9 +27,22 @@ public interface ScriptHost {
   /** The reply to {@code PUBLISH}. */
   long subscribers(boolean sharded, Bytes channel);
 
-  /** The subscribers of each name at this node. */
-  default Map<Bytes, ? extends Set<?>> subscriptions(Subscribed kind) {
-    return Map.of();
+  /** The number of clients that are subscribed to exactly this name. */
+  default long subscribers(Subscribed kind, Bytes name) {
+    return 0;
+  }
+
+  /** The names that have a subscriber, in any order. */
+  default List<Bytes> subscriptions(Subscribed kind) {
+    return List.of();
+  }
+
+  /** Has {@link #whenShared} wait for all that this node has sent, such as a cursor. */
+  default void awaitPeers() {}
+
+  /** Runs {@code then} when other nodes have the messages and cursors of committed scripts. */
+  default void whenShared(Runnable then) {
+    then.run();
   }
 
   /** Sends a message, after the script's writes are committed. */

@@ -63,6 +63,11 @@ final class ScriptPages implements KeyPages {
   }
 
   @Override
+  public void awaitCursor() {
+    run.keys.afterCommit(run.scripts.host::awaitPeers);
+  }
+
+  @Override
   public int largestPage() {
     return PAGE;
   }

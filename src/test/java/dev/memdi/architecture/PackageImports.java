@@ -83,7 +83,7 @@ record PackageImports(String name, List<String> mayImport) {
               "leaderless"),
           row("admin", "api", "access", "config", "cluster", "raft", "raft.core", "routing"),
           row("statistics", "api", "routing"),
-          row("pubsub", "api", "cluster"),
+          row("pubsub", "api", "cluster", "command"),
           row(
               "raft",
               "raft.core",

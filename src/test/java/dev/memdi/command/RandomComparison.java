@@ -11,6 +11,7 @@ import dev.memdi.testing.TestProfile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -109,9 +110,20 @@ public abstract class RandomComparison {
    * @param grouped whether to send pipelines, and transactions over several shards
    */
   Set<String> compare(RespNode node, RedisServer redis, int first, int seeds, boolean grouped) {
+    return compare(node, () -> List.of(node.raw(0)), redis, first, seeds, grouped);
+  }
+
+  /** Sends each command, or each group, on the next one of several {@code clients}. */
+  Set<String> compare(
+      RespNode node,
+      Supplier<List<RawRespClient>> clients,
+      RedisServer redis,
+      int first,
+      int seeds,
+      boolean grouped) {
     Set<String> succeeded = new HashSet<>();
     for (int i = first; i < first + Integer.getInteger("test.seeds", seeds); i++) {
-      try (Server ours = new Server(node.raw(0), node.raw(0), 2 + i % 2);
+      try (Server ours = new Server(clients.get(), node.raw(0), 2 + i % 2);
           Server theirs = new Server(redis.raw(), redis.raw(), 2 + i % 2)) {
         compare(TestProfile.firstSeed() + i, grouped, ours, theirs, succeeded);
       }
@@ -193,15 +205,26 @@ public abstract class RandomComparison {
             .isEqualTo(comparable(all)));
   }
 
-  /** An emptied server, with a client and a subscriber of its notifications. */
-  private record Server(RawRespClient client, RawRespClient subscriber, int version)
+  /** An emptied server, with clients that take turns and a subscriber of its notifications. */
+  private record Server(List<RawRespClient> clients, RawRespClient subscriber, int version)
       implements AutoCloseable {
+    Server(RawRespClient client, RawRespClient subscriber, int version) {
+      this(List.of(client), subscriber, version);
+    }
+
     Server {
-      client.call("HELLO", Integer.toString(version));
+      clients = new ArrayList<>(clients);
+      clients.forEach(each -> each.call("HELLO", Integer.toString(version)));
+      RawRespClient client = clients.getFirst();
       assertThat(client.call("CONFIG", "SET", "notify-keyspace-events", "")).isEqualTo("+OK");
       assertThat(client.call("FLUSHALL")).isEqualTo("+OK");
       assertThat(client.call("CONFIG", "SET", "notify-keyspace-events", "KA")).isEqualTo("+OK");
       subscriber.call("PSUBSCRIBE", "__keyspace@*");
+    }
+
+    RawRespClient client() {
+      Collections.rotate(clients, 1);
+      return clients.getFirst();
     }
 
     /** A reply for each command. In an aborted transaction, it is its own error or EXEC's. */
@@ -212,7 +235,7 @@ public abstract class RandomComparison {
         all.add(List.of("EXISTS", "far 1", "far 2")); // of two shards
         all.add(List.of("EXEC"));
       }
-      List<WireReply> replies = client.pipeline(all);
+      List<WireReply> replies = client().pipeline(all);
       WireReply last = replies.getLast();
       if (atomic && last.kind() == '-') {
         return replies.stream().skip(1).map(own -> own.kind() == '-' ? own : last).toList();
@@ -225,7 +248,7 @@ public abstract class RandomComparison {
       for (int i = 0; i < END_MARKS; i++) {
         marks.addAll(List.of(i + " end of events", ""));
       }
-      var _ = client.exactly(marks);
+      var _ = client().exactly(marks);
       Map<String, List<String>> events = new TreeMap<>();
       for (int ends = 0; ends < END_MARKS; ) {
         List<WireReply> message = subscriber.readExactly().items();
@@ -242,7 +265,7 @@ public abstract class RandomComparison {
 
     @Override
     public void close() {
-      client.close();
+      clients.forEach(RawRespClient::close);
       subscriber.close();
     }
   }

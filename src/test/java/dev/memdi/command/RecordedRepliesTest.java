@@ -83,9 +83,12 @@ class RecordedRepliesTest {
   void otherCommandsGetTheirOwnReplies() throws IOException {
     List<String> wrong = new ArrayList<>();
     Supplier<RawRespClient> server = newServer();
-    try (RawRespClient first = served(server.get());
-        RawRespClient other = served(server.get())) {
-      for (String line : ComparisonScript.lines(OWN)) {
+    try (RawRespClient first = server.get();
+        RawRespClient other = server.get()) {
+      String id = idOf(first);
+      String otherId = idOf(other);
+      for (String template : ComparisonScript.lines(OWN)) {
+        String line = template.replace("<id>", id).replace("<other>", otherId);
         RawRespClient client = line.startsWith(OTHER) ? other : first;
         String reply = client.call(request(line).toArray(String[]::new));
         if (!expected(line).matcher(reply).matches()) {
@@ -96,10 +99,8 @@ class RecordedRepliesTest {
     assertThat(wrong).isEmpty();
   }
 
-  /** Returns when the client has its ID. */
-  private static RawRespClient served(RawRespClient client) {
-    assertThat(client.call("PING")).isEqualTo("+PONG");
-    return client;
+  private static String idOf(RawRespClient client) {
+    return client.call("CLIENT", "ID").substring(1);
   }
 
   private static List<String> request(String line) {

@@ -14,6 +14,7 @@ import dev.memdi.command.set.SetAlgebraComparisonTest;
 import dev.memdi.command.sort.SortComparisonTest;
 import dev.memdi.command.sortedset.SortedSetComparisonTest;
 import dev.memdi.command.stream.StreamComparisonTest;
+import dev.memdi.edge.resp.RawRespClient;
 import dev.memdi.edge.resp.RespNode;
 import dev.memdi.edge.resp.dispatch.RedisServer;
 import dev.memdi.routing.Administration;
@@ -23,6 +24,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -77,7 +79,22 @@ class ShardsComparisonTest {
     }
   }
 
+  @Test
+  void withEachCommandAtAnotherNode() throws IOException {
+    try (RespNode nodes = RespNode.start(3, SHARDS)) {
+      Supplier<List<RawRespClient>> all = () -> List.of(nodes.raw(0), nodes.raw(1), nodes.raw(2));
+      compare(nodes, all, 300, 1, false);
+      compare(nodes, all, 301, 1, true);
+    }
+  }
+
   private void compare(RespNode node, int first, int seeds) throws IOException {
+    compare(node, () -> List.of(node.raw(0)), first, seeds, true);
+  }
+
+  private void compare(
+      RespNode node, Supplier<List<RawRespClient>> clients, int first, int seeds, boolean grouped)
+      throws IOException {
     try (RedisServer redis = RedisServer.start(directory)) {
       Router router = node.cluster().node(0).routers().byDefault();
       assertThat(router.shardOf(Key.utf8("far 1"))).isNotEqualTo(router.shardOf(Key.utf8("far 2")));
@@ -96,7 +113,9 @@ class ShardsComparisonTest {
       assertAll(
           types.stream()
               .map(type ->
-                  () -> assertThat(type.compare(node, redis, first, seeds, true)).isNotEmpty()));
+                  () ->
+                      assertThat(type.compare(node, clients, redis, first, seeds, grouped))
+                          .isNotEmpty()));
     }
   }
 

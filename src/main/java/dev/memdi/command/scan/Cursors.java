@@ -5,15 +5,18 @@ import dev.memdi.command.CommandException;
 import dev.memdi.command.Numbers;
 import dev.memdi.command.OwnRefusals;
 import dev.memdi.command.Words;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Maps cursors to the names after which scans continue. Redis' clients expect numbers, so the node
- * remembers the latest cursors. A scan must continue at the node where it started. Thread-safe.
+ * remembers the latest cursors. Its listener copies them to the other nodes. Thread-safe.
  *
  * <p>Cursors of keys, cursors of elements and used cursors are in three separate caches. So a scan
  * loses its cursor only if very many scans of its kind are begun and not finished.
@@ -25,9 +28,20 @@ public final class Cursors {
   /** The memory for a cursor besides its name. */
   private static final int OVERHEAD = 96;
 
+  public enum Cache {
+    KEYS,
+    ELEMENTS,
+    /** A client may repeat a request. */
+    USED
+  }
+
+  /** A cursor, and the cache that it is in. */
+  public record Entry(Cache cache, long number, Bytes name) {}
+
   private final Latest ofKeys;
   private final Latest ofElements;
-  private final Latest used; // a client may repeat a request
+  private final Latest used;
+  private Consumer<Entry> listener = _ -> {};
 
   /** Creates three caches of {@code bytes} each. */
   public Cursors(long bytes) {
@@ -40,15 +54,15 @@ public final class Cursors {
    * A cursor of {@code SCAN}. Scripts all have one seed, so their runs share the cursor of a key.
    */
   public String afterKey(Bytes key, long seed) {
-    return add(ofKeys, key, seed);
+    return add(Cache.KEYS, key, seed);
   }
 
   /** Like {@link #afterKey}, for the scan of a collection. */
   public String afterElement(Bytes name, long seed) {
-    return add(ofElements, name, seed);
+    return add(Cache.ELEMENTS, name, seed);
   }
 
-  private synchronized String add(Latest latest, Bytes name, long seed) {
+  private synchronized String add(Cache cache, Bytes name, long seed) {
     CRC32C hash = new CRC32C();
     hash.update(name.array());
     SplittableRandom random = new SplittableRandom(seed + hash.getValue());
@@ -58,9 +72,41 @@ public final class Cursors {
       number = random.nextLong(1, LARGEST);
       known = find(number);
     } while (known != null && !known.equals(name));
-    forget(number);
-    latest.put(number, name);
+    change(new Entry(cache, number, name));
     return Long.toString(number);
+  }
+
+  /** Reports each cursor that this node returns or uses, in the order of the changes. */
+  public synchronized void listen(Consumer<Entry> chosen) {
+    listener = chosen;
+  }
+
+  /** Takes a change of another node. */
+  public synchronized void copy(Entry entry) {
+    forget(entry.number);
+    latest(entry.cache).put(entry.number, entry.name);
+  }
+
+  /** All cursors, the oldest of each cache first. */
+  public synchronized List<Entry> entries() {
+    List<Entry> all = new ArrayList<>();
+    for (Cache cache : Cache.values()) {
+      latest(cache).names.forEach((number, name) -> all.add(new Entry(cache, number, name)));
+    }
+    return all;
+  }
+
+  private void change(Entry entry) {
+    copy(entry);
+    listener.accept(entry);
+  }
+
+  private Latest latest(Cache cache) {
+    return switch (cache) {
+      case KEYS -> ofKeys;
+      case ELEMENTS -> ofElements;
+      case USED -> used;
+    };
   }
 
   /**
@@ -86,8 +132,7 @@ public final class Cursors {
   private synchronized Optional<Bytes> use(long number) {
     Bytes name = find(number);
     if (name != null) {
-      forget(number);
-      used.put(number, name);
+      change(new Entry(Cache.USED, number, name));
     }
     return Optional.ofNullable(name);
   }

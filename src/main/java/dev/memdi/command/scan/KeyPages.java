@@ -16,6 +16,9 @@ import java.util.function.LongConsumer;
 public interface KeyPages {
   Cursors cursors();
 
+  /** The reply has a new cursor. It must wait until the other nodes know that. */
+  void awaitCursor();
+
   /** The most keys or elements of a page. */
   int largestPage();
 

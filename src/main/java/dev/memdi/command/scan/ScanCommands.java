@@ -51,7 +51,6 @@ public final class ScanCommands {
 
   private static final int PAGE = 1000;
   private static final int SAMPLE = 64;
-  private static final String AT_ONE_NODE = ". A cursor is valid only at the node that returned it";
   private static final String IN_BATCHES =
       " that the user may read and write, in batches; not atomic";
 
@@ -67,11 +66,7 @@ public final class ScanCommands {
 
   public static List<DataCommand> keyRows() {
     return List.of(
-        read(
-            "scan",
-            -2,
-            ScanCommands::scan,
-            "Iterates over the keys; MATCH, COUNT, TYPE" + AT_ONE_NODE),
+        read("scan", -2, ScanCommands::scan, "Iterates over the keys; MATCH, COUNT, TYPE"),
         read(
                 "keys",
                 2,
@@ -109,7 +104,7 @@ public final class ScanCommands {
 
   private static List<DataCommand> row(String name, CollectionType type, String what) {
     return List.of(
-        DataCommand.read(name, -3, new OfElements(type), "Iterates over the " + what + AT_ONE_NODE)
+        DataCommand.read(name, -3, new OfElements(type), "Iterates over the " + what)
             .since(type.needsCommands() ? Feature.COMMANDS : Feature.COLLECTIONS));
   }
 
@@ -145,6 +140,9 @@ public final class ScanCommands {
         lastKey(page)
             .map(key -> pages.cursors().afterKey(key.bytes(), in.context().seed()))
             .orElse("0");
+    if (!next.equals("0")) {
+      pages.awaitCursor();
+    }
     return ReplyValue.array(ReplyValue.text(next), ReplyValue.array(found));
   }
 

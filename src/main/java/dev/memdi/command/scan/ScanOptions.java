@@ -72,6 +72,9 @@ public record ScanOptions(Glob match, long count, String type, boolean withValue
     List<Element> page = answers.elements(0);
     String next =
         answers.hasMore(0) ? pages.cursors().afterElement(page.getLast().name(), seed) : "0";
+    if (answers.hasMore(0)) {
+      pages.awaitCursor();
+    }
     List<ReplyValue> replies = new ArrayList<>();
     for (Element element : page) {
       if (pages.matches(match, element.name())) {

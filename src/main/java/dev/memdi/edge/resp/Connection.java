@@ -54,6 +54,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   private @Nullable Future<?> stall; // ends the connection while its output stays full
   private long idleSeconds;
   private boolean pausing; // as a publisher
+  private @Nullable HeldOutput held;
   private @Nullable Client client;
   private @Nullable CommandPipeline pipeline;
   private @Nullable GracefulClose gracefulClose;
@@ -86,7 +87,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     context.pipeline().addBefore(context.name(), null, output);
     Client opened =
         new Client(
-            backend.clients().nextId(),
+            backend.clients().nextId(backend.clock().epochMillis()),
             context.channel().remoteAddress() instanceof InetSocketAddress remote
                 ? text(remote)
                 : access.caller().origin().address() + ":0", // of an HTTP request
@@ -103,6 +104,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
                 () -> onThread(context, () -> pushAnswers(context))),
             () -> close(context));
     client = opened;
+    held = new HeldOutput(context, backend.clients().peers(), () -> advance(context));
+    opened.holdOutputWith(held::hold);
     CommandPipeline commands =
         new CommandPipeline(
             backend,
@@ -338,7 +341,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   /** Starts the next batch, or ends the connection, if it can. */
   private void advance(ChannelHandlerContext context) {
     boolean waits = pausing || pipeline().isBusy() || !context.channel().isWritable();
-    if (waits || inbox.isClosed() || !context.channel().isActive()) {
+    if (waits || opened(held).isHeld() || inbox.isClosed() || !context.channel().isActive()) {
       return;
     }
     if (client().node().publishesTooFast(backend.clock())) {

@@ -21,6 +21,7 @@ import dev.memdi.edge.resp.client.UnguardedNode;
 import dev.memdi.edge.resp.cluster.MinReplicas;
 import dev.memdi.edge.resp.cluster.Redirection;
 import dev.memdi.edge.resp.cluster.Topology;
+import dev.memdi.edge.resp.command.server.ClusterClients;
 import dev.memdi.edge.resp.command.server.InfoSections;
 import dev.memdi.edge.resp.dispatch.AclUsers;
 import dev.memdi.edge.resp.dispatch.CommandStatistics;
@@ -147,7 +148,7 @@ public final class RespEdge {
     NodeSettings.Resp resp = settings.node().resp();
     Subscriptions subscriptions = new Subscriptions();
     Topology topology = new Topology(administration, self, leaders);
-    Clients clients = new Clients();
+    Clients clients = new Clients(channels.peers());
     RespBackend backend =
         new RespBackend(
             self,
@@ -208,10 +209,11 @@ public final class RespEdge {
     backend.statistics().node().countScriptsIn(backend.statistics());
     backend.statistics().node().answerInfoBy(this::infoForScript);
     backend.statistics().sample(0, backend.clock().nanos());
-    channels.listen(backend.subscriptions());
     Runnable apply = () -> backend.parameters().apply(backend, () -> {});
     backend.live().listen(apply);
     apply.run();
+    backend.subscriptions().join(channels);
+    ClusterClients.serve(backend);
     Duration second = Duration.ofSeconds(1);
     var _ =
         system

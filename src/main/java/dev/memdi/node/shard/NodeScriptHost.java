@@ -5,6 +5,7 @@ import dev.memdi.api.Clock;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Step;
 import dev.memdi.command.CommandInfo;
+import dev.memdi.command.Subscribed;
 import dev.memdi.command.scan.Cursors;
 import dev.memdi.config.LiveSettings;
 import dev.memdi.edge.resp.StandardCommands;
@@ -13,13 +14,21 @@ import dev.memdi.routing.guard.SizeCheck;
 import dev.memdi.script.ScriptHost;
 import dev.memdi.statistics.NodeStatistics;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 
-/** Gives scripts the commands, limits, channels, cursors and statistics of this node. */
+/**
+ * Gives scripts the commands, limits, channels, cursors and statistics of this node.
+ *
+ * @param shared the position of the last note to other nodes that a script has caused
+ */
 record NodeScriptHost(
-    LiveSettings live, Channels channels, NodeStatistics statistics, Clock clock, Cursors cursors)
+    LiveSettings live,
+    Channels channels,
+    NodeStatistics statistics,
+    Clock clock,
+    Cursors cursors,
+    AtomicLong shared)
     implements ScriptHost {
   @Override
   public Optional<? extends CommandInfo> command(List<Bytes> words) {
@@ -42,17 +51,32 @@ record NodeScriptHost(
   }
 
   @Override
-  public Map<Bytes, ? extends Set<?>> subscriptions(Subscribed kind) {
-    return switch (kind) {
-      case CHANNELS -> channels.subscribers().ofChannels();
-      case SHARD_CHANNELS -> channels.subscribers().ofShardChannels();
-      case PATTERNS -> channels.subscribers().ofPatterns();
-    };
+  public long subscribers(Subscribed kind, Bytes name) {
+    return channels.subscribers(kind, name);
+  }
+
+  @Override
+  public List<Bytes> subscriptions(Subscribed kind) {
+    return channels.names(kind);
   }
 
   @Override
   public void publish(boolean sharded, Bytes channel, Bytes message) {
+    long before = channels.peers().position();
     var _ = channels.publish(sharded, channel, message);
+    if (channels.peers().position() != before) {
+      awaitPeers();
+    }
+  }
+
+  @Override
+  public void awaitPeers() {
+    shared.accumulateAndGet(channels.peers().position(), Math::max);
+  }
+
+  @Override
+  public void whenShared(Runnable then) {
+    channels.peers().whenHandled(shared.get(), then);
   }
 
   @Override

@@ -36,6 +36,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -87,7 +88,8 @@ public final class ShardSpawner {
                 channels,
                 NodeStatistics.of(context.getSystem()),
                 parts.clock(),
-                NodeCursors.of(context.getSystem())));
+                NodeCursors.of(context.getSystem()),
+                new AtomicLong()));
     this.revisions = new RevisionClock(parts.clock());
     this.pace =
         new MovePace(

@@ -1,14 +1,26 @@
 package dev.memdi.routing.command;
 
+import dev.memdi.api.Bytes;
+import dev.memdi.api.NodeId;
+import dev.memdi.cluster.peer.Note;
+import dev.memdi.cluster.peer.Peers;
 import dev.memdi.command.scan.Cursors;
+import java.util.List;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 
-/** The cursors that the connections and the scripts of one node share. */
+/**
+ * The cursors that the connections and the scripts of one node use. Every node has a copy of all
+ * cursors, so a script never has to ask, and no cursor dies with a node.
+ */
 public record NodeCursors(Cursors cursors) implements Extension {
   /** Holds about 30,000 cursors with short names. */
   private static final int BYTES = 4 << 20;
+
+  /** The positions are sent. */
+  private static final List<Cursors.Cache> CACHES =
+      List.of(Cursors.Cache.KEYS, Cursors.Cache.ELEMENTS, Cursors.Cache.USED);
 
   private static final ExtensionId<NodeCursors> ID =
       new ExtensionId<>() {
@@ -20,5 +32,29 @@ public record NodeCursors(Cursors cursors) implements Extension {
 
   public static Cursors of(ActorSystem<?> system) {
     return ID.apply(system).cursors();
+  }
+
+  /** Sends each change of the cursors to the other nodes, and takes theirs. */
+  public static void share(Cursors cursors, Peers peers) {
+    cursors.listen(entry -> peers.sendToAll(note(entry)));
+    peers.serve(
+        Note.Topic.CURSORS,
+        new Peers.Service() {
+          @Override
+          public Bytes handle(NodeId from, Note note) {
+            cursors.copy(new Cursors.Entry(CACHES.get(note.kind()), note.number(), note.name()));
+            return Bytes.EMPTY;
+          }
+
+          @Override
+          public void greet(NodeId node) {
+            cursors.entries().forEach(entry -> peers.sendState(node, note(entry)));
+          }
+        });
+  }
+
+  private static Note note(Cursors.Entry entry) {
+    return new Note(
+        Note.Topic.CURSORS, CACHES.indexOf(entry.cache()), entry.number(), entry.name());
   }
 }

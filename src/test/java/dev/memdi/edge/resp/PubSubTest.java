@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.testing.Await;
 import dev.memdi.testing.SharesClusters;
-import java.util.stream.Stream;
+import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -27,10 +27,12 @@ class PubSubTest {
   void awaitNobody() {
     for (int node = 0; node < 3; node++) {
       try (RawRespClient client = nodes.raw(node)) {
-        Await.value(
+        Await.that(
             "no subscribers",
-            () -> client.call("CLIENT", "LIST", "TYPE", "pubsub"),
-            clients -> !clients.contains("id="));
+            () ->
+                client.call("PUBSUB", "CHANNELS").equals("[]")
+                    && client.call("PUBSUB", "SHARDCHANNELS").equals("[]")
+                    && client.call("PUBSUB", "NUMPAT").equals(":0"));
       }
     }
   }
@@ -42,43 +44,66 @@ class PubSubTest {
         RawRespClient publisher = nodes.raw(2)) {
       assertThat(one.call("SUBSCRIBE", "news")).isEqualTo("[subscribe, news, :1]");
       assertThat(other.call("PSUBSCRIBE", "n*s")).isEqualTo("[psubscribe, n*s, :1]");
-      publishUntilHeard(publisher, one, other);
       for (int i = 0; i < 100; i++) {
-        assertThat(publisher.call("PUBLISH", "news", "message " + i)).isEqualTo(":0");
+        assertThat(publisher.call("PUBLISH", "news", "message " + i)).isEqualTo(":2");
       }
       for (int i = 0; i < 100; i++) {
         assertThat(one.read()).isEqualTo("[message, news, message " + i + "]");
         assertThat(other.read()).isEqualTo("[pmessage, n*s, news, message " + i + "]");
       }
-      String large = "x".repeat(500_000); // goes another way: nothing else is on its way meanwhile
-      assertThat(publisher.call("PUBLISH", "news", large)).isEqualTo(":0");
+      String large = "x".repeat(500_000); // takes another route
+      assertThat(publisher.call("PUBLISH", "news", large)).isEqualTo(":2");
       assertThat(one.read()).isEqualTo("[message, news, " + large + "]");
       assertThat(other.read()).isEqualTo("[pmessage, n*s, news, " + large + "]");
     }
   }
 
-  /** A node that can serve need not have seen all the others yet. */
-  private static void publishUntilHeard(RawRespClient publisher, RawRespClient... subscribers) {
-    Await.that(
-        "all subscribers hear the publisher",
-        () -> {
-          publisher.call("PUBLISH", "news", "is anybody there?");
-          return Stream.of(subscribers).allMatch(RawRespClient::hasBeenTold);
-        });
-    publisher.call("PUBLISH", "news", "begin");
-    for (RawRespClient subscriber : subscribers) {
-      String message = subscriber.read();
-      while (!message.endsWith("begin]")) {
-        assertThat(message).endsWith("is anybody there?]");
-        message = subscriber.read();
+  @Test
+  void laterPublishArrivesLaterWhateverItsNode() {
+    String script = "return redis.call('publish', 'order', ARGV[1])";
+    try (RawRespClient subscriber = nodes.raw(0);
+        RawRespClient a = nodes.raw(0);
+        RawRespClient b = nodes.raw(1);
+        RawRespClient c = nodes.raw(2)) {
+      subscriber.call("SUBSCRIBE", "order");
+      for (int i = 0; i < 120; i++) {
+        RawRespClient client = List.of(c, b, a).get(i % 3);
+        if (i % 4 == 0) {
+          assertThat(client.call("EVAL", script, "1", "key" + i, "m" + i)).isEqualTo(":1");
+        } else if (i % 4 == 2) {
+          client.call("MULTI");
+          client.call("PUBLISH", "order", "m" + i);
+          assertThat(client.call("EXEC")).isEqualTo("[:1]");
+        } else {
+          assertThat(client.call("PUBLISH", "order", "m" + i)).isEqualTo(":1");
+        }
+      }
+      for (int i = 0; i < 120; i++) {
+        assertThat(subscriber.read()).isEqualTo("[message, order, m" + i + "]");
       }
     }
   }
 
   @Test
-  void publishCountsLocalSubscribers() {
+  void subscriptionCountsAtOtherNodesRightAfterItsReply() {
+    String numsub = "return redis.call('pubsub', 'numsub', 'now')";
     try (RawRespClient subscriber = nodes.raw(0);
-        RawRespClient publisher = nodes.raw(0)) {
+        RawRespClient publisher = nodes.raw(1)) {
+      for (int i = 0; i < 20; i++) {
+        subscriber.call("SUBSCRIBE", "now");
+        assertThat(publisher.call("PUBLISH", "now", "x")).isEqualTo(":1");
+        assertThat(subscriber.read()).isEqualTo("[message, now, x]");
+        assertThat(publisher.call("EVAL", numsub, "1", "key" + i)).isEqualTo("[now, :1]");
+        subscriber.call(i % 2 == 0 ? "UNSUBSCRIBE" : "RESET");
+        assertThat(publisher.call("PUBLISH", "now", "x")).isEqualTo(":0");
+      }
+    }
+  }
+
+  @Test
+  void publishCountsTheSubscribersOfOtherNodes() {
+    try (RawRespClient subscriber = nodes.raw(0);
+        RawRespClient publisher = nodes.raw(1)) {
       subscriber.send("SUBSCRIBE", "a", "b");
       assertThat(subscriber.read()).isEqualTo("[subscribe, a, :1]");
       assertThat(subscriber.read()).isEqualTo("[subscribe, b, :2]");
@@ -115,18 +140,8 @@ class PubSubTest {
       assertThat(here.call("PUBSUB", "SHARDCHANNELS", "s*")).isEqualTo("[s]");
       assertThat(here.call("PUBSUB", "SHARDNUMSUB", "s", "u")).isEqualTo("[s, :1, u, :0]");
       assertThat(here.call("CLIENT", "LIST", "TYPE", "pubsub")).contains("sub=0 psub=0 ssub=2");
-      Await.that(
-          "the nodes have seen each other",
-          () -> {
-            assertThat(publisher.call("SPUBLISH", "s", "from afar")).isEqualTo(":0");
-            return sharded.hasBeenTold();
-          });
-      assertThat(publisher.call("SPUBLISH", "s", "end")).isEqualTo(":0");
-      String message = sharded.read();
-      while (!message.equals("[smessage, s, end]")) {
-        assertThat(message).isEqualTo("[smessage, s, from afar]");
-        message = sharded.read();
-      }
+      assertThat(publisher.call("SPUBLISH", "s", "from afar")).isEqualTo(":1");
+      assertThat(sharded.read()).isEqualTo("[smessage, s, from afar]");
       assertThat(here.call("PUBLISH", "s", "to others")).isEqualTo(":2");
       assertThat(other.read()).isEqualTo("[message, s, to others]");
       assertThat(other.read()).isEqualTo("[pmessage, s, s, to others]");

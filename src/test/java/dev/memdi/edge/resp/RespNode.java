@@ -9,8 +9,10 @@ import dev.memdi.access.FixedAccess;
 import dev.memdi.api.Key;
 import dev.memdi.api.Status;
 import dev.memdi.client.ClientCluster;
+import dev.memdi.cluster.peer.Peers;
 import dev.memdi.config.LiveSettings;
 import dev.memdi.link.LoopExecutor;
+import dev.memdi.pubsub.ClusterChannels;
 import dev.memdi.routing.LeaderDirectory;
 import dev.memdi.routing.Routers;
 import dev.memdi.testing.Await;
@@ -112,7 +114,7 @@ public final class RespNode implements AutoCloseable {
             routers,
             node.administration(),
             access,
-            new LocalChannels(),
+            new ClusterChannels(Peers.none(), (_, _, _) -> {}, false),
             new LeaderDirectory(node.routers().keyspaces().shards()),
             new MachineClock(),
             new SimpleMeterRegistry())

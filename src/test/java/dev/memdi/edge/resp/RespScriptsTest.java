@@ -69,14 +69,21 @@ class RespScriptsTest {
   }
 
   @Test
-  void scriptsAndConnectionsOfANodeShareTheirCursors() {
-    try (RawRespClient alone = RespNode.sharedOne().raw(0)) {
-      alone.call("MSET", "a", "1", "b", "2", "c", "3");
-      String first = alone.call("SCAN", "0", "COUNT", "1");
-      String second = alone.call("EVAL", ANY, "0", "SCAN", cursorOf(first), "COUNT", "1");
-      assertThat(second).endsWith(", [b]]");
-      assertThat(alone.call("SCAN", cursorOf(second))).isEqualTo("[0, [c]]");
+  void scriptsAndConnectionsOfAllNodesShareTheirCursors() {
+    for (int i = 10; i < 40; i++) {
+      client.call("SET", "k" + i, "v");
     }
+    String cursor = "0";
+    for (int i = 10; i < 40; i++) {
+      RawRespClient next = i % 2 == 0 ? client : other;
+      String page =
+          i % 3 == 0
+              ? next.call("SCAN", cursor, "COUNT", "1")
+              : next.call("EVAL", ANY, "1", "k" + i, "SCAN", cursor, "COUNT", "1");
+      assertThat(page).endsWith(", [k" + i + "]]");
+      cursor = cursorOf(page);
+    }
+    assertThat(cursor).isEqualTo("0");
   }
 
   private static String cursorOf(String page) {

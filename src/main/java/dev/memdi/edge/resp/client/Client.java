@@ -41,6 +41,7 @@ public final class Client {
   private @Nullable Consistency read;
   private IntPredicate readsLocally = _ -> false;
   private volatile @Nullable Tracker tracker;
+  private volatile Runnable holdOutput = () -> {};
   private boolean silent;
   private int skipped; // how many of the next replies are left out
   private volatile Optional<Transaction> transaction = Optional.empty();
@@ -288,8 +289,13 @@ public final class Client {
     tracker = chosen;
   }
 
-  public boolean hasUserOf(Client other) {
-    return node.user().name().equals(other.node.user().name());
+  /** Sets how {@link Clients#awaitPeers} holds back this client's output. */
+  public void holdOutputWith(Runnable hold) {
+    holdOutput = hold;
+  }
+
+  void holdOutput() {
+    holdOutput.run();
   }
 
   public PushedAnswers answers() {

@@ -1,6 +1,8 @@
 package dev.memdi.edge.resp.client;
 
 import dev.memdi.access.Need;
+import dev.memdi.cluster.peer.Note;
+import dev.memdi.cluster.peer.Peers;
 import dev.memdi.edge.resp.protocol.ErrorCounts;
 import dev.memdi.edge.resp.protocol.InputBudget;
 import java.util.Collection;
@@ -15,7 +17,8 @@ public final class Clients {
   private static final long LOG_INTERVAL_MILLIS = 60_000;
 
   private final ConcurrentNavigableMap<Long, Client> open = new ConcurrentSkipListMap<>();
-  private final AtomicLong lastId = new AtomicLong();
+  private final ClientIds ids = new ClientIds();
+  private final AtomicLong received = new AtomicLong();
   private final LongAdder commands = new LongAdder();
   private final LongAdder requests = new LongAdder(); // since the start
   private final ErrorCounts errors = new ErrorCounts();
@@ -25,6 +28,30 @@ public final class Clients {
   private final InputBudget input = InputBudget.ofHeap();
   private volatile long limit;
   private volatile long receivedBefore; // at the last reset of the statistics
+  private final Peers peers;
+  private final Redirects redirects;
+
+  public Clients(Peers peers) {
+    this.peers = peers;
+    this.redirects = new Redirects(this, peers);
+    peers.serve(Note.Topic.TRACKING, redirects);
+  }
+
+  /** The nodes that have the other clients. */
+  public Peers peers() {
+    return peers;
+  }
+
+  public Redirects redirects() {
+    return redirects;
+  }
+
+  /** Holds back a client's next reply until the other nodes have handled all that was sent. */
+  public void awaitPeers(Client client) {
+    if (!peers.nodes().isEmpty()) {
+      client.holdOutput();
+    }
+  }
 
   public long limit() {
     return limit;
@@ -36,7 +63,7 @@ public final class Clients {
   }
 
   public void resetStats() {
-    receivedBefore = lastId.get();
+    receivedBefore = received.get();
     commands.reset();
     cutOff.reset();
     errors.reset();
@@ -55,8 +82,9 @@ public final class Clients {
     return input;
   }
 
-  public long nextId() {
-    return lastId.incrementAndGet();
+  public long nextId(long epochMillis) {
+    received.incrementAndGet();
+    return ids.next(peers.self(), peers.nodes(), epochMillis);
   }
 
   public void add(Client client) {
@@ -126,7 +154,7 @@ public final class Clients {
   }
 
   public long received() {
-    return lastId.get() - receivedBefore;
+    return received.get() - receivedBefore;
   }
 
   public long commands() {

@@ -303,13 +303,23 @@ public final class GuardedNode {
     return user.isAnonymous() && user.grants().list().isEmpty();
   }
 
-  /** Returns the number of receivers at this node; see {@link dev.memdi.pubsub.Channels}. */
+  /** Returns the number of receivers; see {@link dev.memdi.pubsub.Channels}. */
   public long publish(boolean sharded, Bytes channel, Bytes message) {
     checkPublish(channel);
     if (message.length() > Channels.SMALL) {
       hasPublished = true;
     }
     return node.channels().publish(sharded, channel, message);
+  }
+
+  /** The names that have a subscriber at any node. The caller hides those of other users. */
+  public List<Bytes> subscribedNames(ChannelKind kind) {
+    return node.channels().names(kind.names());
+  }
+
+  /** The number of subscribers of a name at all nodes. */
+  public long subscribers(ChannelKind kind, Bytes name) {
+    return node.channels().subscribers(kind.names(), name);
   }
 
   /** Whether the client must pause, since it publishes faster than other nodes receive. */

@@ -18,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
@@ -46,7 +47,7 @@ public final class Tracker {
   final Map<Bytes, Long> keys = new HashMap<>(); // with the revision that the first read saw
 
   private final Client client;
-  private final Clients clients;
+  private final Redirects redirects;
   private final OwnWrites own = new OwnWrites();
   private final NavigableSet<Bytes> prefixes = new TreeSet<>();
   private Map<Bytes, Write> unsent = new LinkedHashMap<>();
@@ -55,21 +56,22 @@ public final class Tracker {
   private int unsentTicks;
   private Grants grants;
   private Set<Option> options = Set.of();
-  private volatile long redirect;
+  private volatile Optional<Redirects.Target> redirect = Optional.empty();
   private volatile boolean broken;
   private boolean caching; // CLIENT CACHING applies to the next command
   private boolean busy; // replies are outstanding
   private long batchBegan; // the table's clock at the first of their commands
 
-  Tracker(Client client, Clients clients, TrackingTable table) {
+  Tracker(Client client, Redirects redirects, TrackingTable table) {
     this.client = client;
-    this.clients = clients;
+    this.redirects = redirects;
     this.table = table;
     this.grants = client.node().user().grants();
   }
 
   /** Sets the options and adds prefixes. The stage completes when changes are being watched. */
-  public CompletionStage<Void> configure(Set<Option> chosen, long target, List<Bytes> more) {
+  public CompletionStage<Void> configure(
+      Set<Option> chosen, Optional<Redirects.Target> target, List<Bytes> more) {
     synchronized (table) {
       options = chosen;
       redirect = target;
@@ -99,7 +101,7 @@ public final class Tracker {
 
   /** The ID of the connection that gets the invalidations; 0 for the client's own. */
   public long redirect() {
-    return redirect;
+    return redirect.map(Redirects.Target::id).orElse(0L);
   }
 
   public boolean isBroken() {
@@ -249,17 +251,26 @@ public final class Tracker {
 
   private void send(ReplyWriter out, boolean due) {
     List<ReplyValue> messages = due ? take() : List.of();
-    if (redirect == 0) {
-      write(messages, client, out);
-    } else if (!messages.isEmpty()) {
-      Client target = clients.withId(redirect).filter(client::hasUserOf).orElse(null);
-      broken |= target == null;
-      if (target != null) {
-        target.push(to -> write(messages, target, to));
-      } else if (client.version() == 3) {
+    Redirects.Target target = redirect.orElse(null);
+    if (target == null) {
+      write(messages, client, false, out);
+    } else if (!messages.isEmpty() && !redirects.send(client, target, messages)) {
+      reportBroken(target.id(), out);
+    }
+  }
+
+  /** Another node no longer has the target with that ID. Thread-safe. */
+  void lost(long target) {
+    client.push(out -> reportBroken(target, out));
+  }
+
+  private void reportBroken(long target, ReplyWriter out) {
+    if (target == redirect()) {
+      broken = true;
+      if (client.version() == 3) {
         out.push(2);
         out.bulk(Bytes.utf8("tracking-redir-broken"));
-        out.integer(redirect);
+        out.integer(target);
       }
     }
   }
@@ -286,9 +297,10 @@ public final class Tracker {
     }
   }
 
-  private void write(List<ReplyValue> messages, Client to, ReplyWriter out) {
+  /** In version 2 of the protocol, invalidations can only come {@code asMessages}. */
+  static void write(List<ReplyValue> messages, Client to, boolean asMessages, ReplyWriter out) {
     boolean pushes = to.version() == 3;
-    if (pushes || (redirect != 0 && to.isSubscribed())) {
+    if (pushes || asMessages) {
       for (ReplyValue names : messages) {
         out.push(pushes ? 2 : 3);
         out.bulk(Bytes.utf8(pushes ? "invalidate" : "message"));

@@ -28,7 +28,7 @@ public final class Tracking {
     Router router = routers.of(first).orElse(client.router()); // if dropped, it refuses everything
     TrackingTable table =
         tables.computeIfAbsent(first, _ -> new TrackingTable(this, router, thread));
-    Tracker tracker = new Tracker(client, clients, table);
+    Tracker tracker = new Tracker(client, clients.redirects(), table);
     synchronized (table) {
       table.trackers.add(tracker);
     }

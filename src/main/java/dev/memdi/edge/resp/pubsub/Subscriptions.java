@@ -1,6 +1,7 @@
 package dev.memdi.edge.resp.pubsub;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.command.Subscribed;
 import dev.memdi.command.scan.Glob;
 import dev.memdi.edge.resp.client.ChannelKind;
 import dev.memdi.edge.resp.client.Client;
@@ -23,6 +24,18 @@ public final class Subscriptions implements Channels.Listener {
   private final ConcurrentMap<Bytes, Set<Client>> channels = new ConcurrentHashMap<>();
   private final ConcurrentMap<Bytes, Set<Client>> patterns = new ConcurrentSkipListMap<>();
   private final ConcurrentMap<Bytes, Set<Client>> shardChannels = new ConcurrentHashMap<>();
+  private volatile Optional<Channels> cluster = Optional.empty();
+
+  /** Gets the messages of all nodes from now on, and reports its subscribers to them. */
+  public void join(Channels channels) {
+    cluster = Optional.of(channels);
+    channels.listen(this);
+  }
+
+  /** The number of names that have a subscriber at any node. */
+  public int countNames(ChannelKind kind) {
+    return cluster.map(all -> all.names(kind.names())).orElseGet(() -> names(kind.names())).size();
+  }
 
   /** Throws {@code CommandException} if the client's user may not subscribe to this name. */
   public void subscribe(Client client, ChannelKind kind, Bytes name) {
@@ -30,7 +43,7 @@ public final class Subscriptions implements Channels.Listener {
     if (!client.channels().add(kind, name)) {
       return;
     }
-    of(kind)
+    of(kind.names())
         .compute(
             name,
             (_, clients) -> {
@@ -38,6 +51,7 @@ public final class Subscriptions implements Channels.Listener {
               some.add(client);
               return some;
             });
+    cluster.ifPresent(all -> all.subscribersChanged(kind.names(), name));
   }
 
   public void unsubscribeAll(Client client) {
@@ -50,20 +64,21 @@ public final class Subscriptions implements Channels.Listener {
     if (!client.channels().remove(kind, name)) {
       return;
     }
-    of(kind)
+    of(kind.names())
         .computeIfPresent(
             name,
             (_, clients) -> {
               clients.remove(client);
               return clients.isEmpty() ? null : clients;
             });
+    cluster.ifPresent(all -> all.subscribersChanged(kind.names(), name));
   }
 
-  private ConcurrentMap<Bytes, Set<Client>> of(ChannelKind kind) {
+  private ConcurrentMap<Bytes, Set<Client>> of(Subscribed kind) {
     return switch (kind) {
-      case CHANNEL -> channels;
-      case PATTERN -> patterns;
-      case SHARD -> shardChannels;
+      case CHANNELS -> channels;
+      case PATTERNS -> patterns;
+      case SHARD_CHANNELS -> shardChannels;
     };
   }
 
@@ -105,7 +120,7 @@ public final class Subscriptions implements Channels.Listener {
   }
 
   private void add(ChannelKind kind, Bytes name, List<Bytes> intro, List<Match> to) {
-    for (Client client : of(kind).getOrDefault(name, Set.of())) {
+    for (Client client : of(kind.names()).getOrDefault(name, Set.of())) {
       to.add(new Match(client, kind, name, intro));
     }
   }
@@ -140,18 +155,13 @@ public final class Subscriptions implements Channels.Listener {
     }
   }
 
-  /** The number of this node's clients that are subscribed to exactly this name. */
-  public long subscribers(ChannelKind kind, Bytes name) {
+  @Override
+  public long subscribers(Subscribed kind, Bytes name) {
     return of(kind).getOrDefault(name, Set.of()).size();
   }
 
   @Override
-  public Optional<Channels.Subscribers> subscribers() {
-    return Optional.of(new Channels.Subscribers(channels, shardChannels, patterns));
-  }
-
-  /** All names that this node's clients are subscribed to. */
-  public List<Bytes> names(ChannelKind kind) {
-    return of(kind).keySet().stream().sorted().toList();
+  public List<Bytes> names(Subscribed kind) {
+    return List.copyOf(of(kind).keySet());
   }
 }

@@ -53,6 +53,11 @@ final class ConnectionPages implements KeyPages {
   }
 
   @Override
+  public void awaitCursor() {
+    call.backend().clients().awaitPeers(call.client());
+  }
+
+  @Override
   public int largestPage() {
     return call.backend().settings().limits().scan();
   }

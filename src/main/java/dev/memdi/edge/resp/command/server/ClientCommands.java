@@ -11,9 +11,11 @@ import dev.memdi.api.Consistency;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Refusal;
 import dev.memdi.command.CommandException;
+import dev.memdi.command.Numbers;
 import dev.memdi.command.Words;
 import dev.memdi.edge.resp.client.Client;
 import dev.memdi.edge.resp.client.ClientStats.ClientFlag;
+import dev.memdi.edge.resp.client.Clients;
 import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.dispatch.Call;
 import dev.memdi.edge.resp.dispatch.Category;
@@ -28,8 +30,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * {@code CLIENT}: settings of the current connection, and information about all connections to this
- * node.
+ * {@code CLIENT}: settings of the current connection, and information about the connections to all
+ * nodes.
  */
 public final class ClientCommands {
 
@@ -43,9 +45,9 @@ public final class ClientCommands {
         server("client|setname", 3, ClientCommands::setName).noScript(),
         server("client|setinfo", 4, ClientCommands::setInfo).noScript(),
         server("client|info", 2, ClientList::info).noScript(),
-        server("client|list", -2, ClientList::list).admin(Need.STATUS),
-        server("client|kill", -3, ClientKill::plan).admin(Need.OPERATE),
-        server("client|unblock", -3, ClientCommands::unblock).admin(Need.OPERATE),
+        server("client|list", -2, ClientList::list).admin(Need.STATUS).alone(),
+        server("client|kill", -3, ClientKill::plan).admin(Need.OPERATE).alone(),
+        server("client|unblock", -3, ClientCommands::unblock).admin(Need.OPERATE).alone(),
         server("client|no-evict", 3, call -> onOrOff(call, ClientFlag.NO_EVICT)).admin(Need.USER),
         server("client|no-touch", 3, call -> onOrOff(call, ClientFlag.NO_TOUCH)).noScript(),
         server("client|reply", 3, ClientCommands::reply).noScript().noMulti(),
@@ -64,23 +66,29 @@ public final class ClientCommands {
     if (call.size() > 4) {
       throw CommandException.syntax();
     }
-    Consumer<BlockingCall> end =
-        switch (call.size() == 4 ? call.option(3) : "TIMEOUT") {
-          case "TIMEOUT" -> BlockingCall::timeOut;
-          case "ERROR" ->
-              it ->
-                  it.end(
-                      Refusal.Invalid.ofCommand("UNBLOCKED client unblocked via CLIENT UNBLOCK"));
-          default ->
-              throw new CommandException("ERR CLIENT UNBLOCK reason should be TIMEOUT or ERROR");
-        };
-    long id = call.integer(2);
-    return new Plan.Now(() -> {
-      Optional<BlockingCall> waiting =
-          call.backend().clients().withId(id).flatMap(client -> client.stats().waiting());
-      waiting.ifPresent(end);
-      return Reply.integer(waiting.isPresent() ? 1 : 0);
-    });
+    var _ = endOfWait(call.words());
+    var _ = call.integer(2);
+    return ClusterClients.plan(
+        call, ClusterClients.Question.UNBLOCK, all -> Reply.integer(ClusterClients.sum(all)));
+  }
+
+  private static Consumer<BlockingCall> endOfWait(List<Bytes> words) {
+    return switch (words.size() == 4 ? Words.lower(words.get(3)) : "timeout") {
+      case "timeout" -> BlockingCall::timeOut;
+      case "error" ->
+          it -> it.end(Refusal.Invalid.ofCommand("UNBLOCKED client unblocked via CLIENT UNBLOCK"));
+      default -> throw new CommandException("ERR CLIENT UNBLOCK reason should be TIMEOUT or ERROR");
+    };
+  }
+
+  /** Runs a valid {@code CLIENT UNBLOCK} at this node. Returns 1 if its client has waited here. */
+  static int unblock(List<Bytes> words, Clients clients) {
+    Optional<BlockingCall> waiting =
+        Numbers.integer(words.get(2))
+            .flatMap(clients::withId)
+            .flatMap(client -> client.stats().waiting());
+    waiting.ifPresent(endOfWait(words));
+    return waiting.isPresent() ? 1 : 0;
   }
 
   private static Plan getName(Call call) {

@@ -1,12 +1,15 @@
 package dev.memdi.edge.resp.command.server;
 
+import dev.memdi.api.Bytes;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.Numbers;
+import dev.memdi.command.Words;
 import dev.memdi.edge.resp.client.ChannelKind;
 import dev.memdi.edge.resp.client.Client;
 import dev.memdi.edge.resp.client.ClientStats;
 import dev.memdi.edge.resp.client.Transaction;
 import dev.memdi.edge.resp.dispatch.Call;
+import dev.memdi.edge.resp.dispatch.RespBackend;
 import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.ConnectionActivity;
 import dev.memdi.edge.resp.protocol.Reply;
@@ -14,50 +17,74 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** {@code CLIENT LIST} and {@code CLIENT INFO}. */
 final class ClientList {
+  /** The lines of one node must fit one message between nodes. That is about 80,000 clients. */
+  private static final int MOST_BYTES = 28 << 20;
+
   private ClientList() {}
 
   static Plan info(Call call) {
-    return new Plan.Now(() -> Reply.verbatim(line(call.client(), call)));
+    return new Plan.Now(() -> Reply.verbatim(line(call.client(), call.backend())));
   }
 
-  private static String line(Client client, Call call) {
-    return fields(client, call.backend().clock().epochMillis()) + "\n";
+  private static String line(Client client, RespBackend backend) {
+    return fields(client, backend.clock().epochMillis()) + "\n";
   }
 
   static Plan list(Call call) {
-    List<Client> shown = List.copyOf(call.backend().clients().open());
-    if (call.size() > 2) {
-      switch (call.option(2)) {
-        case "TYPE" -> {
-          if (call.size() != 4) {
-            throw CommandException.syntax();
-          }
-          shown = shown.stream().filter(ofType(call.text(3))).toList();
-        }
-        case "ID" -> {
-          if (call.size() == 3) {
-            throw CommandException.syntax();
-          }
-          List<Long> ids =
-              IntStream.range(3, call.size())
-                  .mapToObj(at -> Numbers.integer(call.word(at)))
-                  .map(id -> id.orElseThrow(() -> new CommandException("ERR Invalid client ID")))
-                  .toList();
-          shown = shown.stream().filter(client -> ids.contains(client.id())).toList();
-        }
-        default -> throw CommandException.syntax();
+    var _ = filter(call.words());
+    return ClusterClients.plan(
+        call,
+        ClusterClients.Question.LIST,
+        answers ->
+            Reply.verbatim(
+                answers.stream()
+                    .flatMap(lines -> lines.utf8().lines())
+                    .map(line -> Map.entry(idOf(line), line))
+                    .sorted(Map.Entry.comparingByKey())
+                    .map(entry -> entry.getValue() + "\n")
+                    .collect(Collectors.joining())));
+  }
+
+  private static long idOf(String line) {
+    return Long.parseLong(line, "id=".length(), line.indexOf(' '), 10);
+  }
+
+  /** The lines of this node's clients for a valid command. */
+  static Bytes lines(List<Bytes> words, RespBackend backend) {
+    Predicate<Client> shown = filter(words);
+    StringBuilder lines = new StringBuilder();
+    for (Client client : backend.clients().open()) {
+      if (lines.length() < MOST_BYTES && shown.test(client)) {
+        lines.append(line(client, backend));
       }
     }
-    return Plan.now(
-        Reply.verbatim(
-            shown.stream().map(client -> line(client, call)).collect(Collectors.joining())));
+    return Bytes.utf8(lines.toString());
+  }
+
+  private static Predicate<Client> filter(List<Bytes> words) {
+    if (words.size() == 2) {
+      return _ -> true;
+    }
+    String option = Words.lower(words.get(2));
+    if (option.equals("type") && words.size() == 4) {
+      return ofType(words.get(3).utf8());
+    }
+    if (!option.equals("id") || words.size() == 3) {
+      throw CommandException.syntax();
+    }
+    Set<Long> ids =
+        words.subList(3, words.size()).stream()
+            .map(Numbers::integer)
+            .map(id -> id.orElseThrow(() -> new CommandException("ERR Invalid client ID")))
+            .collect(Collectors.toSet());
+    return client -> ids.contains(client.id());
   }
 
   /** Filters by the connection types of Redis; only normal and pubsub exist here. */

@@ -48,11 +48,13 @@ public final class ConnectionCommands {
   }
 
   private static Plan reset(Call call) {
-    return new Plan.Now(() -> {
-      call.backend().subscriptions().unsubscribeAll(call.client());
-      call.backend().tracking().close(call.client());
-      call.client().reset();
-      return Reply.simple("RESET");
-    });
+    return PubSubCommands.shared(
+        call,
+        () -> {
+          call.backend().subscriptions().unsubscribeAll(call.client());
+          call.backend().tracking().close(call.client());
+          call.client().reset();
+          return Reply.simple("RESET");
+        });
   }
 }

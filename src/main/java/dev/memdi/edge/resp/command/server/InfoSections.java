@@ -5,8 +5,6 @@ import dev.memdi.api.Durability;
 import dev.memdi.api.Keyspace;
 import dev.memdi.command.Words;
 import dev.memdi.edge.resp.client.ChannelKind;
-import dev.memdi.edge.resp.client.Client;
-import dev.memdi.edge.resp.client.ClientStats;
 import dev.memdi.edge.resp.client.Clients;
 import dev.memdi.edge.resp.cluster.RedisNode;
 import dev.memdi.edge.resp.dispatch.Command;
@@ -29,6 +27,7 @@ import java.util.stream.Stream;
 
 /** The sections of {@code INFO} that need no read of a replica. Scripts have them too. */
 public final class InfoSections {
+  static final String CLIENTS = "Clients";
   static final String MEMORY = "Memory";
   private static final Set<String> NOT_BY_DEFAULT = Set.of("Commandstats", "Latencystats");
 
@@ -78,7 +77,7 @@ public final class InfoSections {
   public Map<String, Map<String, Object>> sections(boolean detailed, Predicate<String> wants) {
     Predicate<String> details = wants.and(_ -> detailed);
     add("Server", wants, this::server);
-    add("Clients", details, this::clients);
+    add(CLIENTS, details, this::clients);
     add(MEMORY, details, this::memory);
     add(MEMORY, wants, this::policy);
     add("Persistence", wants, lines -> lines.put("loading", loading ? 1 : 0));
@@ -121,10 +120,8 @@ public final class InfoSections {
 
   private void clients(Map<String, Object> lines) {
     Clients clients = backend.clients();
-    lines.put("connected_clients", clients.open().size());
+    lines.putAll(ClusterClients.census(clients));
     lines.put("maxclients", clients.limit());
-    lines.put("blocked_clients", clients.open().stream().filter(InfoSections::waits).count());
-    lines.put("pubsub_clients", clients.open().stream().filter(Client::isSubscribed).count());
     List<BlockingCall> waiting =
         clients.open().stream().flatMap(client -> client.stats().waiting().stream()).toList();
     lines.put("total_blocking_keys", countKeys(waiting.stream()));
@@ -135,10 +132,6 @@ public final class InfoSections {
 
   private static long countKeys(Stream<BlockingCall> calls) {
     return calls.flatMap(call -> call.keys().stream()).distinct().count();
-  }
-
-  private static boolean waits(Client client) {
-    return client.stats().is(ClientStats.ClientFlag.WAITS);
   }
 
   private void memory(Map<String, Object> lines) {
@@ -206,9 +199,9 @@ public final class InfoSections {
     lines.put("evicted_keys", statistics.sinceReset(Snapshot::evicted));
     lines.put("keyspace_hits", statistics.sinceReset(Snapshot::hits));
     lines.put("keyspace_misses", statistics.sinceReset(Snapshot::misses));
-    lines.put("pubsub_channels", backend.subscriptions().names(ChannelKind.CHANNEL).size());
-    lines.put("pubsub_patterns", backend.subscriptions().names(ChannelKind.PATTERN).size());
-    lines.put("pubsubshard_channels", backend.subscriptions().names(ChannelKind.SHARD).size());
+    lines.put("pubsub_channels", backend.subscriptions().countNames(ChannelKind.CHANNEL));
+    lines.put("pubsub_patterns", backend.subscriptions().countNames(ChannelKind.PATTERN));
+    lines.put("pubsubshard_channels", backend.subscriptions().countNames(ChannelKind.SHARD));
     lines.put("latest_fork_usec", 0);
     lines.put("total_forks", 0);
     lines.put("total_error_replies", clients.errors().total());

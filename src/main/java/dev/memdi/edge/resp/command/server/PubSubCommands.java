@@ -9,6 +9,7 @@ import dev.memdi.api.Bytes;
 import dev.memdi.command.KeySpec;
 import dev.memdi.command.scan.Glob;
 import dev.memdi.edge.resp.client.ChannelKind;
+import dev.memdi.edge.resp.client.Clients;
 import dev.memdi.edge.resp.client.GuardedNode;
 import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.dispatch.Call;
@@ -16,10 +17,10 @@ import dev.memdi.edge.resp.dispatch.Command;
 import dev.memdi.edge.resp.dispatch.Command.Flag;
 import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Reply;
-import dev.memdi.edge.resp.pubsub.Subscriptions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /** Commands that publish messages and subscribe to channels. */
 public final class PubSubCommands {
@@ -58,15 +59,28 @@ public final class PubSubCommands {
   }
 
   private static Plan patternCount(Call call) {
-    Subscriptions subscriptions = call.backend().subscriptions();
-    return new Plan.Now(() -> Reply.integer(subscriptions.names(ChannelKind.PATTERN).size()));
+    GuardedNode node = call.client().node();
+    return new Plan.Now(() -> Reply.integer(node.subscribedNames(ChannelKind.PATTERN).size()));
   }
 
   private static Plan publish(Call call, boolean sharded) {
     Bytes channel = call.word(1);
     GuardedNode node = call.client().node();
     node.checkPublish(channel); // before a transaction queues it
-    return new Plan.Now(() -> Reply.integer(node.publish(sharded, channel, call.word(2))));
+    return shared(call, () -> Reply.integer(node.publish(sharded, channel, call.word(2))));
+  }
+
+  /** The client gets the reply when the other nodes have handled what the command sends them. */
+  static Plan shared(Call call, Supplier<Reply> command) {
+    Clients clients = call.backend().clients();
+    return new Plan.Now(() -> {
+      long before = clients.peers().position();
+      Reply reply = command.get();
+      if (clients.peers().position() != before) {
+        clients.awaitPeers(call.client());
+      }
+      return reply;
+    });
   }
 
   private static CommandRow subscribe(String name, ChannelKind kind) {
@@ -76,16 +90,18 @@ public final class PubSubCommands {
   private static Plan subscribe(Call call, ChannelKind kind) {
     List<Bytes> names = call.words().subList(1, call.size());
     names.forEach(name -> call.client().node().checkSubscribe(kind, name)); // all or nothing
-    return new Plan.Now(() -> {
-      List<Reply> replies = new ArrayList<>();
-      for (Bytes name : names) {
-        call.backend().subscriptions().subscribe(call.client(), kind, name);
-        replies.add(
-            confirmation(
-                kind.subscribe(), Reply.bulk(name), call.client().channels().countFor(kind)));
-      }
-      return new Reply.Pushed(replies);
-    });
+    return shared(
+        call,
+        () -> {
+          List<Reply> replies = new ArrayList<>();
+          for (Bytes name : names) {
+            call.backend().subscriptions().subscribe(call.client(), kind, name);
+            replies.add(
+                confirmation(
+                    kind.subscribe(), Reply.bulk(name), call.client().channels().countFor(kind)));
+          }
+          return new Reply.Pushed(replies);
+        });
   }
 
   private static CommandRow unsubscribe(String name, ChannelKind kind) {
@@ -94,22 +110,25 @@ public final class PubSubCommands {
 
   private static Plan unsubscribe(Call call, ChannelKind kind) {
     List<Bytes> named = call.words().subList(1, call.size());
-    return new Plan.Now(() -> {
-      Set<Bytes> subscribed = call.client().channels().names(kind);
-      List<Bytes> names = named.isEmpty() ? List.copyOf(subscribed) : named;
-      List<Reply> replies = new ArrayList<>();
-      for (Bytes name : names) {
-        call.backend().subscriptions().unsubscribe(call.client(), kind, name);
-        replies.add(
-            confirmation(
-                kind.unsubscribe(), Reply.bulk(name), call.client().channels().countFor(kind)));
-      }
-      if (names.isEmpty()) {
-        replies.add(
-            confirmation(kind.unsubscribe(), Reply.NULL, call.client().channels().countFor(kind)));
-      }
-      return new Reply.Pushed(replies);
-    });
+    return shared(
+        call,
+        () -> {
+          Set<Bytes> subscribed = call.client().channels().names(kind);
+          List<Bytes> names = named.isEmpty() ? List.copyOf(subscribed) : named;
+          List<Reply> replies = new ArrayList<>();
+          for (Bytes name : names) {
+            call.backend().subscriptions().unsubscribe(call.client(), kind, name);
+            replies.add(
+                confirmation(
+                    kind.unsubscribe(), Reply.bulk(name), call.client().channels().countFor(kind)));
+          }
+          if (names.isEmpty()) {
+            replies.add(
+                confirmation(
+                    kind.unsubscribe(), Reply.NULL, call.client().channels().countFor(kind)));
+          }
+          return new Reply.Pushed(replies);
+        });
   }
 
   private static Reply confirmation(Bytes word, Reply name, int subscribed) {
@@ -126,8 +145,9 @@ public final class PubSubCommands {
     Glob glob = Glob.of(call.size() == 3 ? call.word(2) : Bytes.utf8("*"));
     return new Plan.Now(() ->
         Reply.array(
-            call.backend().subscriptions().names(kind).stream()
+            call.client().node().subscribedNames(kind).stream()
                 .filter(name -> glob.matches(name) && call.client().node().mayReceive(name))
+                .sorted()
                 .map(Reply::bulk)
                 .toList()));
   }
@@ -140,7 +160,7 @@ public final class PubSubCommands {
       List<Reply> counts = new ArrayList<>();
       for (int at = 2; at < call.size(); at++) {
         counts.add(Reply.bulk(call.word(at)));
-        counts.add(Reply.integer(call.backend().subscriptions().subscribers(kind, call.word(at))));
+        counts.add(Reply.integer(call.client().node().subscribers(kind, call.word(at))));
       }
       return Reply.array(counts);
     });

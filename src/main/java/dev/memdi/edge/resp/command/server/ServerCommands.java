@@ -66,13 +66,15 @@ public final class ServerCommands {
     return Plan.now(Reply.array(Reply.bulk("master"), Reply.integer(0), Reply.array()));
   }
 
-  /** {@code INFO}: details of this node that need no other node. */
+  /** {@code INFO}: details of this node. Only the counts of clients need other nodes. */
   private static Plan info(Call call) {
     Predicate<String> wants = InfoSections.wantedBy(call.words());
     if (!call.client().node().meets(Need.STATUS)) {
       return new Plan.Now(() -> text(sections(call, false, wants)));
     }
-    if (!wants.test(KEYSPACE) && !wants.test(InfoSections.MEMORY)) {
+    if (!wants.test(KEYSPACE)
+        && !wants.test(InfoSections.MEMORY)
+        && !wants.test(InfoSections.CLIENTS)) {
       return new Plan.Now(() -> text(sections(call, true, wants)));
     }
     return new Plan.Later(whenDone ->
@@ -81,6 +83,7 @@ public final class ServerCommands {
             .administration()
             .node()
             .thenCompose(node -> withReplicas(call, node, wants))
+            .thenCompose(sections -> withAllClients(call, sections))
             .whenComplete((sections, failure) ->
                 whenDone.accept(text(failure == null ? sections : sections(call, false, wants)))));
   }
@@ -97,6 +100,19 @@ public final class ServerCommands {
 
   private static Reply text(Map<String, Map<String, Object>> sections) {
     return Reply.verbatim(InfoSections.text(sections));
+  }
+
+  private static CompletionStage<Map<String, Map<String, Object>>> withAllClients(
+      Call call, Map<String, Map<String, Object>> sections) {
+    Map<String, Object> clients = sections.get(InfoSections.CLIENTS);
+    return clients == null
+        ? CompletableFuture.completedFuture(sections)
+        : ClusterClients.censusOfAll(call)
+            .thenApply(sums -> {
+              clients.put("memdi_node_clients", call.backend().clients().open().size());
+              clients.putAll(sums);
+              return sections;
+            });
   }
 
   /** Adds the figures that need a read of this node's replicas. */

@@ -6,6 +6,7 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.feature.Feature;
 import dev.memdi.command.CommandException;
 import dev.memdi.edge.resp.client.Client;
+import dev.memdi.edge.resp.client.Redirects;
 import dev.memdi.edge.resp.client.Tracker;
 import dev.memdi.edge.resp.client.Tracker.Option;
 import dev.memdi.edge.resp.command.CommandRow;
@@ -19,11 +20,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /** The subcommands of {@code CLIENT} for client-side caches. */
 public final class TrackingCommands {
   private static final int MOST_PREFIXES = 1024;
+  private static final String NO_TARGET = "The client ID you want redirect to does not exist";
   private static final String SWITCH =
       "You can't switch %s before disabling tracking for this client, and then re-enabling it with"
           + " a different mode.";
@@ -46,7 +49,6 @@ public final class TrackingCommands {
   }
 
   private static Plan tracking(Call call) {
-    Client client = call.client();
     Set<Option> options = EnumSet.noneOf(Option.class);
     List<Bytes> prefixes = new ArrayList<>();
     long redirect = 0;
@@ -55,9 +57,7 @@ public final class TrackingCommands {
       if (word.equals("REDIRECT") && ++at < call.size()) {
         refuseIf(redirect != 0, "A client can only redirect to a single other client");
         redirect = call.integer(at);
-        refuseIf(
-            call.backend().clients().withId(redirect).filter(client::hasUserOf).isEmpty(),
-            "The client ID you want redirect to does not exist");
+        refuseIf(redirect == 0, NO_TARGET);
       } else if (word.equals("PREFIX") && ++at < call.size()) {
         prefixes.add(call.word(at));
       } else {
@@ -65,13 +65,30 @@ public final class TrackingCommands {
         options.add(Option.valueOf(word));
       }
     }
+    long id = redirect;
+    return id == 0
+        ? turn(call, options, prefixes, Optional.empty())
+        : Plan.<Optional<Redirects.Target>>after(
+            whenDone -> call.backend().clients().redirects().find(call.client(), id, whenDone),
+            target -> {
+              refuseIf(target.isEmpty(), NO_TARGET);
+              return turn(call, options, prefixes, target);
+            });
+  }
+
+  private static Plan turn(
+      Call call, Set<Option> options, List<Bytes> prefixes, Optional<Redirects.Target> target) {
+    Client client = call.client();
     if (call.option(2).equals("OFF")) {
       return Plan.ok(() -> call.backend().tracking().close(client));
     }
     refuseIf(!call.option(2).equals("ON"), "syntax error");
     checkOptions(call, options, prefixes);
-    long target = redirect;
     return new Plan.Later(whenDone -> {
+      if (!call.backend().clients().isOpen(client)) { // nothing would end its tracking
+        whenDone.accept(Reply.OK);
+        return;
+      }
       Tracker known = client.tracker();
       var _ =
           (known != null ? known : call.backend().tracking().open(client, call.backend().clients()))

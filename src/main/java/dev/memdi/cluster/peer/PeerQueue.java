@@ -1,0 +1,136 @@
+package dev.memdi.cluster.peer;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The notes that one other node has not acknowledged. Only one batch is under way at a time. So
+ * notes keep their order on any route, and those that come meanwhile share the next batch.
+ */
+final class PeerQueue {
+  /** Nobody waits longer for a node. After that it lags, and nobody waits for it at all. */
+  static final long WAIT_MILLIS = 1000;
+
+  /** A node stops lagging when it acknowledges a note of at most this age. */
+  static final long PROMPT_MILLIS = 300;
+
+  /** After this silence, a full queue drops notes and no longer slows down publishers. */
+  static final long STUCK_MILLIS = 2000;
+
+  static final long FULL_BYTES = 8 << 20;
+
+  /** Publishers of larger notes pause while a queue is full. */
+  private static final int SMALL = 8 << 10;
+
+  /** Fits an ordinary frame of the transport. */
+  private static final int BATCH_BYTES = 160 << 10;
+
+  private static final long FIRST_REPEAT_MILLIS = 250;
+
+  /** A note with its position among all that this node has sent. A question ends its batch. */
+  record Queued(Note note, long position, long since, boolean isQuestion) {}
+
+  private final Deque<Queued> queue = new ArrayDeque<>();
+  private long bytes;
+  private List<Queued> batch = List.of(); // the head of the queue, if that is under way
+  private long batchBytes;
+  private long sentAt;
+  private long repeatAt;
+  private boolean lags;
+
+  void add(Queued queued) {
+    queue.add(queued);
+    bytes += queued.note.size();
+  }
+
+  boolean hasRoomFor(Note note, long now) {
+    return isSilentFor(STUCK_MILLIS, now)
+        ? bytes <= FULL_BYTES
+        : !lags || note.size() > SMALL || bytes <= 4 * FULL_BYTES;
+  }
+
+  /** The notes to send now: a new batch, or one that is overdue. Null if there are none. */
+  @Nullable List<Note> toSend(long now) {
+    if (queue.isEmpty() || (!batch.isEmpty() && now < repeatAt)) {
+      return null;
+    }
+    boolean isNew = batch.isEmpty();
+    if (isNew) {
+      beginBatch(now);
+    }
+    repeatAt =
+        now + (batchBytes > BATCH_BYTES ? STUCK_MILLIS : isNew ? FIRST_REPEAT_MILLIS : WAIT_MILLIS);
+    List<Note> notes = new ArrayList<>(batch.size());
+    batch.forEach(queued -> notes.add(queued.note));
+    return notes;
+  }
+
+  private void beginBatch(long now) {
+    batch = new ArrayList<>();
+    batchBytes = 0;
+    sentAt = now;
+    for (Queued queued : queue) {
+      if (!batch.isEmpty()
+          && (batch.getLast().isQuestion || batchBytes + queued.note.size() > BATCH_BYTES)) {
+        break;
+      }
+      batch.add(queued);
+      batchBytes += queued.note.size();
+    }
+  }
+
+  /** The position of the last note under way; 0 if there is none. */
+  long sequence() {
+    return batch.isEmpty() ? 0 : batch.getLast().position;
+  }
+
+  void acknowledge(long now) {
+    lags &= now - batch.getFirst().since > PROMPT_MILLIS;
+    batch.forEach(_ -> queue.remove());
+    bytes -= batchBytes;
+    batch = List.of();
+  }
+
+  /** Returns whether the node begins to lag now. */
+  boolean beginsToLag(long now) {
+    boolean begins = !lags && !queue.isEmpty() && now - queue.element().since >= WAIT_MILLIS;
+    lags |= begins;
+    return begins;
+  }
+
+  /** Removes a question that nobody waits for. {@code CLIENT KILL} must not act much later. */
+  void withdraw(long position) {
+    for (var notes = queue.iterator(); position > sequence() && notes.hasNext(); ) {
+      Queued queued = notes.next();
+      if (queued.position == position) {
+        notes.remove();
+        bytes -= queued.note.size();
+        return;
+      }
+    }
+  }
+
+  /** Whether a note up to that position is not acknowledged. */
+  boolean holds(long position) {
+    return !queue.isEmpty() && queue.element().position <= position;
+  }
+
+  boolean isSilentFor(long millis, long now) {
+    return !batch.isEmpty() && now - sentAt >= millis;
+  }
+
+  boolean lags() {
+    return lags;
+  }
+
+  boolean isEmpty() {
+    return queue.isEmpty();
+  }
+
+  long bytes() {
+    return bytes;
+  }
+}

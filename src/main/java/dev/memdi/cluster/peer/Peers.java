@@ -1,0 +1,430 @@
+package dev.memdi.cluster.peer;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.ClusterView;
+import dev.memdi.api.NodeId;
+import dev.memdi.api.feature.Feature;
+import dev.memdi.cluster.peer.Note.Topic;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.SequencedSet;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sends {@link Note}s to the other nodes, and reports when they have handled them. The notes to one
+ * node are handled in order, and at most once. They are repeated until that node is removed, so one
+ * is lost only if its queue is full. The nodes of earlier releases are left out.
+ *
+ * <p>Thread-safe. Services and callbacks never run under its lock, so they may have their own.
+ */
+public final class Peers {
+  private static final Logger LOG = LoggerFactory.getLogger(Peers.class);
+  private static final Duration TICK = Duration.ofMillis(100);
+  private static final int REMEMBERED_REMOVALS = 1024;
+  private static final Note PROBE = new Note(Topic.PROBE, 0, 0, Bytes.EMPTY);
+
+  /** The surroundings of a node. A message may be lost, late or repeated. */
+  public interface Network {
+    void send(String address, PeerMessage message);
+
+    default void forget(String address) {}
+
+    void schedule(Duration delay, Runnable task);
+
+    /** The time of a monotonic clock. */
+    long millis();
+  }
+
+  /** Handles the notes of one topic. It must not block. */
+  public interface Service {
+    /** Returns the answer if the note is a question, else no bytes. */
+    Bytes handle(NodeId from, Note note);
+
+    /** That node is new, or has missed notes: {@link #sendState} all that it must know. */
+    default void greet(NodeId node) {}
+
+    /** That node is gone. */
+    default void forget(NodeId node) {}
+  }
+
+  private static final class Other {
+    final NodeId id;
+    final String address;
+    final PeerQueue queue = new PeerQueue();
+    final Queue<Wait> waits = new ArrayDeque<>();
+    boolean isInView;
+    boolean hasAcknowledged;
+    boolean hasMissedNotes;
+    PeerMessage.@Nullable Handled lastHandled; // of its notes
+
+    Other(NodeId id, String address) {
+      this.id = id;
+      this.address = address;
+    }
+  }
+
+  /** A caller that waits until several nodes have handled the notes up to a position. */
+  private static final class Wait {
+    final long position;
+    final long since;
+    final boolean isQuestion;
+    final Consumer<SortedMap<NodeId, Bytes>> whenDone;
+    final SortedMap<NodeId, Bytes> answers = new TreeMap<>();
+    int open;
+
+    Wait(long position, long since, boolean isQuestion, Consumer<SortedMap<NodeId, Bytes>> done) {
+      this.position = position;
+      this.since = since;
+      this.isQuestion = isQuestion;
+      this.whenDone = done;
+    }
+
+    void release(List<Runnable> then) {
+      if (--open == 0) {
+        then.add(() -> whenDone.accept(answers));
+      }
+    }
+  }
+
+  private final NodeId self;
+  private final String address;
+  private final Network network;
+  private final Map<Topic, Service> services =
+      Collections.synchronizedMap(new EnumMap<>(Topic.class));
+  private final SortedMap<NodeId, Other> peers = new TreeMap<>();
+  private final SequencedSet<NodeId> removed = new LinkedHashSet<>(); // their messages may be late
+  private final AtomicLong position = new AtomicLong();
+  private boolean ticks;
+
+  public Peers(NodeId self, String address, Network network) {
+    this.self = self;
+    this.address = address;
+    this.network = network;
+  }
+
+  /** The peers of a server that never has any. */
+  public static Peers none() {
+    return new Peers(
+        new NodeId("alone", 0),
+        "",
+        new Network() {
+          @Override
+          public void send(String address, PeerMessage message) {}
+
+          @Override
+          public void schedule(Duration delay, Runnable task) {}
+
+          @Override
+          public long millis() {
+            return 0;
+          }
+        });
+  }
+
+  public NodeId self() {
+    return self;
+  }
+
+  /** The first service of a topic stays: that of the first Redis server, if there are several. */
+  public void serve(Topic topic, Service service) {
+    services.putIfAbsent(topic, service);
+  }
+
+  /** The other nodes. */
+  public synchronized List<NodeId> nodes() {
+    return List.copyOf(peers.keySet());
+  }
+
+  /** Whether a node is known and answers. Its clients count only so long. */
+  public synchronized boolean answers(NodeId node) {
+    Other peer = peers.get(node);
+    return peer != null && !peer.queue.isSilentFor(PeerQueue.WAIT_MILLIS, network.millis());
+  }
+
+  /** Whether that many times the limit of bytes waits for a node that still takes notes. */
+  public synchronized boolean isCongested(int times) {
+    long now = network.millis();
+    return peers.values().stream()
+        .map(peer -> peer.queue)
+        .anyMatch(queue ->
+            queue.bytes() > times * PeerQueue.FULL_BYTES
+                && !queue.isSilentFor(PeerQueue.STUCK_MILLIS, now));
+  }
+
+  /** Grows with each note that is sent. */
+  public long position() {
+    return position.get();
+  }
+
+  /** Returns false if the node is unknown, or if its queue is full. */
+  public synchronized boolean send(NodeId to, Note note) {
+    Other peer = peers.get(to);
+    if (peer == null) {
+      return false;
+    }
+    if (!peer.queue.hasRoomFor(note, network.millis())) {
+      if (!peer.hasMissedNotes) {
+        LOG.warn("dropping published messages for node {} until it answers in time", to.name());
+      }
+      peer.hasMissedNotes = true;
+      return false;
+    }
+    enqueue(peer, note);
+    return true;
+  }
+
+  public synchronized void sendToAll(Note note) {
+    peers.keySet().forEach(node -> send(node, note));
+  }
+
+  /** Sends a note of {@link Service#greet}. It is never dropped: the state has its own limit. */
+  public synchronized void sendState(NodeId to, Note note) {
+    Other peer = peers.get(to);
+    if (peer != null) {
+      enqueue(peer, note);
+    }
+  }
+
+  /**
+   * Runs {@code then} when the nodes that do not lag have handled all notes up to a {@link
+   * #position}. That takes about a second at most. It may run on any thread, or at once.
+   */
+  public void whenHandled(long upTo, Runnable then) {
+    synchronized (this) {
+      Wait wait = new Wait(upTo, network.millis(), false, _ -> then.run());
+      for (Other peer : peers.values()) {
+        if (!peer.queue.lags() && peer.queue.holds(upTo)) {
+          peer.waits.add(wait);
+          wait.open++;
+        }
+      }
+      if (wait.open > 0) {
+        return;
+      }
+    }
+    then.run();
+  }
+
+  /** Asks all nodes, and passes on the answers that come within about a second. */
+  public void ask(Note question, Consumer<SortedMap<NodeId, Bytes>> whenDone) {
+    synchronized (this) {
+      long now = network.millis();
+      Wait wait = new Wait(position.incrementAndGet(), now, true, whenDone);
+      for (Other peer : peers.values()) {
+        if (answers(peer.id)) {
+          peer.waits.add(wait);
+          wait.open++;
+          peer.queue.add(new PeerQueue.Queued(question, wait.position, now, true));
+          transmit(peer, now);
+        }
+      }
+      if (wait.open > 0) {
+        return;
+      }
+    }
+    whenDone.accept(new TreeMap<>());
+  }
+
+  private void enqueue(Other peer, Note note) {
+    long now = network.millis();
+    peer.queue.add(new PeerQueue.Queued(note, position.incrementAndGet(), now, false));
+    transmit(peer, now);
+  }
+
+  private void transmit(Other peer, long now) {
+    List<Note> notes = peer.queue.toSend(now);
+    if (notes != null) {
+      network.send(
+          peer.address,
+          new PeerMessage.Notes(
+              self,
+              peer.id.incarnation(),
+              address,
+              peer.queue.sequence(),
+              !peer.hasAcknowledged,
+              notes));
+    }
+    if (!ticks && !peer.queue.isEmpty()) {
+      ticks = true;
+      network.schedule(TICK, () -> locked(this::tick));
+    }
+  }
+
+  /** Makes a change under the lock, and then runs the callbacks that it has collected. */
+  private void locked(Consumer<List<Runnable>> change) {
+    List<Runnable> then = new ArrayList<>();
+    synchronized (this) {
+      change.accept(then);
+    }
+    then.forEach(Runnable::run);
+  }
+
+  private void tick(List<Runnable> then) {
+    ticks = false;
+    long now = network.millis();
+    for (Other peer : List.copyOf(peers.values())) {
+      if (peer.queue.beginsToLag(now)) {
+        LOG.info("node {} is slow or silent: publishers no longer wait for it", peer.id.name());
+      }
+      peer.waits.removeIf(wait -> {
+        boolean isOver =
+            wait.isQuestion ? now - wait.since >= PeerQueue.WAIT_MILLIS : peer.queue.lags();
+        if (isOver) {
+          if (wait.isQuestion) {
+            peer.queue.withdraw(wait.position);
+          }
+          wait.release(then);
+        }
+        return isOver;
+      });
+      if (!peer.isInView && peer.queue.isSilentFor(PeerQueue.STUCK_MILLIS, now)) {
+        remove(peer, then);
+      } else {
+        transmit(peer, now);
+      }
+    }
+  }
+
+  /** Whether a node answers is found out here, since a relay may reach an unreachable one. */
+  public void viewChanged(ClusterView view) {
+    locked(then -> {
+      for (Other peer : List.copyOf(peers.values())) {
+        if (peer.isInView && view.node(peer.id).isEmpty()) {
+          remove(peer, then);
+          removed.add(peer.id);
+          if (removed.size() > REMEMBERED_REMOVALS) {
+            removed.removeFirst();
+          }
+        }
+      }
+      for (ClusterView.Node node : view.nodes()) {
+        if (!node.id().equals(self) && Feature.SHARED_CLIENTS.isOn(node)) {
+          removed.remove(node.id());
+          Other peer = peerOf(node.id(), node.address(), then);
+          peer.isInView = true;
+        }
+      }
+      for (Other peer : peers.values()) {
+        if (!view.reaches(peer.id) && peer.queue.isEmpty()) {
+          enqueue(peer, PROBE);
+        }
+      }
+    });
+  }
+
+  private Other peerOf(NodeId id, String at, List<Runnable> then) {
+    return peers.computeIfAbsent(
+        id,
+        _ -> {
+          greet(id, then);
+          return new Other(id, at);
+        });
+  }
+
+  private void greet(NodeId node, List<Runnable> then) {
+    forEachService(service -> service.greet(node), then);
+  }
+
+  private void forEachService(Consumer<Service> action, List<Runnable> then) {
+    for (Topic topic : Topic.values()) {
+      Service service = services.get(topic);
+      if (service != null) {
+        then.add(() -> action.accept(service));
+      }
+    }
+  }
+
+  private void remove(Other peer, List<Runnable> then) {
+    peers.remove(peer.id);
+    network.forget(peer.address);
+    forEachService(service -> service.forget(peer.id), then);
+    peer.waits.forEach(wait -> wait.release(then));
+  }
+
+  /** Takes a message of another node. Only one thread at a time may call it. */
+  public void receive(PeerMessage message) {
+    if (message.to() == self.incarnation()) {
+      switch (message) {
+        case PeerMessage.Notes batch -> handle(batch);
+        case PeerMessage.Handled handled -> locked(then -> acknowledge(handled, then));
+      }
+    }
+  }
+
+  private void handle(PeerMessage.Notes batch) {
+    List<Runnable> greetings = new ArrayList<>();
+    Other peer;
+    PeerMessage.Handled handled;
+    synchronized (this) {
+      if (removed.contains(batch.from())) {
+        return;
+      }
+      peer = peerOf(batch.from(), batch.address(), greetings); // it may not be in the view yet
+      handled = peer.lastHandled;
+      if (handled != null && batch.isFirst() && batch.sequence() > handled.sequence()) {
+        greet(peer.id, greetings); // it had forgotten this node
+      }
+    }
+    greetings.forEach(Runnable::run);
+    if (handled == null || batch.sequence() > handled.sequence()) {
+      Bytes answer = Bytes.EMPTY;
+      for (Note note : batch.notes()) {
+        answer = answerTo(peer.id, note);
+      }
+      handled = new PeerMessage.Handled(self, peer.id.incarnation(), batch.sequence(), answer);
+      synchronized (this) {
+        peer.lastHandled = handled;
+      }
+    }
+    network.send(peer.address, handled);
+  }
+
+  private Bytes answerTo(NodeId from, Note note) {
+    Service service = services.get(note.topic());
+    try {
+      return service == null ? Bytes.EMPTY : service.handle(from, note);
+    } catch (RuntimeException e) { // the sender would repeat the note for ever
+      LOG.error("a note of node {} on {} failed", from.name(), note.topic(), e);
+      return Bytes.EMPTY;
+    }
+  }
+
+  private void acknowledge(PeerMessage.Handled handled, List<Runnable> then) {
+    Other peer = peers.get(handled.from());
+    if (peer == null || handled.sequence() != peer.queue.sequence()) {
+      return;
+    }
+    long now = network.millis();
+    peer.hasAcknowledged = true;
+    peer.queue.acknowledge(now);
+    peer.waits.removeIf(wait -> {
+      if (peer.queue.holds(wait.position)) {
+        return false;
+      }
+      wait.answers.put(peer.id, handled.answer());
+      wait.release(then);
+      return true;
+    });
+    if (peer.hasMissedNotes && !peer.queue.lags()) {
+      peer.hasMissedNotes = false;
+      greet(peer.id, then);
+    }
+    if (peer.queue.lags() && peer.queue.isEmpty()) {
+      enqueue(peer, PROBE); // so that the next publisher waits for it again
+    }
+    transmit(peer, now);
+  }
+}

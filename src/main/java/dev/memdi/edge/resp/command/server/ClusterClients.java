@@ -1,0 +1,138 @@
+package dev.memdi.edge.resp.command.server;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.codec.ByteReader;
+import dev.memdi.api.codec.ByteWriter;
+import dev.memdi.cluster.peer.Note;
+import dev.memdi.edge.resp.client.Client;
+import dev.memdi.edge.resp.client.ClientStats;
+import dev.memdi.edge.resp.client.Clients;
+import dev.memdi.edge.resp.dispatch.Call;
+import dev.memdi.edge.resp.dispatch.RespBackend;
+import dev.memdi.edge.resp.plan.Plan;
+import dev.memdi.edge.resp.protocol.Reply;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * Runs a command on the clients of all nodes. Each node gets its words, and answers for its own
+ * clients. The asked node has checked the words and the rights. A node that does not answer in time
+ * is left out. With redirects only this node answers, since clients of Redis Cluster ask each.
+ */
+public final class ClusterClients {
+  /** The positions are sent, so new ones go at the end. */
+  enum Question {
+    LIST,
+    KILL,
+    UNBLOCK,
+    CENSUS
+  }
+
+  private static final List<Question> QUESTIONS = List.of(Question.values());
+
+  private ClusterClients() {}
+
+  /** Answers the questions of other nodes from now on. */
+  public static void serve(RespBackend backend) {
+    backend
+        .clients()
+        .peers()
+        .serve(
+            Note.Topic.CLIENTS,
+            (_, note) -> {
+              ByteReader in = new ByteReader(note.body());
+              List<Bytes> words = in.takeList("words", in::takeBytes);
+              return answer(QUESTIONS.get(note.kind()), words, note.number(), backend);
+            });
+  }
+
+  /** The plan of a command whose reply is made of the answers of all nodes. */
+  static Plan plan(Call call, Question question, Function<List<Bytes>, Reply> reply) {
+    return new Plan.Later(
+        whenDone -> ask(call, question, answers -> whenDone.accept(reply.apply(answers))));
+  }
+
+  /** The fields of {@code INFO} that count this node's clients. */
+  static Map<String, Long> census(Clients clients) {
+    Map<String, Long> fields = new LinkedHashMap<>();
+    fields.put("connected_clients", (long) clients.open().size());
+    fields.put(
+        "blocked_clients",
+        clients.open().stream()
+            .filter(one -> one.stats().is(ClientStats.ClientFlag.WAITS))
+            .count());
+    fields.put("pubsub_clients", clients.open().stream().filter(Client::isSubscribed).count());
+    return fields;
+  }
+
+  /** The sums of the {@link #census} of all nodes. */
+  static CompletionStage<Map<String, Long>> censusOfAll(Call call) {
+    CompletableFuture<Map<String, Long>> sums = new CompletableFuture<>();
+    ask(
+        call,
+        Question.CENSUS,
+        answers -> {
+          Map<String, Long> fields = new LinkedHashMap<>();
+          for (Bytes answer : answers) {
+            for (ByteReader in = new ByteReader(answer); in.remaining() > 0; ) {
+              fields.merge(in.takeText(), in.takeVarint(), Long::sum);
+            }
+          }
+          sums.complete(fields);
+        });
+    return sums;
+  }
+
+  private static void ask(Call call, Question question, Consumer<List<Bytes>> whenDone) {
+    long asker = call.client().id();
+    List<Bytes> answers = new ArrayList<>();
+    answers.add(answer(question, call.words(), asker, call.backend()));
+    if (call.redirects()) {
+      whenDone.accept(answers);
+      return;
+    }
+    ByteWriter words = new ByteWriter();
+    words.putVarint(call.size());
+    call.words().forEach(words::putBytes);
+    int kind = QUESTIONS.indexOf(question);
+    call.backend()
+        .clients()
+        .peers()
+        .ask(
+            new Note(Note.Topic.CLIENTS, kind, asker, Bytes.EMPTY, words.toBytes()),
+            others -> {
+              others.values().stream().filter(one -> one.length() > 0).forEach(answers::add);
+              whenDone.accept(answers);
+            });
+  }
+
+  private static Bytes answer(
+      Question question, List<Bytes> words, long asker, RespBackend backend) {
+    ByteWriter out = new ByteWriter();
+    switch (question) {
+      case LIST -> {
+        return ClientList.lines(words, backend);
+      }
+      case KILL -> out.putVarint(ClientKill.kill(words, asker, backend.clients()));
+      case UNBLOCK -> out.putVarint(ClientCommands.unblock(words, backend.clients()));
+      case CENSUS ->
+          census(backend.clients())
+              .forEach((field, count) -> {
+                out.putText(field);
+                out.putVarint(count);
+              });
+    }
+    return out.toBytes();
+  }
+
+  /** Adds up answers that are one number each. */
+  static long sum(List<Bytes> answers) {
+    return answers.stream().mapToLong(answer -> new ByteReader(answer).takeVarint()).sum();
+  }
+}

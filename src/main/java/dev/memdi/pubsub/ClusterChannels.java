@@ -1,0 +1,214 @@
+package dev.memdi.pubsub;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.NodeId;
+import dev.memdi.cluster.peer.Note;
+import dev.memdi.cluster.peer.Peers;
+import dev.memdi.command.Subscribed;
+import dev.memdi.command.scan.Glob;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
+
+/**
+ * The channels of a node. Each node sends the others its number of subscribers for each name. So a
+ * publisher counts without asking, and sends only to the nodes that have a subscriber.
+ */
+public final class ClusterChannels implements Channels, Peers.Service {
+  // The kinds of notes. Those of a count are the positions in KINDS.
+  private static final List<Subscribed> KINDS =
+      List.of(Subscribed.CHANNELS, Subscribed.SHARD_CHANNELS, Subscribed.PATTERNS);
+  private static final int MESSAGE = 3;
+  private static final int SHARD_MESSAGE = 4;
+  private static final int STATE_BEGINS = 5;
+  private static final int STATE_ENDS = 6;
+
+  /** The subscribers of another node. */
+  private static final class Counts {
+    final Map<Bytes, Long> channels = new ConcurrentHashMap<>();
+    final Map<Bytes, Long> shardChannels = new ConcurrentHashMap<>();
+    final Map<Bytes, Long> patterns = new ConcurrentHashMap<>();
+    volatile boolean isComplete;
+
+    Map<Bytes, Long> of(Subscribed kind) {
+      return switch (kind) {
+        case CHANNELS -> channels;
+        case SHARD_CHANNELS -> shardChannels;
+        case PATTERNS -> patterns;
+      };
+    }
+
+    long receivers(boolean sharded, Bytes channel) {
+      if (sharded) {
+        return shardChannels.getOrDefault(channel, 0L);
+      }
+      long sum = channels.getOrDefault(channel, 0L);
+      for (Map.Entry<Bytes, Long> pattern : patterns.entrySet()) {
+        sum += Glob.of(pattern.getKey()).matches(channel) ? pattern.getValue() : 0;
+      }
+      return sum;
+    }
+  }
+
+  private final Peers peers;
+  private final EarlierNodes earlier;
+  private final boolean countsOthers;
+  private final Map<NodeId, Counts> others = new ConcurrentSkipListMap<>();
+  private final Object delivery = new Object(); // gives the subscribers of this node one order
+  private final List<Listener> listeners = new CopyOnWriteArrayList<>();
+
+  /** Reaches the nodes of releases that have no {@link Peers}. */
+  public interface EarlierNodes {
+    void send(boolean sharded, Bytes channel, Bytes message);
+
+    /** Whether that many times the limit of bytes waits for them. */
+    default boolean isCongested(int times, long nowMillis) {
+      return false;
+    }
+  }
+
+  /** Clients of Redis Cluster add up the counts of all nodes: {@code countsOthers} is off then. */
+  public ClusterChannels(Peers peers, EarlierNodes earlier, boolean countsOthers) {
+    this.peers = peers;
+    this.earlier = earlier;
+    this.countsOthers = countsOthers;
+  }
+
+  @Override
+  public Peers peers() {
+    return peers;
+  }
+
+  @Override
+  public boolean isCongested(long nowMillis) {
+    return peers.isCongested(1) || earlier.isCongested(1, nowMillis);
+  }
+
+  @Override
+  public boolean isCongestedForScripts(long nowMillis) {
+    return peers.isCongested(2) || earlier.isCongested(2, nowMillis);
+  }
+
+  @Override
+  public long publish(boolean sharded, Bytes channel, Bytes message) {
+    long count = deliver(sharded, channel, message);
+    for (Map.Entry<NodeId, Counts> node : others.entrySet()) {
+      long there = node.getValue().receivers(sharded, channel);
+      if (there > 0 || !node.getValue().isComplete) {
+        int kind = sharded ? SHARD_MESSAGE : MESSAGE;
+        var _ = peers.send(node.getKey(), new Note(Note.Topic.CHANNELS, kind, 0, channel, message));
+        count += counts(node.getKey()) ? there : 0;
+      }
+    }
+    earlier.send(sharded, channel, message);
+    return count;
+  }
+
+  /** Passes a message to the subscribers at this node, and returns their number. */
+  public long deliver(boolean sharded, Bytes channel, Bytes message) {
+    long count = 0;
+    for (Listener listener : listeners) {
+      Audience audience = listener.audience(sharded, channel);
+      if (audience.size() > 0) {
+        count += audience.size();
+        synchronized (delivery) {
+          audience.tell(message);
+        }
+      }
+    }
+    return count;
+  }
+
+  private long subscribersHere(Subscribed kind, Bytes name) {
+    return listeners.stream().mapToLong(listener -> listener.subscribers(kind, name)).sum();
+  }
+
+  private Stream<Bytes> namesHere(Subscribed kind) {
+    return listeners.stream().flatMap(listener -> listener.names(kind).stream());
+  }
+
+  private boolean counts(NodeId node) {
+    return countsOthers && peers.answers(node);
+  }
+
+  private Stream<Counts> counted() {
+    return others.entrySet().stream()
+        .filter(node -> counts(node.getKey()))
+        .map(Map.Entry::getValue);
+  }
+
+  @Override
+  public long receivers(boolean sharded, Bytes channel) {
+    return listeners.stream()
+            .mapToLong(listener -> listener.audience(sharded, channel).size())
+            .sum()
+        + counted().mapToLong(node -> node.receivers(sharded, channel)).sum();
+  }
+
+  @Override
+  public long subscribers(Subscribed kind, Bytes name) {
+    return subscribersHere(kind, name)
+        + counted().mapToLong(node -> node.of(kind).getOrDefault(name, 0L)).sum();
+  }
+
+  @Override
+  public List<Bytes> names(Subscribed kind) {
+    Stream<Bytes> there = counted().flatMap(node -> node.of(kind).keySet().stream());
+    return Stream.concat(namesHere(kind), there).distinct().toList();
+  }
+
+  @Override
+  public void listen(Listener listener) {
+    listeners.add(listener);
+  }
+
+  /** Counts under the lock, so that the last note on a name has its latest count. */
+  @Override
+  public synchronized void subscribersChanged(Subscribed kind, Bytes name) {
+    peers.sendToAll(count(kind, name));
+  }
+
+  private Note count(Subscribed kind, Bytes name) {
+    return new Note(Note.Topic.CHANNELS, KINDS.indexOf(kind), subscribersHere(kind, name), name);
+  }
+
+  @Override
+  public synchronized void greet(NodeId node) {
+    others.computeIfAbsent(node, _ -> new Counts());
+    peers.sendState(node, new Note(Note.Topic.CHANNELS, STATE_BEGINS, 0, Bytes.EMPTY));
+    for (Subscribed kind : KINDS) {
+      namesHere(kind).forEach(name -> peers.sendState(node, count(kind, name)));
+    }
+    peers.sendState(node, new Note(Note.Topic.CHANNELS, STATE_ENDS, 0, Bytes.EMPTY));
+  }
+
+  @Override
+  public void forget(NodeId node) {
+    others.remove(node);
+  }
+
+  @Override
+  public Bytes handle(NodeId from, Note note) {
+    switch (note.kind()) {
+      case MESSAGE, SHARD_MESSAGE -> {
+        var _ = deliver(note.kind() == SHARD_MESSAGE, note.name(), note.body());
+      }
+      case STATE_BEGINS -> others.put(from, new Counts());
+      case STATE_ENDS -> countsOf(from).isComplete = true;
+      default ->
+          countsOf(from)
+              .of(KINDS.get(note.kind()))
+              .compute(note.name(), (_, _) -> note.number() == 0 ? null : note.number());
+    }
+    return Bytes.EMPTY;
+  }
+
+  /** The node may have been removed while its notes are handled. */
+  private Counts countsOf(NodeId node) {
+    return Objects.requireNonNullElseGet(others.get(node), Counts::new);
+  }
+}

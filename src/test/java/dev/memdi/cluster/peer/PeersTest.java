@@ -1,0 +1,165 @@
+package dev.memdi.cluster.peer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.ClusterView;
+import dev.memdi.api.NodeId;
+import dev.memdi.command.scan.Cursors;
+import dev.memdi.routing.command.NodeCursors;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class PeersTest {
+  private final SimulatedPeers network = new SimulatedPeers(1);
+  private final Peers a = network.start("a");
+  private final Peers b = network.start("b");
+  private final Peers c = network.start("c");
+  private final List<Long> atC = new ArrayList<>();
+
+  @BeforeEach
+  void serve() {
+    b.serve(Note.Topic.CLIENTS, (_, note) -> Bytes.utf8("b" + note.number()));
+    c.serve(
+        Note.Topic.CLIENTS,
+        (_, note) -> {
+          atC.add(note.number());
+          return Bytes.utf8("c" + note.number());
+        });
+  }
+
+  private static Note note(long number) {
+    return new Note(Note.Topic.CLIENTS, 0, number, Bytes.EMPTY);
+  }
+
+  private void ask(long number, Map<Long, List<String>> answers) {
+    a.ask(
+        note(number), all -> answers.put(number, all.values().stream().map(Bytes::utf8).toList()));
+  }
+
+  @Test
+  void eachQuestionGetsItsOwnAnswers() {
+    network.showAll();
+    Map<Long, List<String>> answers = new TreeMap<>();
+    for (long i = 0; i < 10; i++) {
+      ask(i, answers);
+      a.sendToAll(note(100 + i));
+    }
+    network.settle();
+    assertThat(answers).hasSize(10);
+    answers.forEach((i, all) -> assertThat(all).containsExactly("b" + i, "c" + i));
+  }
+
+  @Test
+  void silentNodeDelaysOnceAndIsAwaitedAgainAfterItsReturn() {
+    network.showAll();
+    network.setCutOff("c", true);
+    a.sendToAll(note(1));
+    assertThat(network.awaitHandled(a)).isBetween(1000L, 1100L);
+    a.send(c.self(), note(2));
+    assertThat(network.awaitHandled(a)).isZero();
+    assertThat(a.answers(c.self())).isFalse();
+
+    network.setCutOff("c", false);
+    network.settle();
+    a.send(c.self(), note(3));
+    network.awaitHandled(a);
+    assertThat(atC).containsExactly(1L, 2L, 3L);
+  }
+
+  @Test
+  void questionThatWasNotSentInTimeIsWithdrawn() {
+    network.showAll();
+    network.setCutOff("c", true);
+    a.sendToAll(note(1));
+    Map<Long, List<String>> answers = new TreeMap<>();
+    ask(2, answers);
+    assertThat(network.runUntil(() -> !answers.isEmpty())).isLessThanOrEqualTo(1100);
+    assertThat(answers.get(2L)).containsExactly("b2");
+    network.setCutOff("c", false);
+    network.settle();
+    assertThat(atC).containsExactly(1L);
+  }
+
+  @Test
+  void nodeOfAnEarlierReleaseGetsNothing() {
+    NodeId earlier = new NodeId("earlier", 1);
+    a.viewChanged(new ClusterView(List.of(SimulatedPeers.member(earlier, 7))));
+    assertThat(a.send(earlier, note(1))).isFalse();
+  }
+
+  @Test
+  void cursorOutlivesTheRestartOfEveryNode() {
+    Cursors cursors = cursorsOf(a);
+    List.of(b, c).forEach(PeersTest::cursorsOf);
+    network.showAll();
+    String cursor = cursors.afterKey(Bytes.utf8("last"), 1);
+    network.awaitHandled(a);
+    for (String name : List.of("a", "b", "c")) {
+      cursors = cursorsOf(network.start(name));
+      network.showAll();
+    }
+    assertThat(cursors.resolve(Bytes.utf8(cursor))).contains(Bytes.utf8("last"));
+  }
+
+  @Test
+  void nodeThatHasForgottenAnotherIsGreetedAgain() {
+    Cursors first = cursorsOf(a);
+    int[] greetings = {0};
+    a.serve(
+        Note.Topic.TRACKING,
+        new Peers.Service() {
+          @Override
+          public Bytes handle(NodeId from, Note note) {
+            return Bytes.EMPTY;
+          }
+
+          @Override
+          public void greet(NodeId node) {
+            greetings[0] += node.equals(b.self()) ? 1 : 0;
+          }
+        });
+    first.afterKey(Bytes.utf8("k"), 1);
+    a.viewChanged(network.view()); // b knows a only from its notes
+    network.settle();
+    b.send(a.self(), note(1));
+    network.settle();
+    network.setCutOff("b", true);
+    b.send(a.self(), note(2));
+    network.runUntil(() -> b.nodes().isEmpty());
+    network.setCutOff("b", false);
+    b.viewChanged(network.view());
+    b.send(a.self(), note(3));
+    network.settle();
+    assertThat(greetings[0]).isEqualTo(2);
+  }
+
+  private static Cursors cursorsOf(Peers node) {
+    Cursors cursors = new Cursors(1000);
+    NodeCursors.share(cursors, node);
+    return cursors;
+  }
+
+  @Test
+  void bytesOfMessagesStayAsTheyAre() {
+    NodeId from = new NodeId("a", 1);
+    Note note = new Note(Note.Topic.CURSORS, 2, 3, Bytes.utf8("n"), Bytes.utf8("b"));
+    assertThat(hex(new PeerMessage.Notes(from, 2, "h", 5, true, List.of(note))))
+        .isEqualTo(
+            "n1 0161" + "0000000000000001" + "0000000000000002" + "0168050101020206016e0162");
+    assertThat(hex(new PeerMessage.Handled(from, 2, 5, Bytes.utf8("x"))))
+        .isEqualTo("h1 0161" + "0000000000000001" + "0000000000000002" + "050178");
+  }
+
+  private static String hex(PeerMessage message) {
+    PeerSerializer serializer = new PeerSerializer();
+    return serializer.manifest(message)
+        + " "
+        + HexFormat.of().formatHex(serializer.toBinary(message));
+  }
+}

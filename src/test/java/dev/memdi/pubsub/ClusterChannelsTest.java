@@ -1,0 +1,180 @@
+package dev.memdi.pubsub;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.cluster.peer.Note;
+import dev.memdi.cluster.peer.Peers;
+import dev.memdi.cluster.peer.SimulatedPeers;
+import dev.memdi.command.Subscribed;
+import dev.memdi.testing.TestProfile;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** The channels of three nodes, with one subscriber each, behave like those of one server. */
+class ClusterChannelsTest {
+  private static final Bytes NEWS = Bytes.utf8("news");
+  private static final String COUNT = "a publish counts the subscribers that have their reply";
+  private static final String ORDER = "a publish that begins after a reply arrives after it";
+
+  private enum Bug {
+    NONE,
+    PUBLISH_REPLIES_AT_ONCE,
+    SUBSCRIBE_REPLIES_AT_ONCE
+  }
+
+  private static final class Node implements Channels.Listener, Channels.Audience {
+    final Peers peers;
+    final ClusterChannels channels;
+    final List<Bytes> received = new ArrayList<>();
+    final List<Bytes> expected = new ArrayList<>();
+    boolean isSubscribed;
+
+    Node(Peers peers, boolean countsOthers) {
+      this.peers = peers;
+      this.channels = new ClusterChannels(peers, (_, _, _) -> {}, countsOthers);
+      peers.serve(Note.Topic.CHANNELS, channels);
+      channels.listen(this);
+    }
+
+    void subscribe(boolean on) {
+      isSubscribed = on;
+      channels.subscribersChanged(Subscribed.CHANNELS, NEWS);
+    }
+
+    @Override
+    public Channels.Audience audience(boolean sharded, Bytes channel) {
+      return this;
+    }
+
+    @Override
+    public long subscribers(Subscribed kind, Bytes name) {
+      return size();
+    }
+
+    @Override
+    public List<Bytes> names(Subscribed kind) {
+      return isSubscribed && kind == Subscribed.CHANNELS ? List.of(NEWS) : List.of();
+    }
+
+    @Override
+    public long size() {
+      return isSubscribed ? 1 : 0;
+    }
+
+    @Override
+    public void tell(Bytes message) {
+      received.add(message);
+    }
+  }
+
+  private static List<Node> three(SimulatedPeers network, boolean countsOthers) {
+    List<Node> nodes =
+        Stream.of("a", "b", "c").map(name -> new Node(network.start(name), countsOthers)).toList();
+    network.showAll();
+    return nodes;
+  }
+
+  private static void simulate(long seed, Bug bug) {
+    SimulatedPeers network = new SimulatedPeers(seed);
+    List<Node> nodes = three(network, true);
+    Random random = new Random(~seed * 0x9E3779B97F4A7C15L);
+    for (int step = 0; step < 200; step++) {
+      Node node = nodes.get(random.nextInt(nodes.size()));
+      boolean publishes = random.nextInt(4) > 0;
+      for (int i = publishes ? 1 + random.nextInt(3) : 0; i > 0; i--) { // a pipeline
+        Bytes message = Bytes.utf8(step + "." + i);
+        List<Node> subscribed = nodes.stream().filter(each -> each.isSubscribed).toList();
+        subscribed.forEach(each -> each.expected.add(message));
+        assertThat(node.channels.publish(false, NEWS, message))
+            .as("%s, seed %d", COUNT, seed)
+            .isEqualTo(subscribed.size());
+      }
+      if (!publishes) {
+        node.subscribe(!node.isSubscribed);
+      }
+      if (bug != (publishes ? Bug.PUBLISH_REPLIES_AT_ONCE : Bug.SUBSCRIBE_REPLIES_AT_ONCE)) {
+        network.awaitHandled(node.peers);
+      }
+    }
+    network.settle();
+    nodes.forEach(
+        node -> assertThat(node.received).as("%s, seed %d", ORDER, seed).isEqualTo(node.expected));
+  }
+
+  @Test
+  void countsAndOrderAreThoseOfOneServer() {
+    for (int i = 0; i < TestProfile.count(20, 2000); i++) {
+      simulate(TestProfile.firstSeed() + i, Bug.NONE);
+    }
+  }
+
+  @Test
+  void plantedBugsAreCaught() {
+    assertThatThrownBy(() -> simulate(1, Bug.PUBLISH_REPLIES_AT_ONCE)).hasMessageContaining(ORDER);
+    assertThatThrownBy(() -> simulate(1, Bug.SUBSCRIBE_REPLIES_AT_ONCE))
+        .hasMessageContaining(COUNT);
+  }
+
+  @Test
+  void nothingIsSentWithoutASubscriberAtAnotherNode() {
+    SimulatedPeers network = new SimulatedPeers(1);
+    Node node = three(network, true).getFirst();
+    long before = node.peers.position();
+    assertThat(node.channels.publish(false, NEWS, NEWS)).isZero();
+    assertThat(node.peers.position()).isEqualTo(before);
+  }
+
+  @Test
+  void withRedirectsMessagesArriveButCountsAreLocal() {
+    SimulatedPeers network = new SimulatedPeers(1);
+    List<Node> nodes = three(network, false);
+    nodes.getLast().subscribe(true);
+    network.settle();
+    assertThat(nodes.getFirst().channels.publish(false, NEWS, NEWS)).isZero();
+    assertThat(nodes.getFirst().channels.names(Subscribed.CHANNELS)).isEmpty();
+    network.settle();
+    assertThat(nodes.getLast().received).containsExactly(NEWS);
+  }
+
+  @Test
+  void silentNodeTakesBoundedMemoryAndLearnsWhatItHasMissed() {
+    SimulatedPeers network = new SimulatedPeers(1);
+    List<Node> nodes = three(network, true);
+    Node a = nodes.getFirst();
+    Node c = nodes.getLast();
+    c.subscribe(true);
+    network.settle();
+    network.setCutOff("c", true);
+    Bytes large = Bytes.wrap(new byte[1 << 20]);
+    for (int i = 0; i < 9; i++) {
+      assertThat(a.channels.publish(false, NEWS, large)).isEqualTo(1);
+    }
+    assertThat(a.channels.isCongested(0)).isTrue();
+    network.run(2000);
+    assertThat(a.channels.isCongested(0)).isFalse();
+    assertThat(a.channels.publish(false, NEWS, large)).isZero();
+    a.subscribe(true); // dropped too
+
+    network.setCutOff("c", false);
+    network.settle();
+    assertThat(c.received.size()).isEqualTo(9);
+    assertThat(c.channels.subscribers(Subscribed.CHANNELS, NEWS)).isEqualTo(2);
+  }
+
+  @Test
+  void subscribersOfARestartedNodeAreForgotten() {
+    SimulatedPeers network = new SimulatedPeers(1);
+    List<Node> nodes = three(network, true);
+    nodes.forEach(node -> node.subscribe(true));
+    network.settle();
+    Node restarted = new Node(network.start("c"), true);
+    network.showAll();
+    assertThat(nodes.getFirst().channels.receivers(false, NEWS)).isEqualTo(2);
+    assertThat(restarted.channels.receivers(false, NEWS)).isEqualTo(2);
+  }
+}
