@@ -126,7 +126,7 @@ class CreatedLeaderlessTest extends OperatedCluster {
             Verdict.Impossible.class,
             told ->
                 assertThat(told.message())
-                    .contains("only ack, read, eviction and on-majority-loss"));
+                    .contains("only ack, read, eviction, on-majority-loss and redeliver"));
     assertThat(get(operator.changeSetting("memdi.keyspaces.changed.ack", Optional.of("all"))))
         .isInstanceOf(Verdict.Accepted.class);
     cluster.kill(1);

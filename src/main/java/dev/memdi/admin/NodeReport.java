@@ -80,6 +80,11 @@ public interface NodeReport {
     return new LongAdder();
   }
 
+  /** Counts the popped elements that this node has pushed back. */
+  default LongAdder returnedElements() {
+    return new LongAdder();
+  }
+
   /**
    * Whether this node knows all keyspaces from the start. Otherwise some may have been created
    * while it was away.

@@ -21,7 +21,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * Reads the list {@code memdi.keyspaces}. The defaults for its entries are in {@code memdi.cluster}
@@ -35,6 +37,7 @@ final class KeyspaceEntries {
   private static final String DURABILITY = "memdi.cluster.durability";
   private static final String ENGINE = "memdi.cluster.engine";
   static final String EVICTION = "memdi.cluster.eviction";
+  static final String REDELIVER = "memdi.cluster.redeliver";
   private static final String ACK = "memdi.requests.ack";
   private static final String READ = "memdi.requests.read";
 
@@ -42,6 +45,7 @@ final class KeyspaceEntries {
   private final List<String> copiedOnDisk = new ArrayList<>(); // where they are in the list
   private final SortedMap<String, String> engines = new TreeMap<>();
   private final SortedMap<String, EvictionPolicy> evictions = new TreeMap<>();
+  private final SortedSet<String> redelivering = new TreeSet<>();
   private final ConfigReader reader;
   private final Problems problems;
   private final RequestDefaults requests;
@@ -50,6 +54,7 @@ final class KeyspaceEntries {
   private final String engine;
   private final OnMajorityLoss onMajorityLoss;
   private final EvictionPolicy eviction;
+  private final boolean redeliver;
 
   private KeyspaceEntries(ConfigReader reader, Problems problems, RequestDefaults requests) {
     this.reader = reader;
@@ -60,6 +65,7 @@ final class KeyspaceEntries {
     this.engine = engineName(ENGINE);
     this.onMajorityLoss = reader.choice("memdi.cluster.on-majority-loss", OnMajorityLoss.class);
     this.eviction = reader.choice(EVICTION, EvictionPolicy.class);
+    this.redeliver = reader.flag(REDELIVER);
     expectShards(shards, SHARDS);
     if (!isNumberOfShards(shards)) {
       problems.skipChecks(SHARDS); // reported once, not for each keyspace with this default
@@ -93,18 +99,24 @@ final class KeyspaceEntries {
    * @param inOrder those with shards
    * @param engines by the names of their keyspaces, without memory
    * @param evictions likewise, without those that evict nothing
+   * @param redelivering the names of those with {@code redeliver}
    */
   record All(
       Keyspaces inOrder,
       List<LeaderlessKeyspace> leaderless,
       SortedMap<String, String> engines,
-      SortedMap<String, EvictionPolicy> evictions) {}
+      SortedMap<String, EvictionPolicy> evictions,
+      SortedSet<String> redelivering) {}
 
   /** Reads the keyspaces from a configuration that is {@link #numbered}. */
   static All read(ConfigReader reader, Problems problems, RequestDefaults requests) {
     KeyspaceEntries entries = new KeyspaceEntries(reader, problems, requests);
     return new All(
-        entries.read(), List.copyOf(entries.leaderless), entries.engines, entries.evictions);
+        entries.read(),
+        List.copyOf(entries.leaderless),
+        entries.engines,
+        entries.evictions,
+        entries.redelivering);
   }
 
   private Keyspaces read() {
@@ -167,7 +179,7 @@ final class KeyspaceEntries {
 
   private void leaderless(String at, Set<String> names) {
     String name = name(at, names);
-    for (String setting : List.of("shards", "on-majority-loss")) {
+    for (String setting : List.of("shards", "on-majority-loss", "redeliver")) {
       if (reader.has(at + setting)) {
         problems.unknown(at + setting, "a leaderless keyspace does not have this setting");
       }
@@ -256,6 +268,9 @@ final class KeyspaceEntries {
     EvictionPolicy evicting = reader.choiceOr(at + "eviction", eviction);
     if (evicting.evicts()) {
       evictions.put(name, evicting);
+    }
+    if (reader.has(at + "redeliver") ? reader.flag(at + "redeliver") : redeliver) {
+      redelivering.add(name);
     }
     OnMajorityLoss policy = reader.choiceOr(at + "on-majority-loss", onMajorityLoss);
     return new Keyspace(name, first, own, kept, policy, ack(at, name, kept), consistency(at));

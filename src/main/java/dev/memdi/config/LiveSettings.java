@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -58,6 +59,7 @@ public final class LiveSettings implements Supplier<Settings> {
       Map<String, Keyspace> keyspaces,
       Map<String, RequestDefaults> requests,
       Map<String, EvictionPolicy> evictions,
+      Set<String> redelivering,
       Map<String, Keyspace> created,
       Agreed agreed,
       SortedMap<String, String> differing) {
@@ -82,6 +84,7 @@ public final class LiveSettings implements Supplier<Settings> {
           keyspaces,
           requests,
           whole.store().evictions(),
+          whole.store().redelivering(),
           agreed.created.stream().collect(Collectors.toMap(Keyspace::name, it -> it, (a, _) -> a)),
           agreed,
           Collections.unmodifiableSortedMap(new TreeMap<>(differing)));
@@ -164,6 +167,16 @@ public final class LiveSettings implements Supplier<Settings> {
     Keyspace current = known == null ? keyspace : withPolicy(keyspace, known);
     Quota quota = present.agreed.quotas.get(keyspace.name());
     return quota == null || keyspace.isCreated() ? current : current.with(quota);
+  }
+
+  /** Whether the elements that a dead node has popped from that keyspace go back. */
+  public boolean redelivers(Keyspace keyspace) {
+    return inForce.redelivering.contains(keyspace.name());
+  }
+
+  /** The name of the setting that {@link #redelivers} reads. */
+  public static String redeliverKey(String keyspace) {
+    return LiveKeys.path(keyspace, "redeliver");
   }
 
   /** The eviction policy of that keyspace. Internal and leaderless ones evict nothing. */

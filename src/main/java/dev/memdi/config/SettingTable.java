@@ -45,6 +45,9 @@ public final class SettingTable {
           row(Scope.KEYSPACE, KeyspaceEntries.EVICTION)
               .redis("maxmemory-policy", RedisValues::policy, _ -> ""),
           row(Scope.KEYSPACE, "memdi.cluster.on-majority-loss"),
+          row(Scope.KEYSPACE, KeyspaceEntries.REDELIVER)
+              .redis("redeliver", SWITCH, _ -> "")
+              .needs(Feature.REDELIVERY),
           row(Scope.LOG, "memdi.log.level"),
           row(Scope.LOG, "memdi.log.pekko.level"),
           row(Scope.QUOTA, "").redis("maxmemory", BYTES, _ -> "").forStatus(),
@@ -118,7 +121,10 @@ public final class SettingTable {
 
   /** What all nodes must have before the catalog stores a value for a key. */
   public static Feature featureOf(String key) {
-    return withKey(key).map(SettingRow::feature).orElse(Feature.STRINGS);
+    return withKey(key)
+        .or(() -> in(Scope.KEYSPACE).filter(row -> key.endsWith("." + row.policy())).findFirst())
+        .map(SettingRow::feature)
+        .orElse(Feature.STRINGS);
   }
 
   static Optional<String> belowMinimum(Config config, String key) {

@@ -58,6 +58,12 @@ final class WaitingExec {
   }
 
   BatchAnswer answer(Outcome outcome, boolean provisional) {
-    return new BatchAnswer(id.incarnation, floor, id.sequence, outcome, provisional);
+    return new BatchAnswer(
+        id.incarnation,
+        floor,
+        id.sequence,
+        outcome,
+        provisional,
+        BatchAnswer.popsOf(exec.steps().steps(), outcome));
   }
 }

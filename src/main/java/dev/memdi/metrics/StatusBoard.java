@@ -32,6 +32,7 @@ import dev.memdi.statistics.NodeStatistics;
 import dev.memdi.store.StoreListener;
 import dev.memdi.store.capacity.DataMemory;
 import dev.memdi.store.capacity.KeyspaceUse;
+import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
@@ -68,6 +69,7 @@ public final class StatusBoard implements ReplicaListener, NodeReport, NodeStati
   private final Shard catalog;
   private final LoadMeter load;
   private final LongAdder blockedClients = new LongAdder();
+  private final LongAdder returnedElements = new LongAdder();
   private final LongAdder expired = new LongAdder();
   private final LongAdder evicted = new LongAdder();
   private volatile @Nullable EngineMeters engines;
@@ -105,6 +107,10 @@ public final class StatusBoard implements ReplicaListener, NodeReport, NodeStati
         .register(registry);
     Gauge.builder("memdi.blocked.clients", blockedClients::sum)
         .description("Clients that wait in a blocking command")
+        .register(registry);
+    FunctionCounter.builder("memdi.returned.elements", returnedElements, LongAdder::sum)
+        .description(
+            "Popped elements that this node has pushed back, since no client was known to have them")
         .register(registry);
     findings.watch(this::ofReplicas);
     for (Finding.Kind kind : Finding.Kind.values()) {
@@ -403,6 +409,11 @@ public final class StatusBoard implements ReplicaListener, NodeReport, NodeStati
   @Override
   public LongAdder blockedClients() {
     return blockedClients;
+  }
+
+  @Override
+  public LongAdder returnedElements() {
+    return returnedElements;
   }
 
   @Override

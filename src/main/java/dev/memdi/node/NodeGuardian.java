@@ -95,6 +95,9 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
    */
   public record Settle(ActorRef<Done> replyTo) implements Command {}
 
+  /** The node stops. {@code then} runs when its sessions have confirmed or returned all pops. */
+  public record SettlePops(Runnable then) implements Command {}
+
   /**
    * The replica assignments, by the number of the shard. A shard without one may be on any nodes.
    *
@@ -284,6 +287,8 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
         catalog.ifPresent(present -> present.shard().stepAside());
         tellReplicas(new ShardReplica.StepAside());
       }
+      case SettlePops(Runnable then) ->
+          ShardSession.drain(ofKeyspaces().map(ShardSpawner.ShardActors::session).toList(), then);
       case Settle settle ->
           getContext()
               .spawnAnonymous(

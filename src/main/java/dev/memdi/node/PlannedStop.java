@@ -21,6 +21,7 @@ record PlannedStop(
     Supplier<Status.Node> board,
     ClusterAdapter cluster) {
   private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(3);
+  private static final Duration POPS_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
   /** Registers the steps of the stop: transfer all leaderships first, fsync the logs last. */
@@ -39,7 +40,12 @@ record PlannedStop(
    * clients, and its replicas acknowledge nothing more.
    */
   private CompletionStage<Done> settle() {
-    return NodeGuardian.ask(system, guardian, "memdi-stop", NodeGuardian.Settle::new);
+    CompletableFuture<Done> pops = new CompletableFuture<>();
+    Runnable goOn = () -> pops.complete(Done.getInstance());
+    guardian.tell(new NodeGuardian.SettlePops(goOn));
+    system.scheduler().scheduleOnce(POPS_TIMEOUT, goOn, system.executionContext());
+    return pops.thenCompose(
+        _ -> NodeGuardian.ask(system, guardian, "memdi-stop", NodeGuardian.Settle::new));
   }
 
   /** Leaves the cluster at once, so that other nodes transfer no leadership to this one. */

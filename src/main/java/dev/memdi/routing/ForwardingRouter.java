@@ -14,6 +14,7 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.Revision;
 import dev.memdi.api.WriteBounds.Room;
+import dev.memdi.command.Popped;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -43,6 +44,11 @@ public abstract class ForwardingRouter implements Router {
   @Override
   public void block(BlockingCall call) {
     delegate().block(call);
+  }
+
+  @Override
+  public void report(List<Popped> pops, Delivery delivery) {
+    delegate().report(pops, delivery);
   }
 
   @Override

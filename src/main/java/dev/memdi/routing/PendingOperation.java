@@ -4,7 +4,9 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
+import dev.memdi.api.Step;
 import dev.memdi.api.codec.Allowance;
+import dev.memdi.command.Popped;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -15,6 +17,7 @@ final class PendingOperation {
   /** The session of writes that the node itself has numbered. */
   static final long OWN = 0;
 
+  final List<Step> steps; // also after it is withdrawn
   Request request;
   long sequence;
   long deadline;
@@ -36,6 +39,7 @@ final class PendingOperation {
 
   PendingOperation(Request request, Consumer<Outcome> whenDone, long deadline, int bytes) {
     this.request = request;
+    this.steps = Popped.stepsOf(request.operation());
     this.whenDone = whenDone;
     this.deadline = deadline;
     this.session = request.number().isPresent() ? request.number().get().session() : OWN;
@@ -48,6 +52,16 @@ final class PendingOperation {
     unresolved++;
     burst = inBurst;
     sentAt = now;
+  }
+
+  /** Whether it may have taken elements that only this node can deliver. */
+  boolean mayHavePopped() {
+    Operation operation = request.operation();
+    Operation inner = operation instanceof Operation.Exec exec ? exec.steps() : operation;
+    return session == OWN
+        && unresolved > 0
+        && inner instanceof Operation.Steps all
+        && steps.stream().anyMatch(all.isTransaction() ? Popped::hasTicket : Popped::isPop);
   }
 
   boolean isDue() {

@@ -9,11 +9,15 @@ import dev.memdi.api.OperationSize;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
+import dev.memdi.api.Step;
 import dev.memdi.api.WriteBounds;
 import dev.memdi.api.codec.Allowance;
+import dev.memdi.api.codec.BurstContent;
 import dev.memdi.api.codec.BurstEncoder;
 import dev.memdi.api.feature.Feature;
+import dev.memdi.command.Popped;
 import dev.memdi.config.Limits;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -48,6 +52,9 @@ final class PendingRequests {
   /** With more bytes pending, repetitions would slow down a leader that holds writes back. */
   private static final long MANY_BYTES = 32 << 10;
 
+  /** The timeout of a write whose outcome must be known, since it may hold an element. */
+  static final Duration FOREVER = Duration.ofDays(36_500);
+
   private static final Operation NO_STEPS = new Operation.Steps(List.of(), List.of());
 
   /** Linearizable reads that are sent in one message. */
@@ -62,6 +69,8 @@ final class PendingRequests {
   private final SequencedMap<Long, PendingOperation> writes = new LinkedHashMap<>(); // as arrived
   private final SequencedMap<Long, PendingOperation> reads = new LinkedHashMap<>();
   private final Map<Long, PendingOperation> refusedWrites = new LinkedHashMap<>(); // wait for room
+  private Consumer<Popped> whenTicketed = _ -> {};
+  private Consumer<List<Popped>> whenLate = _ -> {};
   private int level = ClusterLimits.UNKNOWN;
   private long lastSequence;
   private long lastBurst;
@@ -90,6 +99,36 @@ final class PendingRequests {
                 incarnation, new WriteBounds(limits.value(), limits.sessionPendingBytes())),
             burstBytes,
             () -> ++lastBurst);
+  }
+
+  /**
+   * Sets the receivers of popped elements.
+   *
+   * @param ticketed gets each pop with a ticket, before anybody else
+   * @param late gets the pops whose clients were told that their outcome is unknown
+   */
+  void onPops(Consumer<Popped> ticketed, Consumer<List<Popped>> late) {
+    whenTicketed = ticketed;
+    whenLate = late;
+  }
+
+  /** The lowest feature level in the cluster, or {@link ClusterLimits#UNKNOWN}. */
+  int level() {
+    return level;
+  }
+
+  boolean mayHavePopped() {
+    return writes.values().stream().anyMatch(PendingOperation::mayHavePopped);
+  }
+
+  /** Whether a write waits that goes into the log as it is. */
+  boolean hasPlainWriteDue() {
+    for (PendingOperation write : writes.sequencedValues().reversed()) {
+      if (write.isDue() && BurstContent.of(write.request.operation()) == BurstContent.PLAIN) {
+        return true;
+      }
+    }
+    return false;
   }
 
   boolean isEmpty() {
@@ -295,6 +334,7 @@ final class PendingRequests {
   private void conclude(PendingOperation pending, Outcome outcome) {
     bytes -= pending.bytes;
     coordinatorBytes -= isOfCoordinator(pending.request) ? pending.bytes : 0;
+    Popped.withTickets(pending.steps, outcome).forEach(whenTicketed);
     pending.end(outcome);
   }
 
@@ -357,7 +397,12 @@ final class PendingRequests {
    * failed one that had it.
    */
   void expire(long now) {
-    List<PendingOperation> expired = remove(each -> now - each.deadline >= 0 && !each.needsRoom);
+    List<PendingOperation> expired = new ArrayList<>();
+    writes.replaceAll((_, write) -> {
+      boolean mayHavePopped = now - write.deadline >= 0 && write.mayHavePopped();
+      return mayHavePopped && expired.add(write) ? inquiry(write, now) : write;
+    });
+    expired.addAll(remove(each -> now - each.deadline >= 0 && !each.needsRoom));
     if (expired.stream().anyMatch(each -> each.room != null)) {
       expired.addAll(remove(each -> now - each.deadline >= 0));
     }
@@ -370,6 +415,23 @@ final class PendingRequests {
           pending.needsView ? ClusterLimits.NOT_JOINED : new Refusal.Unavailable(why),
           why);
     }
+  }
+
+  /** Stands in for a pop that has timed out, until the shard tells whether it took anything. */
+  private PendingOperation inquiry(PendingOperation pop, long now) {
+    List<Step> steps = pop.steps;
+    PendingOperation inquiry =
+        new PendingOperation(
+            pop.request.within(FOREVER),
+            outcome -> whenLate.accept(Popped.all(steps, outcome)),
+            now + FOREVER.toNanos(),
+            pop.bytes);
+    inquiry.sequence = pop.sequence;
+    inquiry.attempts = pop.attempts;
+    inquiry.unresolved = pop.unresolved;
+    bytes += inquiry.bytes;
+    withdraw(inquiry, BlockingCall.CANCELLED);
+    return inquiry;
   }
 
   /** Answers all operations, since their keyspace was dropped. */

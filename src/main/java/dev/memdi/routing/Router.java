@@ -16,6 +16,7 @@ import dev.memdi.api.Request;
 import dev.memdi.api.Revision;
 import dev.memdi.api.WriteBounds.Room;
 import dev.memdi.api.feature.Feature;
+import dev.memdi.command.Popped;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -51,6 +52,12 @@ public interface Router {
   default void block(BlockingCall call) {
     submit(call.request(), call::complete);
   }
+
+  /**
+   * Reports what has become of the replies to pops, given in the order in which they happened. An
+   * edge must report each pop that has a ticket: its shard keeps the elements until then.
+   */
+  default void report(List<Popped> pops, Delivery delivery) {}
 
   /**
    * Reads the replica of {@code shard} on this node, which may be stale. It never asks another

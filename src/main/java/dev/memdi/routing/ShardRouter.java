@@ -20,6 +20,7 @@ import dev.memdi.api.SetRun;
 import dev.memdi.api.WriteBounds.Room;
 import dev.memdi.api.feature.Feature;
 import dev.memdi.command.OwnRefusals;
+import dev.memdi.command.Popped;
 import dev.memdi.command.registry.KeyUses;
 import dev.memdi.raft.DirectReads;
 import dev.memdi.routing.BlockingCall.KeyShards;
@@ -153,6 +154,11 @@ public final class ShardRouter implements Router {
     call.observe(whenDone -> answer(request, whenDone));
     call.whenEnding(() -> session.tell(new ShardSession.EndWait(call)));
     session.tell(new ShardSession.Block(call));
+  }
+
+  @Override
+  public void report(List<Popped> pops, Delivery delivery) {
+    ShardSession.report(sessions, pops, delivery);
   }
 
   @Override

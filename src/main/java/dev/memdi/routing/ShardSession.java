@@ -8,6 +8,7 @@ import dev.memdi.api.Clock;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Copies;
+import dev.memdi.api.HashSlot;
 import dev.memdi.api.Key;
 import dev.memdi.api.NumberedRead;
 import dev.memdi.api.Operation;
@@ -18,6 +19,7 @@ import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
 import dev.memdi.cluster.transport.MessageSender;
+import dev.memdi.command.Popped;
 import dev.memdi.config.Settings;
 import dev.memdi.raft.LeaderChange;
 import dev.memdi.raft.RejectedBurst;
@@ -27,8 +29,12 @@ import dev.memdi.raft.ShardReplica;
 import dev.memdi.raft.core.log.Peer;
 import dev.memdi.routing.BlockingCall.KeyShards;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -93,6 +99,21 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
   /** The keyspace of that name was dropped, and this shard with it. */
   public record Dropped(String keyspace) implements Command {}
 
+  /**
+   * The sessions of the keyspace's shards, in order, which return popped elements to their keys.
+   *
+   * @param returned counts these elements
+   */
+  public record Siblings(List<ActorRef<Command>> sessions, LongAdder returned) implements Command {}
+
+  /** The leader on this node has pops that their nodes have neither confirmed nor renewed. */
+  public record Overdue(List<Popped> pops) implements Command {}
+
+  private record Drain(Runnable then) implements Command {}
+
+  /** See {@link Router#report}. */
+  record Reported(List<Popped> pops, Delivery delivery) implements Command {}
+
   /** The session of shard 0 has a call that waits for a key of this shard. */
   private record PollKey(Key key, long from, ActorRef<Changes> replyTo) implements Command {}
 
@@ -124,6 +145,7 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
   private static final Duration LEADER_CHECK = Duration.ofSeconds(1);
 
   private static final int CHECKS_PER_POLL = 5;
+  private static final Duration DRAIN_CHECK = Duration.ofMillis(10);
 
   private final Peer self;
   private final int shard;
@@ -139,6 +161,10 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
   private final KeyPolls pollsOfFirstShard = new KeyPolls();
   private final WaitingCalls calls;
   private final ActorRef<Changes> changesTo;
+  private final PopReturns returns;
+  private final PopTickets tickets;
+
+  private Siblings siblings;
   private boolean checking; // the timer for LEADER_CHECK runs
   private long checks;
   private boolean flushing;
@@ -175,7 +201,12 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
     this.answersTo = context.messageAdapter(Answers.class, Answered::new);
     this.rejectionsTo = context.messageAdapter(RejectedBurst.class, Rejected::new);
     this.changesTo = context.messageAdapter(Changes.class, KeysChanged::new);
-    this.calls = new WaitingCalls(new CallsHost(), pending, clock, waiting);
+    CallsHost host = new CallsHost();
+    this.calls = new WaitingCalls(host, pending, clock, waiting);
+    this.returns = new PopReturns(host);
+    this.tickets = new PopTickets(host, clock);
+    this.siblings = new Siblings(List.of(session), new LongAdder());
+    pending.onPops(tickets::add, late -> report(siblings.sessions(), late, Delivery.FAILED));
   }
 
   /**
@@ -222,9 +253,17 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
       case EndPoll end -> pollsOfFirstShard.remove(end.key());
       case KeysChanged(Changes changes) ->
           changes.events().forEach(event -> calls.changed(event.key(), event.revision().index()));
+      case Siblings all -> siblings = all;
+      case Reported reported -> reported(reported.pops(), reported.delivery());
+      case Overdue(List<Popped> pops) ->
+          report(siblings.sessions(), pops.stream().filter(tickets::add).toList(), Delivery.FAILED);
+      case Drain drain -> drain(drain);
       case Due due -> due.task().run();
       case Flush _ -> {
         calls.advance();
+        if (tickets.hasReceipt() && pending.hasPlainWriteDue()) {
+          tickets.sendReceipt(); // it shares their log entry
+        }
         flushing = false;
         sendWaiting();
       }
@@ -261,6 +300,55 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
     }
     flushSoon();
     calls.follow(submit.request().operation());
+  }
+
+  /**
+   * Passes pops on to the sessions of their keys. The ticket of a pop that a coordinator has run
+   * may be in shard 0 instead.
+   */
+  static void report(List<ActorRef<Command>> sessions, List<Popped> pops, Delivery delivery) {
+    Map<Integer, List<Popped>> byShard = new TreeMap<>();
+    for (Popped popped : pops) {
+      int shard = HashSlot.shardOf(HashSlot.of(popped.key()), sessions.size());
+      boolean fails = delivery == Delivery.FAILED;
+      if (fails || popped.ticket() != Popped.NO_TICKET) {
+        byShard.computeIfAbsent(shard, _ -> new ArrayList<>()).add(popped);
+        if (!fails && shard != 0) {
+          byShard.computeIfAbsent(0, _ -> new ArrayList<>()).add(popped);
+        }
+      }
+    }
+    byShard.forEach((shard, own) -> sessions.get(shard).tell(new Reported(own, delivery)));
+  }
+
+  private void reported(List<Popped> pops, Delivery delivery) {
+    switch (delivery) {
+      case SENT -> pops.forEach(popped -> tickets.sent(popped.ticket()));
+      case RECEIVED -> pops.forEach(popped -> tickets.received(popped.ticket()));
+      case FAILED -> returns.add(pops);
+    }
+  }
+
+  /** Runs {@code then} when these sessions have confirmed or returned all pops. */
+  public static void drain(List<ActorRef<Command>> sessions, Runnable then) {
+    AtomicInteger left = new AtomicInteger(sessions.size() + 1);
+    Runnable one =
+        () -> {
+          if (left.decrementAndGet() == 0) {
+            then.run();
+          }
+        };
+    sessions.forEach(session -> session.tell(new Drain(one)));
+    one.run();
+  }
+
+  private void drain(Drain drain) {
+    tickets.confirmSent();
+    if (tickets.isEmpty() && returns.isEmpty() && !pending.mayHavePopped()) {
+      drain.then().run();
+    } else {
+      timers.startSingleTimer(Drain.class, drain, DRAIN_CHECK);
+    }
   }
 
   private void flushSoon() {
@@ -343,7 +431,25 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
     pollsOfFirstShard.repeat();
   }
 
-  private final class CallsHost implements WaitingCalls.Host {
+  private final class CallsHost implements WaitingCalls.Host, PopReturns.Host {
+    @Override
+    public void write(Operation operation, Consumer<Outcome> whenDone) {
+      Request request =
+          new Request(operation, Ack.QUORUM, Consistency.LINEARIZABLE, PendingRequests.FOREVER);
+      submit(new Submit(request, whenDone));
+    }
+
+    @Override
+    public int level() {
+      return pending.level();
+    }
+
+    @Override
+    public void settled(Popped popped, boolean isBack) {
+      siblings.returned().add(isBack ? popped.size() : 0);
+      report(siblings.sessions(), List.of(popped), Delivery.RECEIVED);
+    }
+
     @Override
     public void poll(@Nullable KeyShards shards, Key key, long from) {
       if (shards == null || shards.sessionOf(key).equals(getContext().getSelf())) {
@@ -465,6 +571,7 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
           case ReadReplicas read ->
               read.whenDone().accept(new Copies(read.voters().size(), List.of()));
           case Raise raise -> raise.whenDone().accept(Optional.of(refusal));
+          case Drain drain -> drain.then().run();
           case Ended _ -> {
             return Behaviors.stopped();
           }

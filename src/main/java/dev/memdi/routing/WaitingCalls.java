@@ -94,9 +94,6 @@ final class WaitingCalls {
     }
   }
 
-  /** The timeout of an attempt. Giving up earlier could lose an element. */
-  private static final Duration FOREVER = Duration.ofDays(36_500);
-
   private static final Duration PAUSE = Duration.ofMillis(100);
   private static final long LONGEST_TIMER_MILLIS = Duration.ofDays(1).toMillis();
   private static final int MOST_IN_FLIGHT = 1024;
@@ -290,7 +287,9 @@ final class WaitingCalls {
     if (refusal.isEmpty()) {
       refusal =
           pending.add(
-              request.within(FOREVER), clock.nanos(), PacedCallback.of(it -> answered(waiter, it)));
+              request.within(PendingRequests.FOREVER),
+              clock.nanos(),
+              PacedCallback.of(it -> answered(waiter, it)));
     }
     if (refusal.isPresent()) {
       answered(waiter, new Outcome.Refused(refusal.get()));

@@ -33,13 +33,15 @@ import org.jspecify.annotations.Nullable;
 final class Participant {
   private final StoreRules rules;
   private final Sessions sessions;
+  private final UnconfirmedPops pops;
   private final WriteExecutor executor;
   private final WriteTransaction transaction;
   private ParticipantState state = ParticipantState.UNUSED;
 
-  Participant(StoreRules rules, Sessions sessions, WriteExecutor executor) {
+  Participant(StoreRules rules, Sessions sessions, UnconfirmedPops pops, WriteExecutor executor) {
     this.rules = rules;
     this.sessions = sessions;
+    this.pops = pops;
     this.executor = executor;
     this.transaction = executor.transaction();
   }
@@ -131,6 +133,7 @@ final class Participant {
     if (rules.keepsAnswers()) {
       commit.answers().forEach(this::keep);
     }
+    commit.answers().forEach(answer -> pops.add(answer.popped()));
     Optional.ofNullable(commit.effects().get(id.home()))
         .map(ShardEffects::read)
         .ifPresent(this::apply);

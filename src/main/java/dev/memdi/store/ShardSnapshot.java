@@ -5,7 +5,9 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Result;
 import dev.memdi.api.codec.ByteWriter;
 import dev.memdi.api.codec.CollectionPart;
+import dev.memdi.api.codec.OperationCodec;
 import dev.memdi.api.codec.OutcomeCodec;
+import dev.memdi.command.Popped;
 import dev.memdi.store.transaction.ParticipantState;
 import dev.memdi.store.transaction.TransactionCodec;
 import dev.memdi.table.Cell;
@@ -29,9 +31,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  *   chunk = version | shard | index | stamp | chunkBytes | number | of | rows… | CRC32C 4 bytes
- *   rows  = the state of two-phase commit if it is in use, then closed incarnations,
- *           then each session followed by its outcomes, then keys in order,
- *           then the elements of collections in order
+ *   rows  = the state of two-phase commit if it is in use, then unconfirmed pops,
+ *           then closed incarnations, then each session followed by its outcomes,
+ *           then keys in order, then the elements of collections in order
  * </pre>
  *
  * <p>The version is 1 if there are no collections, so that earlier versions can read it, and else
@@ -54,11 +56,14 @@ public final class ShardSnapshot {
   static final int ROW_ELEMENT = 6;
   static final int ROW_DELTA = 7;
   static final int ROW_TRANSACTIONS = 8;
+  static final int ROW_UNCONFIRMED = 9;
 
   /** A row of the session data. */
   sealed interface Row {}
 
   record Transactions(ParticipantState state) implements Row {}
+
+  record Unconfirmed(Popped popped) implements Row {}
 
   record Closed(long incarnation) implements Row {}
 
@@ -221,6 +226,10 @@ public final class ShardSnapshot {
       case Transactions(ParticipantState state) -> {
         out.putByte(ROW_TRANSACTIONS);
         TransactionCodec.write(state, out);
+      }
+      case Unconfirmed(Popped popped) -> {
+        out.putByte(ROW_UNCONFIRMED);
+        OperationCodec.writeCall(popped.push(), out);
       }
       case Closed(long incarnation) -> {
         out.putByte(ROW_CLOSED);

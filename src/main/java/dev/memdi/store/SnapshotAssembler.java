@@ -3,7 +3,9 @@ package dev.memdi.store;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.MalformedBytesException;
+import dev.memdi.api.codec.OperationCodec;
 import dev.memdi.api.codec.OutcomeCodec;
+import dev.memdi.command.Popped;
 import dev.memdi.store.transaction.TransactionCodec;
 import dev.memdi.table.MemoryTable;
 import dev.memdi.table.StoredValue;
@@ -179,6 +181,8 @@ public final class SnapshotAssembler {
     return switch (tag) {
       case ShardSnapshot.ROW_TRANSACTIONS ->
           new ShardSnapshot.Transactions(TransactionCodec.readState(in));
+      case ShardSnapshot.ROW_UNCONFIRMED ->
+          new ShardSnapshot.Unconfirmed(new Popped(OperationCodec.readCall(in)));
       case ShardSnapshot.ROW_CLOSED -> new ShardSnapshot.Closed(in.takeLong());
       case ShardSnapshot.ROW_SESSION -> new ShardSnapshot.Session(in.takeLong(), in.takeSigned());
       case ShardSnapshot.ROW_KEPT -> new ShardSnapshot.Kept(in.takeSigned(), OutcomeCodec.read(in));

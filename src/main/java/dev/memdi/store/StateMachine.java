@@ -10,8 +10,11 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
 import dev.memdi.api.SetRun;
+import dev.memdi.api.Step;
 import dev.memdi.api.codec.BurstDecoder;
 import dev.memdi.api.codec.LoggedCommand;
+import dev.memdi.command.PopReceipt;
+import dev.memdi.command.Popped;
 import dev.memdi.store.eviction.KeyAccesses;
 import dev.memdi.store.history.HistoryRecord;
 import dev.memdi.store.transaction.CommitMessage;
@@ -41,6 +44,7 @@ public final class StateMachine implements WaitedKeys.Source {
   private final Table table;
   private final TableReader reader;
   private final Sessions sessions;
+  private final UnconfirmedPops pops;
   private final History history;
   private final WriteExecutor executor;
   private final SetRunExecutor runs;
@@ -82,10 +86,11 @@ public final class StateMachine implements WaitedKeys.Source {
     this.shard = shard;
     this.rules = rules;
     this.sessions = new Sessions(rules);
+    this.pops = new UnconfirmedPops(rules);
     this.history = new History(historyBytes, 1, rules);
     this.executor = new WriteExecutor(rules, table, history);
     this.runs = new SetRunExecutor(table, executor);
-    this.participant = new Participant(rules, sessions, executor);
+    this.participant = new Participant(rules, sessions, pops, executor);
   }
 
   /** Changes the size of the history, to at most that many bytes. */
@@ -169,10 +174,24 @@ public final class StateMachine implements WaitedKeys.Source {
           ? WriteTransaction.done(SetRun.LOCKED)
           : runs.execute(run, client.bounds(), index, stamp);
     }
-    return client.write() instanceof Operation.Coordination message
-        ? participant.apply(message, client.bounds().room(), index, stamp, outcomes)
-        : executor.execute(
+    if (client.write() instanceof Operation.Coordination message) {
+      return participant.apply(message, client.bounds().room(), index, stamp, outcomes);
+    }
+    List<Step> steps = Popped.stepsOf(client.write());
+    PopReceipt receipt = PopReceipt.of(steps);
+    if (receipt != null) {
+      pops.apply(receipt);
+      return WriteTransaction.done(new Result.Counted(receipt.confirmed().size()));
+    }
+    Outcome outcome =
+        executor.execute(
             client.write(), client.bounds(), client.whole(), client.allowance(), index, stamp);
+    pops.add(Popped.withTickets(steps, outcome));
+    return outcome;
+  }
+
+  UnconfirmedPops pops() {
+    return pops;
   }
 
   /** The shard's part in two-phase commit. */
@@ -350,6 +369,7 @@ public final class StateMachine implements WaitedKeys.Source {
       sessionRows.add(new ShardSnapshot.Transactions(rules.inSnapshot(participant.state())));
     }
     if (rules.snapshotsIncludeSessions()) {
+      pops.all().forEach(popped -> sessionRows.add(new ShardSnapshot.Unconfirmed(popped)));
       for (long incarnation : sessions.closed()) {
         sessionRows.add(new ShardSnapshot.Closed(incarnation));
       }
@@ -392,12 +412,14 @@ public final class StateMachine implements WaitedKeys.Source {
 
   private void restoreSessions(ShardSnapshot snapshot) {
     sessions.clear();
+    pops.clear();
     participant.restore(ParticipantState.UNUSED);
     Sessions.Session session = null;
     long edge = 0;
     for (ShardSnapshot.Row row : snapshot.sessions()) {
       switch (row) {
         case ShardSnapshot.Transactions(ParticipantState state) -> participant.restore(state);
+        case ShardSnapshot.Unconfirmed(Popped popped) -> pops.add(List.of(popped));
         case ShardSnapshot.Closed(long incarnation) -> sessions.forget(incarnation);
         case ShardSnapshot.Session(long incarnation, long floor) -> {
           edge = incarnation;

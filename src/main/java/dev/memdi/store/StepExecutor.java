@@ -16,6 +16,7 @@ import dev.memdi.api.Step;
 import dev.memdi.api.codec.Allowance;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.OwnRefusals;
+import dev.memdi.command.Popped;
 import dev.memdi.command.registry.DataCommands;
 import dev.memdi.command.registry.KeyUses;
 import dev.memdi.store.history.Causes;
@@ -128,7 +129,8 @@ final class StepExecutor {
     return checked instanceof Outcome.Refused
             && outcome instanceof Outcome.Done
             && step instanceof Step.Call(CommandCall call, _)
-            && !DataCommands.of(call.words()).has(DataCommand.Trait.DENYOOM)
+            && (!DataCommands.of(call.words()).has(DataCommand.Trait.DENYOOM)
+                || Popped.isReturn(call))
         ? outcome
         : checked;
   }

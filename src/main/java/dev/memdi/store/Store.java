@@ -10,6 +10,7 @@ import dev.memdi.api.NumberedRead;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.codec.BurstContent;
 import dev.memdi.api.codec.LoggedCommand;
+import dev.memdi.command.Popped;
 import dev.memdi.engine.EngineException;
 import dev.memdi.store.eviction.Evictor;
 import dev.memdi.store.transaction.BatchAnswer;
@@ -119,10 +120,17 @@ public final class Store extends AbstractBehavior<Store.Command> {
 
   private record WatchTimer() implements Command {}
 
+  private record PopTimer() implements Command {}
+
   private record PauseTimer() implements Command {}
 
-  /** This node's session with the shard. A follower answers its writes. */
-  public record LocalSession(long incarnation, Consumer<Answers> answers) {}
+  /**
+   * This node's session with the shard. A follower answers its writes.
+   *
+   * @param overdue returns the elements of these pops, and then confirms them
+   */
+  public record LocalSession(
+      long incarnation, Consumer<Answers> answers, Consumer<List<Popped>> overdue) {}
 
   private final int shard;
   private final Clock clock;
@@ -299,6 +307,7 @@ public final class Store extends AbstractBehavior<Store.Command> {
         reads.hurry();
       }
       case ReviewEviction() -> evictor.review();
+      case PopTimer() -> agePops();
       case WatchTimer() -> {
         watches.dismiss(state, clock.nanos(), leadingSince);
         armWatchTimer();
@@ -463,6 +472,26 @@ public final class Store extends AbstractBehavior<Store.Command> {
     waited.review(clock.nanos());
     expiry.review();
     evictor.changed(state.evictions());
+    armPopTimer();
+  }
+
+  private void armPopTimer() {
+    if (!state.pops().isEmpty()
+        && leadingSince.isPresent()
+        && !timers.isTimerActive(PopTimer.class)) {
+      timers.startSingleTimer(PopTimer.class, new PopTimer(), UnconfirmedPops.TICK);
+    }
+  }
+
+  private void agePops() {
+    boolean holdsReceipts = state.transactions().lock().filter(ShardLock::isWhole).isPresent();
+    if (leadingSince.isPresent() && !holdsReceipts) {
+      List<Popped> overdue = state.pops().tick();
+      if (!overdue.isEmpty()) {
+        session.ifPresent(own -> own.overdue().accept(overdue));
+      }
+    }
+    armPopTimer();
   }
 
   private void reviewEvictionSoon() {
@@ -476,6 +505,8 @@ public final class Store extends AbstractBehavior<Store.Command> {
     leadingSince = Optional.of(clock.nanos());
     expiry.lead(offsetMillis);
     evictor.lead(offsetMillis);
+    state.pops().renewAll();
+    armPopTimer();
   }
 
   private void follow() {

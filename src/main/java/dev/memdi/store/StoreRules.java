@@ -100,6 +100,21 @@ public interface StoreRules extends CommitRules {
     return true;
   }
 
+  /** A pop with a ticket is kept, so that its elements can be returned. */
+  default boolean keepsUnconfirmedPops() {
+    return true;
+  }
+
+  /** The elements of a confirmed pop are never returned. */
+  default boolean forgetsConfirmedPops() {
+    return true;
+  }
+
+  /** The elements of a pop are not returned while a node renews its ticket. */
+  default boolean renewsPops() {
+    return true;
+  }
+
   /** A published table is updated before any answer reports a change. */
   default boolean showsEveryChange() {
     return true;

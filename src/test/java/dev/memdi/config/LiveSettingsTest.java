@@ -245,7 +245,7 @@ class LiveSettingsTest {
           memdi.requests.timeuot          | 9s      | memdi.requests.timeuot: unknown key; did you mean memdi.requests.timeout? (the cluster's settings)
           memdi.raft.lease                | 9s      | memdi.raft.lease can't change while nodes run: set it in the configuration of each node, and restart them
           memdi.cluster.shards            | 9       | memdi.cluster.shards can't change while nodes run: set it in the configuration of each node (node.conf: 2), and restart them
-          memdi.keyspaces.cache.shards    | 9       | memdi.keyspaces.cache.shards: of a keyspace, only ack, read, eviction and on-majority-loss can change
+          memdi.keyspaces.cache.shards    | 9       | memdi.keyspaces.cache.shards: of a keyspace, only ack, read, eviction, on-majority-loss and redeliver can change
           memdi                           | 9       | memdi: is a section, not a setting
           memdi.requests                  | 9       | memdi.requests: is a section, not a setting
           a..b                            | 9       | 'a..b' is not the name of a setting, such as memdi.requests.timeout

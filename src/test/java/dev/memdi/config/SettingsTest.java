@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -117,7 +118,7 @@ class SettingsTest {
                     new RaftSettings.Flush(Duration.ofMillis(200), 4 << 20),
                     1000),
                 settings.raft()),
-        () -> assertEquals(new StoreSettings(16 << 20, Map.of()), settings.store()),
+        () -> assertEquals(new StoreSettings(16 << 20, Map.of(), Set.of()), settings.store()),
         () ->
             assertEquals(
                 new EngineSettings(256 << 20, new SizeOrShare(0, 10), new TreeMap<>()),

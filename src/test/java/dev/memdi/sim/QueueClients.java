@@ -10,12 +10,15 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
+import dev.memdi.api.Step;
+import dev.memdi.command.Popped;
 import dev.memdi.command.registry.DataCommands;
 import dev.memdi.routing.BlockingCall;
 import dev.memdi.sim.engine.World;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -46,6 +49,20 @@ record QueueClients(World world) {
             whenDone);
     life.routers().byDefault().block(call);
     return call;
+  }
+
+  /** Sends a pop of any kind. {@code whenDone} also gets its elements, or null. */
+  void pop(Cluster.Life life, String command, long ticket, BiConsumer<Outcome, Popped> whenDone) {
+    Step.Call plain = DataCommands.step(words(command), 0, 1, 1);
+    Step.Call step = ticket == Popped.NO_TICKET ? plain : Popped.withTicket(plain, ticket);
+    Consumer<Outcome> answer = outcome -> whenDone.accept(outcome, Popped.of(step, outcome));
+    BlockingCall call =
+        new BlockingCall(step, Ack.QUORUM, Consistency.LINEARIZABLE, REQUEST_TIMEOUT, answer);
+    if (BlockingCall.mayBlock(step)) {
+      life.routers().byDefault().block(call);
+    } else {
+      life.routers().byDefault().submit(call.request(), call::complete);
+    }
   }
 
   /** Runs the world until the command has its reply. */

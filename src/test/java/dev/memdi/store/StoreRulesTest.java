@@ -12,6 +12,9 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Step;
 import dev.memdi.api.codec.BurstEncoder;
+import dev.memdi.command.PopReceipt;
+import dev.memdi.command.Popped;
+import dev.memdi.command.RandomCalls;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -448,6 +451,55 @@ class StoreRulesTest {
           store.apply(0, set("a", "2"));
           return Optional.ofNullable(store.publishedTable.look()).orElseThrow().appliedIndex();
         });
+  }
+
+  @Test
+  void keepsUnconfirmedPops() {
+    StoreRules bent =
+        new StoreRules() {
+          @Override
+          public boolean keepsUnconfirmedPops() {
+            return false;
+          }
+        };
+    differ(bent, 1, 0, rules -> overdueAfter(new PopReceipt(List.of(), List.of()), rules));
+  }
+
+  @Test
+  void forgetsConfirmedPops() {
+    StoreRules bent =
+        new StoreRules() {
+          @Override
+          public boolean forgetsConfirmedPops() {
+            return false;
+          }
+        };
+    differ(bent, 0, 1, rules -> overdueAfter(new PopReceipt(List.of(1L), List.of()), rules));
+  }
+
+  @Test
+  void renewsPops() {
+    StoreRules bent =
+        new StoreRules() {
+          @Override
+          public boolean renewsPops() {
+            return false;
+          }
+        };
+    differ(bent, 0, 1, rules -> overdueAfter(new PopReceipt(List.of(), List.of(1L)), rules));
+  }
+
+  private static int overdueAfter(PopReceipt receipt, StoreRules rules) {
+    TestShard shard = new TestShard(rules);
+    shard.apply(
+        new Operation.Steps(
+            List.of(),
+            List.of(RandomCalls.of("RPUSH l a"), Popped.withTicket(RandomCalls.of("LPOP l"), 1))));
+    for (int i = 0; i < 10; i++) {
+      var _ = shard.state.pops().tick();
+    }
+    shard.apply(receipt.operation());
+    return shard.state.pops().tick().size();
   }
 
   /** A rule that is added gets a test of its name, here or in {@link StoreTest}. */

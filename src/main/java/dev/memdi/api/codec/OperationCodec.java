@@ -1,6 +1,7 @@
 package dev.memdi.api.codec;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.CommandCall;
 import dev.memdi.api.Condition;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
@@ -101,6 +102,14 @@ public final class OperationCodec {
 
   public static void writeRead(Operation.Read read, ByteWriter out) {
     ReadCodec.write(read, out);
+  }
+
+  public static void writeCall(CommandCall call, ByteWriter out) {
+    CallCodec.write(call, out);
+  }
+
+  public static CommandCall readCall(ByteReader in) {
+    return CallCodec.read(in);
   }
 
   static void putBatch(Batch batch, ByteWriter out) {

@@ -31,6 +31,9 @@ public final class PacedOutput extends ChannelDuplexHandler {
   private static final int SLICE = 64 << 10;
   private static final int CHECK_MILLIS = 250;
 
+  /** Time for a round trip to the client: see {@link #probe}. */
+  private static final int PROBE_MILLIS = 100;
+
   /** The memory of a waiting piece beside its bytes. */
   private static final int OVERHEAD = 128;
 
@@ -50,6 +53,7 @@ public final class PacedOutput extends ChannelDuplexHandler {
   private BooleanSupplier isBusy = () -> false;
   private boolean sending;
   private boolean checking;
+  private boolean probing;
 
   private PacedOutput(Channel channel, String protocol, ClientMemory memory) {
     this.channel = channel;
@@ -99,12 +103,36 @@ public final class PacedOutput extends ChannelDuplexHandler {
     return account.mayGrow();
   }
 
+  /**
+   * Sends the next byte alone, and pauses. A client that has closed only its output looks like one
+   * that has gone, but the latter resets the connection at that byte. So the rest fails for
+   * certain.
+   */
+  public void probe() {
+    probing = true;
+  }
+
+  private void pauseAfterProbe() {
+    probing = false;
+    setWritable(false);
+    var _ =
+        channel.eventLoop().schedule(() -> setWritable(true), PROBE_MILLIS, TimeUnit.MILLISECONDS);
+  }
+
+  private void setWritable(boolean writable) {
+    ChannelOutboundBuffer buffer = channel.unsafe().outboundBuffer();
+    if (buffer != null) {
+      buffer.setUserDefinedWritability(1, writable);
+    }
+  }
+
   @Override
   public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
     ByteBuf bytes =
         message instanceof byte[] array ? Unpooled.wrappedBuffer(array) : (ByteBuf) message;
     int size = bytes.readableBytes();
-    if ((queue.isEmpty() && size <= SLICE && channel.isWritable()) || !channel.isOpen()) {
+    if ((queue.isEmpty() && size <= SLICE && !probing && channel.isWritable())
+        || !channel.isOpen()) {
       moved += size;
       var _ = context.write(bytes, promise);
       return;
@@ -153,7 +181,10 @@ public final class PacedOutput extends ChannelDuplexHandler {
   }
 
   private void sendSlice(ChannelHandlerContext context, Piece piece) {
-    int size = Math.min(SLICE, piece.bytes.readableBytes());
+    int size = Math.min(probing ? 1 : SLICE, piece.bytes.readableBytes());
+    if (probing && size > 0) {
+      pauseAfterProbe();
+    }
     moved += size;
     addUnsent(-size);
     if (size < piece.bytes.readableBytes()) {

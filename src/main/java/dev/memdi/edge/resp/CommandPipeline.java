@@ -6,6 +6,7 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.Step;
 import dev.memdi.api.feature.Feature;
 import dev.memdi.command.CommandException;
+import dev.memdi.command.Popped;
 import dev.memdi.command.StepAnswers;
 import dev.memdi.edge.resp.client.Client;
 import dev.memdi.edge.resp.client.ClientStats;
@@ -62,6 +63,7 @@ final class CommandPipeline {
   private final Runnable atPause;
   private final Runnable whenDone;
   private final SetRuns runs;
+  private final PopReplies pops;
   private final Command set;
   private final long maxBatchBytes;
   private final BatchSize batchSize = new BatchSize();
@@ -76,7 +78,7 @@ final class CommandPipeline {
   private BatchRecord record; // of the latest batch
   private @Nullable Runnable paused; // continues the batch when the client has read its replies
   private long heldBytes; // of the outcomes that wait behind a deferred command
-  private long earlyBytes; // of the replies that the batch has sent at its pauses
+  private long earlyBytes; // of the replies that the batch has sent already
 
   /** {@code whenDone} runs after each batch, unless the connection has closed. */
   CommandPipeline(
@@ -91,12 +93,25 @@ final class CommandPipeline {
     this.client = client;
     this.inbox = inbox;
     this.runs = runs;
+    this.pops = new PopReplies(client, backend.live(), context);
     this.set = backend.commands().named("set").orElseThrow();
     this.context = context;
     this.atPause = atPause;
     this.whenDone = whenDone;
     this.record = new BatchRecord(backend, client, 0);
     this.maxBatchBytes = backend.settings().node().resp().inFlightBytes();
+  }
+
+  PopReplies pops() {
+    return pops;
+  }
+
+  /** The connection has closed. A batch that is under way returns the popped elements itself. */
+  void closed() {
+    if (!busy) {
+      pops.fail(List.of());
+    }
+    resumeBatch();
   }
 
   boolean isBusy() {
@@ -217,7 +232,7 @@ final class CommandPipeline {
       client
           .stats()
           .recordCommand(found.isEmpty() ? ClientStats.NO_COMMAND : found.get().name(), now);
-      Plan plan = CommandDispatcher.plan(found, request, client, backend);
+      Plan plan = pops.begin(CommandDispatcher.plan(found, request, client, backend));
       switch (plan) {
         case Plan.Now(var reply) -> {
           if (waiting.isEmpty()) {
@@ -258,17 +273,48 @@ final class CommandPipeline {
 
   /** The reply to the command with that number in a batch. */
   private record BatchReply(BatchRecord record, Plan.Keyed keyed, CommandBatch batch, int number)
-      implements Supplier<Reply> {
+      implements PopReplies.MayPop {
+    @Override
+    public @Nullable Popped popped() {
+      return keyed.steps().size() == 1
+          ? Popped.of(keyed.steps().getFirst(), batch.answers(number).outcome(0))
+          : null;
+    }
+
     @Override
     public Reply get() {
       return record.replyTo(keyed, batch.answers(number));
     }
   }
 
+  private record UnblockedReply(Plan.Keyed keyed, Outcome outcome) implements PopReplies.MayPop {
+    @Override
+    public @Nullable Popped popped() {
+      return Popped.of(keyed.steps().getFirst(), outcome);
+    }
+
+    @Override
+    public Reply get() {
+      return keyed.replyTo(new StepAnswers(outcome));
+    }
+  }
+
+  /** The first replies of a paused batch, which have their outcomes. */
+  private static List<Supplier<Reply>> answered(CommandBatch batch, List<Supplier<Reply>> waiting) {
+    int count = 0;
+    while (!(waiting.get(count) instanceof BatchReply next) || batch.isAnswered(next.number)) {
+      count++;
+    }
+    return waiting.subList(0, count);
+  }
+
   /** Ends a batch, or sends the replies that it has at a pause. */
   private void answer(
       CommandBatch batch, ReplyWriter out, List<Supplier<Reply>> waiting, int count) {
     if (busy && !context.channel().isActive() && batch.mayStillWrite()) {
+      List<Supplier<Reply>> unsent = answered(batch, waiting);
+      pops.skip(unsent);
+      unsent.clear();
       batch.forgetAnswered(); // the client has gone, but its writes must have no holes
       batch.resume();
       return;
@@ -277,11 +323,9 @@ final class CommandPipeline {
       finishBatch(out, waiting, count);
       return;
     }
-    int sent = 0;
-    while (!(waiting.get(sent) instanceof BatchReply next) || batch.isAnswered(next.number)) {
-      writeReply(waiting.get(sent++), out);
-    }
-    waiting.subList(0, sent).clear();
+    List<Supplier<Reply>> ready = answered(batch, waiting);
+    ready.forEach(reply -> writeReply(reply, out));
+    ready.clear();
     unanswered = waiting.size();
     batch.forgetAnswered();
     heldBytes = batch.heldBytes();
@@ -337,7 +381,7 @@ final class CommandPipeline {
       inbox.close(); // a command without a reply was not executed
       finishBatch(out, List.of(), 1);
     } else {
-      finishBatch(out, List.of(() -> keyed.replyTo(new StepAnswers(outcome))), 1);
+      finishBatch(out, List.of(new UnblockedReply(keyed, outcome)), 1);
     }
   }
 
@@ -441,6 +485,7 @@ final class CommandPipeline {
 
   private void finishBatch(ReplyWriter out, List<Supplier<Reply>> waiting, int requests) {
     if (!busy) {
+      pops.fail(waiting);
       return; // giveUp() has answered it
     }
     busy = false;
@@ -455,6 +500,7 @@ final class CommandPipeline {
     record.monitor(_ -> client.database());
     record.finish(true);
     if (!open) {
+      pops.fail(waiting);
       return;
     }
     batchSize.adapt(earlyBytes + out.length());
@@ -485,6 +531,7 @@ final class CommandPipeline {
 
   private void writeReply(Supplier<Reply> reply, ReplyWriter out) {
     writeReply(Errors.replyOrError(reply), out);
+    earlyBytes += pops.sendIfPopped(reply, out);
   }
 
   private void writeReply(Reply reply, ReplyWriter out) {

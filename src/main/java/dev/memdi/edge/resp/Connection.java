@@ -130,7 +130,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
     client().cancelBlocking();
     endStall();
-    pipeline().resumeBatch();
+    pipeline().closed();
     client().channels().close();
     backend.subscriptions().unsubscribeAll(client());
     backend.tracking().close(client());
@@ -201,6 +201,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   @Override
   public void channelRead(ChannelHandlerContext context, Object message) {
     idleSeconds = 0;
+    pipeline().pops().clientGoesOn();
     ByteBuf more = (ByteBuf) message;
     try {
       inbox.append(more);

@@ -59,7 +59,14 @@ public record EmbeddedBackend(
     long seed = ThreadLocalRandom.current().nextLong();
     Optional<BlockingCall> waiting =
         CommandSubmission.submit(
-            router, words, System.currentTimeMillis(), seed, options, Integer.MAX_VALUE, answer);
+            router,
+            words,
+            System.currentTimeMillis(),
+            seed,
+            options,
+            Integer.MAX_VALUE,
+            CommandSubmission.Recipient.IN_PROCESS,
+            answer);
     return () -> waiting.ifPresent(call -> call.end(CANCELLED));
   }
 

@@ -113,6 +113,10 @@ public final class ShardSpawner {
     followPolicy(keyspace, use);
     List<NodeSession> sessions =
         IntStream.range(keyspace.first(), keyspace.end()).mapToObj(this::session).toList();
+    ShardSession.Siblings siblings =
+        new ShardSession.Siblings(
+            sessions.stream().map(NodeSession::actor).toList(), parts.board().returnedElements());
+    siblings.sessions().forEach(session -> session.tell(siblings));
     CoordinatorActor.Setup setup = coordinators(keyspace, sessions);
     List<ShardActors> spawned = new ArrayList<>();
     for (NodeSession session : sessions) {
@@ -133,7 +137,8 @@ public final class ShardSpawner {
               Optional.of(
                   new Store.LocalSession(
                       parts.self().id().incarnation(),
-                      answers -> session.actor().tell(new ShardSession.Answered(answers)))),
+                      answers -> session.actor().tell(new ShardSession.Answered(answers)),
+                      pops -> session.actor().tell(new ShardSession.Overdue(pops)))),
               change -> {
                 use.leads(change.shard(), parts.isThisNode(change.leader()));
                 leaders.accept(change);

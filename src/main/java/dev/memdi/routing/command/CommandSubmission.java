@@ -8,20 +8,35 @@ import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
+import dev.memdi.api.feature.Feature;
 import dev.memdi.command.CommandException;
+import dev.memdi.command.Popped;
 import dev.memdi.command.registry.CommandSteps;
 import dev.memdi.command.registry.DataCommands;
 import dev.memdi.routing.BlockingCall;
+import dev.memdi.routing.Delivery;
 import dev.memdi.routing.FeatureCheck;
 import dev.memdi.routing.PacedCallback;
 import dev.memdi.routing.Router;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Submits a Redis command for an edge that gets its words, such as HTTP. */
 public final class CommandSubmission {
+  /**
+   * The receiver of popped elements.
+   *
+   * @param redelivers whether they go back if this node dies before it has delivered them
+   * @param isGone whether it is certain that the caller takes no answer any more
+   */
+  public record Recipient(boolean redelivers, BooleanSupplier isGone) {
+    /** A caller that lives as long as this node. */
+    public static final Recipient IN_PROCESS = new Recipient(false, () -> false);
+  }
+
   private CommandSubmission() {}
 
   /**
@@ -38,6 +53,7 @@ public final class CommandSubmission {
       long seed,
       Function<Operation, Request> options,
       int mostKeys,
+      Recipient recipient,
       Consumer<Outcome> whenDone) {
     Step step;
     try {
@@ -52,9 +68,12 @@ public final class CommandSubmission {
       whenDone.accept(e.outcome());
       return Optional.empty();
     }
+    if (recipient.redelivers() && Popped.isPop(step) && router.has(Feature.REDELIVERY)) {
+      step = Popped.withTicket((Step.Call) step, seed);
+    }
     Request request = options.apply(CommandSteps.operation(step));
     Optional<Refusal> refusal = FeatureCheck.ofCluster(router, request.operation());
-    Consumer<Outcome> answer = outcome -> whenDone.accept(unblocked(DataCommands.outcome(outcome)));
+    Consumer<Outcome> answer = delivering(router, step, recipient, whenDone);
     if (refusal.isPresent()) {
       whenDone.accept(new Outcome.Refused(refusal.get()));
     } else if (step instanceof Step.Call waits && BlockingCall.mayBlock(waits)) {
@@ -66,6 +85,19 @@ public final class CommandSubmission {
       router.submit(request, PacedCallback.like(whenDone, answer));
     }
     return Optional.empty();
+  }
+
+  private static Consumer<Outcome> delivering(
+      Router router, Step step, Recipient recipient, Consumer<Outcome> whenDone) {
+    return ofWrite -> {
+      Outcome outcome = unblocked(DataCommands.outcome(ofWrite));
+      Popped popped = Popped.of(step, outcome);
+      boolean fails = popped != null && recipient.isGone().getAsBoolean();
+      if (popped != null) {
+        router.report(List.of(popped), fails ? Delivery.FAILED : Delivery.SENT);
+      }
+      whenDone.accept(fails ? new Outcome.Refused(BlockingCall.CANCELLED) : outcome);
+    };
   }
 
   private static void checkKeys(int keys, int most) {

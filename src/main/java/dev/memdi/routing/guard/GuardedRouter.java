@@ -23,8 +23,10 @@ import dev.memdi.api.Request;
 import dev.memdi.api.Revision;
 import dev.memdi.api.Step;
 import dev.memdi.api.WriteBounds.Room;
+import dev.memdi.command.Popped;
 import dev.memdi.config.Limits;
 import dev.memdi.routing.BlockingCall;
+import dev.memdi.routing.Delivery;
 import dev.memdi.routing.OutcomeCollector;
 import dev.memdi.routing.OutcomeCollector.Part;
 import dev.memdi.routing.PacedCallback;
@@ -211,6 +213,12 @@ public final class GuardedRouter implements Router {
     }
     call.guard(denial);
     router.block(call);
+  }
+
+  /** It needs no right: only a pop that was allowed has taken elements. */
+  @Override
+  public void report(List<Popped> pops, Delivery delivery) {
+    router.report(pops, delivery);
   }
 
   @Override

@@ -3,12 +3,14 @@ package dev.memdi.store.transaction;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
+import dev.memdi.api.Outcome;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
 import dev.memdi.api.WriteBounds;
 import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
 import dev.memdi.api.codec.MalformedBytesException;
+import dev.memdi.api.codec.OperationCodec;
 import dev.memdi.api.codec.OutcomeCodec;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -38,6 +40,10 @@ public final class TransactionCodec {
   private static final int APPLIED = 3;
   private static final int REJECTED = 4;
   private static final int FENCED = 5;
+
+  // the flags of an answer
+  private static final int PROVISIONAL = 1;
+  private static final int POPS = 2;
 
   private TransactionCodec() {}
 
@@ -258,7 +264,17 @@ public final class TransactionCodec {
           out.putSigned(answer.sequence());
           out.putSigned(answer.sequence() - answer.floor());
           OutcomeCodec.write(answer.outcome(), out);
-          out.putBoolean(answer.provisional());
+          out.putByte(
+              (answer.provisional() ? PROVISIONAL : 0) | (answer.pops().isEmpty() ? 0 : POPS));
+          if (!answer.pops().isEmpty()) {
+            putAll(
+                answer.pops(),
+                out,
+                pop -> {
+                  out.putVarint(pop.step());
+                  OperationCodec.writeCall(pop.call(), out);
+                });
+          }
         });
   }
 
@@ -269,9 +285,18 @@ public final class TransactionCodec {
           long incarnation = in.takeLong();
           long sequence = in.takeSigned();
           long floor = sequence - in.takeSigned();
+          Outcome outcome = OutcomeCodec.read(in);
+          long flags = in.takeUpTo(PROVISIONAL | POPS, "the flags of an answer");
+          List<BatchAnswer.Pop> pops =
+              (flags & POPS) == 0 ? List.of() : in.takeList("pops", () -> takePop(in));
           return new BatchAnswer(
-              incarnation, floor, sequence, OutcomeCodec.read(in), in.takeBoolean());
+              incarnation, floor, sequence, outcome, (flags & PROVISIONAL) != 0, pops);
         });
+  }
+
+  private static BatchAnswer.Pop takePop(ByteReader in) {
+    return new BatchAnswer.Pop(
+        (int) in.takeUpTo(Integer.MAX_VALUE, "a step"), OperationCodec.readCall(in));
   }
 
   static int takeShard(ByteReader in) {

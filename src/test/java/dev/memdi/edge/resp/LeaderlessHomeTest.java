@@ -111,6 +111,7 @@ class LeaderlessHomeTest {
             operation ->
                 new Request(operation, Ack.QUORUM, Consistency.LOCAL, Duration.ofMinutes(1)),
             100,
+            CommandSubmission.Recipient.IN_PROCESS,
             done::complete);
     return done.join() instanceof Outcome.Refused(Refusal why)
         ? "-" + CommandException.line(why)

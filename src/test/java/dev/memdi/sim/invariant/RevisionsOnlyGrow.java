@@ -5,6 +5,8 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.codec.BurstDecoder;
 import dev.memdi.api.codec.LoggedCommand;
+import dev.memdi.command.PopReceipt;
+import dev.memdi.command.Popped;
 import dev.memdi.raft.core.DurableChange;
 import dev.memdi.raft.core.Input;
 import dev.memdi.raft.core.Offers;
@@ -95,7 +97,9 @@ public final class RevisionsOnlyGrow implements Invariant {
       long revision = entry.first();
       for (Burst burst : commands.bursts()) {
         for (BurstDecoder each = new BurstDecoder(burst); each.hasNext(); revision++) {
-          if (each.next() instanceof LoggedCommand.Client client) {
+          // a receipt writes no key, and names the same one in each shard
+          if (each.next() instanceof LoggedCommand.Client client
+              && PopReceipt.of(Popped.stepsOf(client.write())) == null) {
             for (Key key : client.write().keys()) {
               visitor.accept(key, revision);
             }

@@ -20,8 +20,13 @@ public record Rpc<Q, R>(MethodDescriptor<Q, R> method, Need needs, Handler<Q, R>
 
   /** The result of a unary handler that may wait for long. */
   public interface Waiting {
-    /** Makes it complete soon, since its call has ended or the node stops. */
+    /** Makes it complete soon, since the node stops. */
     void stopWaiting();
+
+    /** Its call has ended, so no client gets the result. */
+    default void abandon() {
+      stopWaiting();
+    }
   }
 
   /** Has a stream of responses for one request. */

@@ -113,6 +113,8 @@ public final class KeyValueService {
             ThreadLocalRandom.current().nextLong(),
             operation -> request(call, router, operation, request.getAck(), request.getRead()),
             call.limits().batchOperations(),
+            new CommandSubmission.Recipient(
+                call.settings().redelivers(router.keyspace()), response::isAbandoned),
             PacedCallback.of(response))
         .ifPresent(waiting -> {
           var timer =

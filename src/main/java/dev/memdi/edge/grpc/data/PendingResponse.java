@@ -17,6 +17,7 @@ final class PendingResponse<R> extends CompletableFuture<R>
     implements Consumer<Outcome>, Rpc.Waiting {
   private final Function<Outcome.Done, R> message;
   private Runnable stop = () -> {};
+  private volatile boolean abandoned;
 
   PendingResponse(Function<Outcome.Done, R> message) {
     this.message = message;
@@ -29,6 +30,16 @@ final class PendingResponse<R> extends CompletableFuture<R>
   @Override
   public void stopWaiting() {
     stop.run();
+  }
+
+  @Override
+  public void abandon() {
+    abandoned = true;
+    stopWaiting();
+  }
+
+  boolean isAbandoned() {
+    return abandoned;
   }
 
   @Override

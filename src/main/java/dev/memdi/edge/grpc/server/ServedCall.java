@@ -329,7 +329,7 @@ final class ServedCall<Q, R> extends ServerCall.Listener<byte[]> {
       return;
     }
     ended = true;
-    waiting.stopWaiting();
+    waiting.abandon();
     requests.clear();
     bytes.callEnded();
     releaseIfOver();

@@ -74,6 +74,9 @@ public final class CommandRoute {
             ThreadLocalRandom.current().nextLong(),
             sending::request,
             context.limits().batchOperations(),
+            new CommandSubmission.Recipient(
+                context.backend().settings().redelivers(sending.router().keyspace()),
+                context.clientGone()::isTriggered),
             PacedCallback.of(sending.completing(done)))
         .ifPresent(call -> {
           HttpBackend backend = context.backend();

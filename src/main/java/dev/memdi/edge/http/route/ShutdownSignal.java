@@ -33,4 +33,8 @@ public final class ShutdownSignal {
     triggered = true;
     waiting.forEach(Runnable::run);
   }
+
+  public boolean isTriggered() {
+    return triggered;
+  }
 }

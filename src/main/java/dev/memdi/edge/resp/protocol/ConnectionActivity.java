@@ -2,6 +2,8 @@ package dev.memdi.edge.resp.protocol;
 
 import dev.memdi.edge.output.PacedOutput;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelException;
+import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.channel.unix.UnixChannel;
 
@@ -24,6 +26,18 @@ public record ConnectionActivity(Channel channel, RequestQueue inbox, PacedOutpu
   /** Whether the client has closed its output; it may still read replies. */
   public boolean isInputClosed() {
     return channel instanceof DuplexChannel duplex && duplex.isInputShutdown();
+  }
+
+  /** Like {@link #isInputClosed}, but it asks the kernel, which may know it earlier. */
+  public boolean hasPeerClosed() {
+    int established = 1;
+    try {
+      return isInputClosed()
+          || (channel instanceof EpollSocketChannel socket
+              && socket.tcpInfo().state() != established);
+    } catch (ChannelException closed) {
+      return true;
+    }
   }
 
   /** Whether the connection reads from the socket. */

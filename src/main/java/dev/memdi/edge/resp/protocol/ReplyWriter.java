@@ -5,6 +5,7 @@ import dev.memdi.api.ReplyValue;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPromise;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -77,6 +78,11 @@ public final class ReplyWriter {
 
   /** Empties this writer into a connection that has a {@code PacedOutput}. */
   public void moveTo(ChannelHandlerContext context) {
+    moveTo(context, context.voidPromise());
+  }
+
+  /** Like {@link #moveTo(ChannelHandlerContext)}. The promise is that of the last byte. */
+  public void moveTo(ChannelHandlerContext context, ChannelPromise written) {
     if (pieces != null) {
       for (byte[] piece : pieces) {
         var _ = context.write(piece, context.voidPromise());
@@ -84,7 +90,7 @@ public final class ReplyWriter {
       pieces = null;
       inPieces = 0;
     }
-    var _ = context.write(toBuffer(context.alloc()), context.voidPromise());
+    var _ = context.write(toBuffer(context.alloc()), written);
     length = 0;
   }
 

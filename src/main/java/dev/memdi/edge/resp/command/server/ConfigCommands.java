@@ -58,6 +58,8 @@ public final class ConfigCommands {
             case ASYNC -> "everysec";
             case MEMORY -> "no";
           };
+      case "redeliver" ->
+          backend.live().redelivers(call.client().router().keyspace()) ? "yes" : "no";
       case MemoryParameters.LIMIT -> Long.toString(MemoryParameters.limit(call));
       case MemoryParameters.POLICY -> MemoryParameters.policy(call).text();
       case "notify-keyspace-events" -> backend.events().classes().text();

@@ -1,0 +1,185 @@
+package dev.memdi.command;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.CommandCall;
+import dev.memdi.api.Key;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.ReplyValue;
+import dev.memdi.api.Result;
+import dev.memdi.api.Step;
+import dev.memdi.api.feature.Feature;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The elements that a pop has taken from a list or a sorted set, as the command that returns them.
+ *
+ * <p>A pop with a <i>ticket</i> stays in its shard until that ticket is confirmed. Such a pop has
+ * the level of {@link Feature#REDELIVERY}, and its seed is the ticket. A push with that level is a
+ * return, and needs no free memory.
+ *
+ * @param push its seed is the pop's ticket, or {@link #NO_TICKET}
+ */
+public record Popped(CommandCall push) {
+  public static final long NO_TICKET = 0;
+
+  private static final int MARKED = Feature.REDELIVERY.level();
+  private static final Bytes LPUSH = Bytes.utf8("lpush");
+  private static final Bytes RPUSH = Bytes.utf8("rpush");
+  private static final Bytes ZADD = Bytes.utf8("zadd");
+  private static final Bytes NX = Bytes.utf8("nx");
+
+  /** Whether a step is a pop. A move is none, since its element stays in a list. */
+  public static boolean isPop(Step step) {
+    return step instanceof Step.Call(CommandCall call, boolean writes)
+        && writes
+        && containsPop(call.words().getFirst())
+        && switch (nameOf(call)) {
+          case "lpop", "blpop", "rpop", "brpop", "lmpop", "blmpop" -> true;
+          case "zpopmin", "bzpopmin", "zpopmax", "bzpopmax", "zmpop", "bzmpop" -> true;
+          default -> false;
+        };
+  }
+
+  /** Rules out most commands without an allocation. */
+  private static boolean containsPop(Bytes name) {
+    for (int at = 1; at <= 3 && at + 2 < name.length(); at++) {
+      if ((name.at(at) | ' ') == 'p' && (name.at(at + 1) | ' ') == 'o') {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static String nameOf(CommandCall call) {
+    return Words.lower(call.words().getFirst());
+  }
+
+  /** Gives a pop a ticket, which is made from a random number. */
+  public static Step.Call withTicket(Step.Call pop, long random) {
+    return new Step.Call(with(pop.call(), random | 1, MARKED), true);
+  }
+
+  public static boolean hasTicket(Step step) {
+    return step instanceof Step.Call call && call.call().level() == MARKED && isPop(step);
+  }
+
+  /** Whether a call returns elements. */
+  public static boolean isReturn(CommandCall call) {
+    return call.level() == MARKED && List.of(LPUSH, RPUSH, ZADD).contains(call.words().getFirst());
+  }
+
+  /** The steps of an operation, also of one for a coordinator; empty if it has none. */
+  public static List<Step> stepsOf(Operation operation) {
+    return operation instanceof Operation.Steps steps
+        ? steps.steps()
+        : operation instanceof Operation.Exec exec ? exec.steps().steps() : List.of();
+  }
+
+  /** The elements that the pops with tickets have taken, in the order of the steps. */
+  public static List<Popped> withTickets(List<Step> steps, Outcome outcome) {
+    for (int i = 0; i < steps.size(); i++) {
+      if (hasTicket(steps.get(i))) {
+        return all(steps, outcome).stream().filter(it -> it.ticket() != NO_TICKET).toList();
+      }
+    }
+    return List.of();
+  }
+
+  /** The elements that the pops have taken, in the order of the steps. */
+  public static List<Popped> all(List<Step> steps, Outcome outcome) {
+    List<Popped> all = new ArrayList<>();
+    for (int i = 0; i < steps.size(); i++) {
+      Popped popped = of(steps.get(i), i, outcome);
+      if (popped != null) {
+        all.add(popped);
+      }
+    }
+    return all;
+  }
+
+  /** Like {@link #of(Step, Outcome)}, for the step at that position of a write. */
+  public static @Nullable Popped of(Step step, int position, Outcome ofWrite) {
+    return ofWrite instanceof Outcome.Done(Result.Many(List<Result> results), _)
+            && position < results.size() // a withdrawn write has none
+        ? of(step, results.get(position))
+        : null;
+  }
+
+  /** Null unless the step is a pop that has taken something. */
+  public static @Nullable Popped of(Step step, @Nullable Outcome outcome) {
+    return outcome instanceof Outcome.Done done ? of(step, done.result()) : null;
+  }
+
+  private static @Nullable Popped of(Step step, Result result) {
+    if (!isPop(step) || !(result instanceof Result.Replied(ReplyValue reply))) {
+      return null;
+    }
+    List<Bytes> texts = new ArrayList<>();
+    addTexts(reply, texts);
+    if (texts.isEmpty()) {
+      return null;
+    }
+    CommandCall pop = ((Step.Call) step).call();
+    String name = nameOf(pop);
+    boolean ofSeveralKeys = name.startsWith("b") || name.endsWith("mpop");
+    Bytes key = ofSeveralKeys ? texts.removeFirst() : pop.words().get(1);
+    List<Bytes> words = new ArrayList<>();
+    if (name.contains("z")) {
+      words.addAll(List.of(ZADD, key, NX)); // a member that was added again keeps its new score
+    } else {
+      boolean left =
+          name.endsWith("mpop")
+              ? Words.lower(pop.words().get(pop.keyPositions().getLast() + 1)).equals("left")
+              : name.endsWith("lpop");
+      words.addAll(List.of(left ? LPUSH : RPUSH, key));
+    }
+    words.addAll(texts.reversed()); // this also puts each score before its member
+    long ticket = pop.level() == MARKED ? pop.seed() : NO_TICKET;
+    return new Popped(
+        new CommandCall(words, List.of(1), pop.database(), pop.epochMillis(), ticket, MARKED));
+  }
+
+  private static void addTexts(ReplyValue reply, List<Bytes> texts) {
+    switch (reply) {
+      case ReplyValue.Bulk(Bytes bytes) -> texts.add(bytes);
+      case ReplyValue.Real(Bytes score) -> texts.add(score);
+      case ReplyValue.Aggregate all -> all.items().forEach(item -> addTexts(item, texts));
+      default -> {}
+    }
+  }
+
+  private static CommandCall with(CommandCall call, long seed, int level) {
+    return new CommandCall(
+        call.words(), call.keyPositions(), call.database(), call.epochMillis(), seed, level);
+  }
+
+  public long ticket() {
+    return push.seed();
+  }
+
+  public Key key() {
+    return push.key(1);
+  }
+
+  /** Only its key and its ticket, which suffice for a confirmation. */
+  public Popped withoutElements() {
+    return new Popped(
+        new CommandCall(
+            push.words().subList(0, 2), List.of(1), push.database(), 0, ticket(), MARKED));
+  }
+
+  /** The number of elements. */
+  public int size() {
+    int words = push.words().size();
+    return push.words().getFirst().equals(ZADD) ? (words - 3) / 2 : words - 2;
+  }
+
+  /** The step that returns the elements. Below the feature's level, it is an ordinary push. */
+  public Step.Call step(int clusterLevel) {
+    int level = Feature.REDELIVERY.isIn(clusterLevel) ? MARKED : Feature.COMMANDS.level();
+    return new Step.Call(with(push, ticket(), level), true);
+  }
+}

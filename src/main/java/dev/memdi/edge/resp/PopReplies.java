@@ -1,0 +1,155 @@
+package dev.memdi.edge.resp;
+
+import dev.memdi.api.Step;
+import dev.memdi.api.feature.Feature;
+import dev.memdi.command.Popped;
+import dev.memdi.config.LiveSettings;
+import dev.memdi.edge.resp.client.Client;
+import dev.memdi.edge.resp.plan.Plan;
+import dev.memdi.edge.resp.protocol.ConnectionActivity;
+import dev.memdi.edge.resp.protocol.Reply;
+import dev.memdi.edge.resp.protocol.ReplyWriter;
+import dev.memdi.routing.Delivery;
+import dev.memdi.routing.Router;
+import io.netty.channel.ChannelHandlerContext;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Follows the replies of a connection that carry popped elements, and reports their {@link
+ * Delivery}. The elements go back unless the socket has taken the whole reply. Runs on the
+ * channel's thread.
+ */
+final class PopReplies {
+  /** The reply to a command that may be a pop. */
+  interface MayPop extends Supplier<Reply> {
+    /** Null if the command has taken nothing, or has no outcome. */
+    @Nullable Popped popped();
+  }
+
+  /** Two pops may have taken equal elements, so this is no record. */
+  private static final class Taken {
+    final Router router;
+    final Popped popped;
+
+    Taken(Router router, Popped popped) {
+      this.router = router;
+      this.popped = popped;
+    }
+  }
+
+  private final Client client;
+  private final LiveSettings settings;
+  private final ChannelHandlerContext context;
+  private final Set<Taken> unsent = new LinkedHashSet<>(0);
+  private final List<Taken> sent = new ArrayList<>(); // with tickets, since the last request
+  private Router router; // of the latest pop
+  private boolean checked; // the socket, since that pop began
+  private boolean probed;
+
+  PopReplies(Client client, LiveSettings settings, ChannelHandlerContext context) {
+    this.client = client;
+    this.settings = settings;
+    this.context = context;
+    this.router = client.router();
+  }
+
+  /** Gives a pop a ticket, if its keyspace redelivers. Other plans stay as they are. */
+  Plan begin(Plan plan) {
+    if (!(plan instanceof Plan.Keyed keyed
+        && keyed.steps().size() == 1
+        && keyed.steps().getFirst() instanceof Step.Call call
+        && Popped.isPop(call))) {
+      return plan;
+    }
+    router = client.router();
+    checked = false;
+    return settings.redelivers(router.keyspace()) && router.has(Feature.REDELIVERY)
+        ? Plan.one(Popped.withTicket(call, ThreadLocalRandom.current().nextLong()), keyed.reply())
+        : plan;
+  }
+
+  /** Sends the replies so far if the last one has elements. Returns the number of bytes. */
+  int sendIfPopped(Supplier<Reply> last, ReplyWriter out) {
+    Popped popped = last instanceof MayPop reply ? reply.popped() : null;
+    if (popped == null) {
+      return 0;
+    }
+    ConnectionActivity connection = client.stats().connection();
+    if (!checked && !probed && connection.hasPeerClosed()) {
+      probed = true;
+      connection.output().probe();
+    }
+    checked = true;
+    Taken taken = new Taken(router, popped);
+    unsent.add(taken);
+    int bytes = out.length();
+    out.moveTo(
+        context,
+        context
+            .newPromise()
+            .addListener(write -> {
+              if (write.isSuccess()) {
+                written(taken);
+              }
+            }));
+    return bytes;
+  }
+
+  private void written(Taken taken) {
+    if (unsent.remove(taken) && taken.popped.ticket() != Popped.NO_TICKET) {
+      Taken ticket = new Taken(taken.router, taken.popped.withoutElements());
+      sent.add(ticket);
+      report(List.of(ticket), Delivery.SENT);
+    }
+  }
+
+  /** More requests have arrived. */
+  void clientGoesOn() {
+    if (!sent.isEmpty()) {
+      report(sent, Delivery.RECEIVED);
+      sent.clear();
+    }
+  }
+
+  /** These replies of a closed connection wait for {@link #fail}, so that all go back in order. */
+  void skip(List<Supplier<Reply>> replies) {
+    unsent.addAll(taken(replies));
+  }
+
+  /** Returns the elements of replies that will never be sent. No pop may be under way. */
+  void fail(List<Supplier<Reply>> replies) {
+    List<Taken> failed = new ArrayList<>();
+    if (!context.channel().isActive()) {
+      failed.addAll(unsent);
+      unsent.clear();
+    }
+    failed.addAll(taken(replies));
+    report(failed, Delivery.FAILED);
+  }
+
+  private List<Taken> taken(List<Supplier<Reply>> replies) {
+    List<Taken> all = new ArrayList<>();
+    for (Supplier<Reply> each : replies) {
+      Popped popped = each instanceof MayPop reply ? reply.popped() : null;
+      if (popped != null) {
+        all.add(new Taken(router, popped));
+      }
+    }
+    return all;
+  }
+
+  private static void report(Collection<Taken> all, Delivery delivery) {
+    Map<Router, List<Popped>> byRouter = new LinkedHashMap<>();
+    all.forEach(it -> byRouter.computeIfAbsent(it.router, _ -> new ArrayList<>()).add(it.popped));
+    byRouter.forEach((router, pops) -> router.report(pops, delivery));
+  }
+}

@@ -1,0 +1,112 @@
+package dev.memdi.routing;
+
+import dev.memdi.api.Operation;
+import dev.memdi.api.OperationSize;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Refusal;
+import dev.memdi.api.Result;
+import dev.memdi.api.Step;
+import dev.memdi.command.Popped;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Pushes popped elements back to the keys of a {@link ShardSession}'s shard. It has one write in
+ * flight, so that a refusal can't change their order.
+ */
+final class PopReturns {
+  private static final Logger LOG = LoggerFactory.getLogger(PopReturns.class);
+
+  /** The services of the session, also for {@link PopTickets}. */
+  interface Host {
+    /** Submits a write that has no timeout. */
+    void write(Operation operation, Consumer<Outcome> whenDone);
+
+    void schedule(Object key, Duration delay, Runnable task);
+
+    /** The lowest feature level in the cluster. */
+    int level();
+
+    /** Nobody need return these elements any more. They are back, or else they can't go back. */
+    void settled(Popped popped, boolean isBack);
+  }
+
+  private static final Duration PAUSE = Duration.ofMillis(100);
+
+  /** Several pushes share a write only up to this size, which is far below all limits. */
+  private static final int SHARED_BYTES = 16 << 10;
+
+  private final Host host;
+  private final Deque<Popped> waiting = new ArrayDeque<>();
+  private boolean busy; // with a write, or with the pause after one
+
+  PopReturns(Host host) {
+    this.host = host;
+  }
+
+  boolean isEmpty() {
+    return !busy;
+  }
+
+  /** Takes pops in the order in which they happened. */
+  void add(List<Popped> pops) {
+    waiting.addAll(pops.reversed());
+    if (!busy) {
+      send();
+    }
+  }
+
+  private void send() {
+    List<Popped> sent = new ArrayList<>();
+    List<Step> steps = new ArrayList<>();
+    long bytes = 0;
+    while (!waiting.isEmpty()) {
+      Step step = waiting.getFirst().step(host.level());
+      bytes += OperationSize.of(new Operation.Steps(List.of(), List.of(step)));
+      if (bytes > SHARED_BYTES && !steps.isEmpty()) {
+        break;
+      }
+      steps.add(step);
+      sent.add(waiting.removeFirst());
+    }
+    busy = !sent.isEmpty();
+    if (busy) {
+      host.write(new Operation.Steps(List.of(), steps), outcome -> answered(sent, outcome));
+    }
+  }
+
+  private void answered(List<Popped> sent, Outcome outcome) {
+    List<Popped> again = new ArrayList<>();
+    for (int i = 0; i < sent.size(); i++) {
+      Outcome own =
+          outcome instanceof Outcome.Done(Result.Many(var results), _)
+                  && results.get(i) instanceof Result.Failed(Refusal refusal)
+              ? new Outcome.Refused(refusal)
+              : outcome;
+      if (own instanceof Outcome.Refused(Refusal.Busy _)
+          || own instanceof Outcome.Refused(Refusal.Unavailable _)) {
+        again.add(sent.get(i));
+        continue;
+      }
+      if (own instanceof Outcome.Refused(Refusal why)) {
+        LOG.warn(
+            "dropped {} popped elements that no client has received: {}",
+            sent.get(i).size(),
+            why.message());
+      }
+      host.settled(sent.get(i), own instanceof Outcome.Done);
+    }
+    again.reversed().forEach(waiting::addFirst);
+    if (waiting.isEmpty()) {
+      busy = false;
+    } else {
+      host.schedule(this, again.isEmpty() ? Duration.ZERO : PAUSE, this::send);
+    }
+  }
+}

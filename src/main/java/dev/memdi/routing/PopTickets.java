@@ -1,0 +1,150 @@
+package dev.memdi.routing;
+
+import dev.memdi.api.Clock;
+import dev.memdi.api.Outcome;
+import dev.memdi.command.PopReceipt;
+import dev.memdi.command.Popped;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The tickets that a {@link ShardSession} must confirm to its shard. It renews each one until then,
+ * so the shard returns only the elements of nodes that have fallen silent.
+ */
+final class PopTickets {
+  /** Without other writes to travel with, a receipt gets a log entry at most this often. */
+  private static final Duration SWEEP = Duration.ofMillis(50);
+
+  private static final long RENEW_NANOS = 2_000_000_000L;
+
+  /** A reply that has left the edge counts as received after this time. */
+  private static final long RECEIVED_NANOS = 1_000_000_000L;
+
+  private static final int MOST_IN_RECEIPT = 8192;
+
+  private static final class Ticket {
+    long dueAt; // for a confirmation if it is sent, and else for a renewal
+    boolean sent;
+    boolean confirmed;
+  }
+
+  private final PopReturns.Host host;
+  private final Clock clock;
+
+  /** Each stays until the shard has its confirmation. */
+  private final Map<Long, Ticket> open = new LinkedHashMap<>();
+
+  private final List<Long> confirmed = new ArrayList<>(); // for the next receipt
+  private final List<Long> renewed = new ArrayList<>();
+  private boolean sweeping;
+  private boolean writing;
+
+  PopTickets(PopReturns.Host host, Clock clock) {
+    this.host = host;
+    this.clock = clock;
+  }
+
+  boolean isEmpty() {
+    return open.isEmpty();
+  }
+
+  /** Takes charge of a pop. Returns false if it has it already. */
+  boolean add(Popped popped) {
+    Ticket ticket = new Ticket();
+    ticket.dueAt = clock.nanos() + RENEW_NANOS;
+    sweepSoon();
+    return open.putIfAbsent(popped.ticket(), ticket) == null;
+  }
+
+  /** Like {@link #received}, it ignores the tickets of other shards. */
+  void sent(long number) {
+    Ticket ticket = open.get(number);
+    if (ticket != null) {
+      ticket.sent = true;
+      ticket.dueAt = clock.nanos() + RECEIVED_NANOS;
+    }
+  }
+
+  void received(long number) {
+    Ticket ticket = open.get(number);
+    if (ticket != null) {
+      confirm(number, ticket);
+    }
+  }
+
+  /** The node stops, and its edges have closed their connections in order. */
+  void confirmSent() {
+    open.forEach((number, ticket) -> {
+      if (ticket.sent) {
+        confirm(number, ticket);
+      }
+    });
+    sendReceipt();
+  }
+
+  private void confirm(long number, Ticket ticket) {
+    if (!ticket.confirmed) {
+      ticket.confirmed = true;
+      confirmed.add(number);
+    }
+  }
+
+  private void sweepSoon() {
+    if (!sweeping) {
+      sweeping = true;
+      host.schedule(this, SWEEP, this::sweep);
+    }
+  }
+
+  private void sweep() {
+    sweeping = false;
+    long now = clock.nanos();
+    open.forEach((number, ticket) -> {
+      if (now - ticket.dueAt < 0) {
+        return;
+      }
+      if (ticket.sent) {
+        confirm(number, ticket);
+      } else if (!writing && renewed.size() < open.size()) { // bounded while the shard is silent
+        ticket.dueAt = now + RENEW_NANOS;
+        renewed.add(number);
+      }
+    });
+    sendReceipt();
+    if (!open.isEmpty()) {
+      sweepSoon();
+    }
+  }
+
+  boolean hasReceipt() {
+    return !writing && !(confirmed.isEmpty() && renewed.isEmpty());
+  }
+
+  void sendReceipt() {
+    if (hasReceipt()) {
+      writing = true;
+      PopReceipt receipt = new PopReceipt(takeSome(confirmed), takeSome(renewed));
+      host.write(receipt.operation(), outcome -> answered(receipt, outcome));
+    }
+  }
+
+  private static List<Long> takeSome(List<Long> tickets) {
+    List<Long> first = tickets.subList(0, Math.min(tickets.size(), MOST_IN_RECEIPT));
+    List<Long> taken = List.copyOf(first);
+    first.clear();
+    return taken;
+  }
+
+  private void answered(PopReceipt receipt, Outcome outcome) {
+    writing = false;
+    if (outcome instanceof Outcome.Refused) {
+      confirmed.addAll(receipt.confirmed());
+      renewed.addAll(receipt.renewed());
+    } else { // an unknown outcome means that the shard takes nothing more from this node
+      receipt.confirmed().forEach(open::remove);
+    }
+  }
+}

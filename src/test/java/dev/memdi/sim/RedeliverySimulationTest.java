@@ -1,0 +1,389 @@
+package dev.memdi.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.memdi.api.Outcome;
+import dev.memdi.api.ReplyValue;
+import dev.memdi.command.Popped;
+import dev.memdi.node.NodeGuardian;
+import dev.memdi.routing.BlockingCall;
+import dev.memdi.routing.Delivery;
+import dev.memdi.sim.engine.FaultKind;
+import dev.memdi.sim.engine.FaultPlan;
+import dev.memdi.sim.engine.FaultScript;
+import dev.memdi.sim.engine.Nemesis;
+import dev.memdi.sim.engine.RunTrace;
+import dev.memdi.sim.engine.SimNode;
+import dev.memdi.sim.engine.World;
+import dev.memdi.store.StoreRules;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
+import java.util.random.RandomGenerator;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Workers pop jobs, and their connections close. No acknowledged job is lost, and without a fault
+ * none is doubled. The keys {@code stream}, {@code high} and {@code low} are in shards 0, 1 and 2.
+ */
+@Tag("long")
+class RedeliverySimulationTest {
+  private static final Scenario SCENARIO = Scenario.threeNodes().ofShards(3);
+  private static final List<String> POPS =
+      List.of(
+          "BRPOP high low 0.5",
+          "BLPOP low 0",
+          "LPOP high 2",
+          "LMPOP 2 low high LEFT",
+          "BZPOPMIN stream 0.5");
+
+  private enum Faults {
+    NONE,
+    /** The workers use a node that never dies, and their pops have no tickets. */
+    WITHOUT_REDELIVER,
+    WITH_REDELIVER
+  }
+
+  private final Set<String> acknowledged = new TreeSet<>();
+  private final List<String> received = new ArrayList<>();
+  private World world;
+  private Cluster cluster;
+  private QueueClients clients;
+  private Cluster.Life gateway;
+  private RandomGenerator random;
+  private boolean calm; // no more jobs, closed connections or slow clients
+  private boolean reportsFailures = true;
+  private int count;
+
+  static LongStream seeds() {
+    return Seeds.any(1, 1);
+  }
+
+  private void start(long seed, Scenario scenario) {
+    world = new World(seed, RunTrace.ofHash());
+    cluster =
+        new Cluster(
+            world, scenario, new Watchers(world, new Coverage(), scenario.bug().lossRules()));
+    clients = new QueueClients(world);
+    random = world.random().split();
+    SimNode machine = cluster.addWithoutData("gateway", true);
+    cluster.start(machine);
+    cluster.remind();
+    awaitWhole();
+    gateway = cluster.life(machine).orElseThrow();
+  }
+
+  private void awaitWhole() {
+    assertThat(
+            world.runUntil(
+                () -> cluster.lives().size() == 4 && cluster.isWhole(3), Duration.ofSeconds(60)))
+        .as(cluster.describe())
+        .isTrue();
+  }
+
+  @AfterEach
+  void stop() {
+    world.close();
+  }
+
+  @ParameterizedTest(name = "seed {0}")
+  @MethodSource("seeds")
+  void withoutAFaultEachJobIsDoneOnce(long seed) {
+    run(seed, SCENARIO, Faults.NONE);
+  }
+
+  @ParameterizedTest(name = "seed {0}")
+  @MethodSource("seeds")
+  void whileItsNodeLivesEachJobIsDoneOnce(long seed) {
+    run(seed, SCENARIO, Faults.WITHOUT_REDELIVER);
+  }
+
+  @ParameterizedTest(name = "seed {0}")
+  @MethodSource("seeds")
+  void withRedeliverNoJobIsLost(long seed) {
+    run(seed, seed % 2 == 1 ? SCENARIO.onDisk() : SCENARIO, Faults.WITH_REDELIVER);
+  }
+
+  @Test
+  void edgeThatKeepsTheElementsOfClosedConnectionsIsNoticed() {
+    reportsFailures = false;
+    assertThatThrownBy(() -> run(1, SCENARIO, Faults.NONE)).hasMessageContaining("is lost");
+  }
+
+  @Test
+  void shardThatKeepsNoPopsIsNoticed() {
+    StoreRules bent =
+        new StoreRules() {
+          @Override
+          public boolean keepsUnconfirmedPops() {
+            return false;
+          }
+        };
+    assertCaught(bent, Faults.WITH_REDELIVER, "is lost");
+  }
+
+  @Test
+  void shardThatIgnoresRenewalsIsNoticed() {
+    StoreRules bent =
+        new StoreRules() {
+          @Override
+          public boolean renewsPops() {
+            return false;
+          }
+        };
+    assertCaught(bent, Faults.NONE, "is doubled");
+  }
+
+  @Test
+  void shardThatIgnoresConfirmationsIsNoticed() {
+    StoreRules bent =
+        new StoreRules() {
+          @Override
+          public boolean forgetsConfirmedPops() {
+            return false;
+          }
+        };
+    assertCaught(bent, Faults.NONE, "is doubled");
+  }
+
+  private void assertCaught(StoreRules bent, Faults faults, String check) {
+    assertThatThrownBy(() -> run(1, SCENARIO.with(Bug.of(check, bent)), faults))
+        .hasMessageContaining(check);
+  }
+
+  private void run(long seed, Scenario scenario, Faults faults) {
+    start(seed, scenario);
+    play(faults, new TreeSet<>());
+    if (faults == Faults.NONE) {
+      world.run(Duration.ofSeconds(5));
+    } else {
+      injectFaults(scenario);
+    }
+    calm = true;
+    world.run(Duration.ofSeconds(12));
+    assertThat(acknowledged).hasSizeGreaterThan(30);
+    Set<String> lost = new TreeSet<>(acknowledged);
+    received.forEach(lost::remove);
+    assertThat(lost).as("no acknowledged job is lost").isEmpty();
+    if (faults != Faults.WITH_REDELIVER) {
+      assertThat(received).as("no job is doubled").doesNotHaveDuplicates();
+    }
+  }
+
+  private void injectFaults(Scenario scenario) {
+    Nemesis nemesis =
+        new Nemesis(world, cluster::start)
+            .target(() -> cluster.leaderOf(random.nextInt(scenario.shards())))
+            .mayCrash(node -> node != gateway.machine() && cluster.mayDie(node));
+    FaultPlan plan =
+        FaultPlan.of(scenario.trouble())
+            .clockRateBound(Scenario.DRIFT)
+            .lasting(Duration.ofMillis(10), Duration.ofSeconds(4))
+            .without(FaultKind.CLOCK_STEP);
+    nemesis.play(
+        FaultScript.draw(
+            plan, world.nodes().stream().map(SimNode::name).toList(), world.random().split()));
+    for (int kills = 0; kills < 2 || acknowledged.size() < 100; ) {
+      world.run(Duration.ofSeconds(5));
+      SimNode leader = cluster.leaderOf(kills % 3).filter(cluster::mayDie).orElse(null);
+      if (leader != null) {
+        leader.kill();
+        world.run(Duration.ofSeconds(2));
+        if (!leader.alive()) {
+          cluster.start(leader);
+        }
+        kills++;
+      }
+      assertThat(world.nanos()).isLessThan(Duration.ofMinutes(2).toNanos());
+    }
+    nemesis.heal();
+    world.network().heal();
+    awaitWhole();
+  }
+
+  private void play(Faults faults, Set<Long> withWorkers) {
+    boolean tickets = faults != Faults.WITHOUT_REDELIVER;
+    for (Cluster.Life life : tickets ? cluster.lives() : List.of(gateway)) {
+      if (withWorkers.add(life.id().incarnation())) {
+        POPS.forEach(pop -> work(life, pop, tickets));
+      }
+    }
+    String job = "#" + ++count;
+    if (!calm) {
+      clients.submit(
+          gateway,
+          List.of("LPUSH high ", "RPUSH low ", "ZADD stream 1 ").get(count % 3) + job,
+          outcome ->
+              acknowledged.addAll(outcome instanceof Outcome.Done ? List.of(job) : List.of()));
+    }
+    world.schedule(Duration.ofMillis(1 + random.nextInt(100)), () -> play(faults, withWorkers));
+  }
+
+  /** A worker and its edge. A reply takes a while to be sent, and the node may die meanwhile. */
+  private void work(Cluster.Life life, String pop, boolean tickets) {
+    BiConsumer<Integer, Runnable> later =
+        (millis, task) ->
+            world.schedule(
+                Duration.ofMillis(millis),
+                () -> {
+                  if (cluster.lives().contains(life)) {
+                    task.run();
+                  }
+                });
+    clients.pop(
+        life,
+        pop,
+        tickets ? random.nextLong() | 1 : Popped.NO_TICKET,
+        (outcome, popped) -> {
+          later.accept(
+              random.nextInt(calm && popped != null ? 10 : 500), () -> work(life, pop, tickets));
+          if (popped == null) {
+            return;
+          }
+          int fate = calm ? 9 : random.nextInt(10);
+          later.accept(
+              fate == 0 ? 7000 : random.nextInt(300),
+              () -> {
+                if (fate == 1 || fate == 2) {
+                  report(life, reportsFailures ? popped : null, Delivery.FAILED);
+                  return;
+                }
+                received.addAll(QueueClients.elements(QueueClients.reply(outcome)));
+                report(life, popped, Delivery.SENT);
+                report(life, fate > 5 ? popped : null, Delivery.RECEIVED);
+              });
+        });
+  }
+
+  private static void report(Cluster.Life life, Popped popped, Delivery delivery) {
+    if (popped != null) {
+      life.routers().byDefault().report(List.of(popped), delivery);
+    }
+  }
+
+  private Popped popAt(Cluster.Life life, String pop) {
+    List<Popped> taken = new ArrayList<>();
+    clients.pop(life, pop, 2L * ++count + 1, (_, popped) -> taken.add(popped));
+    assertThat(world.runUntil(() -> !taken.isEmpty(), Duration.ofSeconds(5))).isTrue();
+    return taken.getFirst();
+  }
+
+  private List<String> list(String key) {
+    return QueueClients.elements(clients.call(gateway, "LRANGE " + key + " 0 -1"));
+  }
+
+  private Cluster.Life leaderOf(int shard) {
+    return cluster.life(cluster.leaderOf(shard).orElseThrow()).orElseThrow();
+  }
+
+  @ParameterizedTest(name = "cut off: {0}")
+  @ValueSource(booleans = {false, true})
+  void jobsOfASilentNodeReturnOnceWithinSecondsAndInOrder(boolean isCut) {
+    start(1, SCENARIO);
+    Cluster.Life node = leaderOf(0);
+    clients.call(gateway, "RPUSH low #1 #2 #3 #4");
+    report(node, popAt(node, "BLPOP high low 0"), Delivery.RECEIVED);
+    popAt(node, "BLPOP high low 0");
+    popAt(node, "BLPOP high low 0");
+    world.run(Duration.ofMillis(200));
+
+    if (isCut) {
+      world.network().split(List.of(node.machine()));
+    } else {
+      node.machine().kill();
+    }
+    world.run(Duration.ofSeconds(isCut ? 11 : 7)); // with the election
+
+    assertThat(list("low")).containsExactly("#2", "#3", "#4");
+    world.run(Duration.ofSeconds(20));
+    assertThat(list("low")).containsExactly("#2", "#3", "#4");
+  }
+
+  @Test
+  void nodeThatStopsDoublesAndLosesNothing() {
+    start(1, SCENARIO);
+    Cluster.Life node = leaderOf(1);
+    clients.call(gateway, "RPUSH low #1 #2 #3");
+    report(node, popAt(node, "BLPOP high low 0"), Delivery.SENT);
+    report(node, popAt(node, "BLPOP high low 0"), Delivery.FAILED);
+
+    AtomicBoolean settled = new AtomicBoolean();
+    node.guardian().tell(new NodeGuardian.SettlePops(() -> settled.set(true)));
+    assertThat(world.runUntil(settled::get, Duration.ofMillis(500))).isTrue();
+    node.machine().kill();
+
+    world.run(Duration.ofSeconds(12));
+    assertThat(list("low")).containsExactly("#2", "#3");
+  }
+
+  @Test
+  void popWhoseOutcomeComesAfterItsTimeoutIsReturnedAndWakesAWaiter() {
+    start(1, SCENARIO);
+    clients.call(gateway, "RPUSH low #1");
+    List<Outcome> outcomes = new ArrayList<>();
+    world.network().deafen(gateway.machine());
+    clients.pop(gateway, "LPOP low", Popped.NO_TICKET, (outcome, _) -> outcomes.add(outcome));
+    world.run(QueueClients.REQUEST_TIMEOUT.plusSeconds(1));
+    BlockingCall waiter = clients.block(leaderOf(0), "BLPOP low 0", outcomes::add);
+    world.run(Duration.ofSeconds(1));
+    assertThat(waiter.isWaiting()).isTrue();
+
+    world.network().heal();
+    world.run(Duration.ofSeconds(8));
+
+    assertThat(outcomes.getFirst()).isInstanceOf(Outcome.Unknown.class);
+    assertThat(QueueClients.elements(QueueClients.reply(outcomes.getLast()))).containsExactly("#1");
+  }
+
+  @Test
+  void elementsReturnToAKeyThatIsGoneButNotToOneOfAnotherType() {
+    start(1, SCENARIO);
+    List<Popped> pops = new ArrayList<>();
+    for (String key : List.of("{low}deleted", "{low}string", "{low}expired")) {
+      clients.call(gateway, "RPUSH " + key + " #1 #2");
+      pops.add(popAt(gateway, "LPOP " + key));
+    }
+    clients.call(gateway, "LTRIM {low}deleted 1 0");
+    clients.call(gateway, "SET {low}string text");
+    clients.call(gateway, "PEXPIRE {low}expired 10");
+    world.run(Duration.ofMillis(100));
+
+    gateway.routers().byDefault().report(pops, Delivery.FAILED);
+    world.run(Duration.ofSeconds(1));
+
+    assertThat(list("{low}deleted")).containsExactly("#1");
+    assertThat(list("{low}expired")).containsExactly("#1");
+    assertThat(clients.call(gateway, "GET {low}string")).isEqualTo(ReplyValue.text("text"));
+    clients.call(gateway, "DEL {low}string");
+    world.run(Duration.ofSeconds(10));
+    assertThat(list("{low}string")).isEmpty();
+  }
+
+  @Test
+  void busyQueueConfirmsManyPopsAtOnce() {
+    start(1, SCENARIO);
+    Cluster.Life node = leaderOf(0);
+    clients.call(gateway, "RPUSH low" + " #job".repeat(200));
+    long before = cluster.committed(0);
+    long began = world.nanos();
+    for (int i = 0; i < 200; i++) {
+      report(node, popAt(node, "BLPOP {high}none low 0"), Delivery.RECEIVED);
+    }
+
+    long receipts = cluster.committed(0) - before - 200; // each pop is one commit in shard 0
+    assertThat(receipts)
+        .isBetween(1L, Duration.ofNanos(world.nanos() - began).toMillis() / 50 + 2)
+        .isLessThan(100);
+  }
+}
