@@ -86,6 +86,13 @@ final class CuttableWiring implements Wiring {
     wires.stream().filter(wire -> wire.isOf(node.name())).forEach(CuttableProxy::cut);
   }
 
+  /** No byte gets from one of the two nodes to the other. */
+  void cut(Node one, Node other) {
+    wires.stream()
+        .filter(wire -> wire.isOf(one.name()) && wire.isOf(other.name()))
+        .forEach(CuttableProxy::cut);
+  }
+
   /** Heals all proxies. Data that was sent meanwhile arrives, as with TCP. */
   void heal() {
     wires.forEach(CuttableProxy::heal);

@@ -91,7 +91,7 @@ final class NodeHealth {
     return switch (probe) {
       case Probe.Serving _ when unwanted.contains(self) -> Optional.of(REMOVED);
       case Probe.Serving(Optional<String> keyspace) ->
-          Readiness.servingObstacle(board, fresh(), keyspace);
+          Readiness.servingObstacle(board, view, fresh(), keyspace);
       case Probe.ReadyButForLostMajority() ->
           Optional.of(
                   node(view, unwanted, replica -> replica.recall() != Status.Recall.MAJORITY_LOST))
@@ -107,6 +107,15 @@ final class NodeHealth {
   /** An unusable log is reported first, since it causes whatever else this node waits for. */
   private Status.Node judged(ClusterView view, Predicate<Status.Replica> count) {
     Status.Node node = Readiness.judge(board, view, settings, fresh(), count);
+    if (node.ready() && view.nodes().isEmpty()) {
+      return unready(node, Readiness.NOT_JOINED);
+    }
+    if (node.ready() && !view.reach().silent().isEmpty()) {
+      Optional<String> obstacle = Readiness.servingObstacle(board, view, fresh(), Optional.empty());
+      if (obstacle.isPresent()) {
+        return unready(node, obstacle.get());
+      }
+    }
     if (node.ready() && isIncomplete(view)) {
       return unready(node, "asking the other nodes for their keyspaces");
     }
@@ -161,6 +170,10 @@ final class NodeHealth {
   /** Judges the cluster by a status query that has just ended. */
   ClusterHealth ofCluster(
       ClusterView view, SortedSet<NodeId> unwanted, ClusterReport report, int replicas) {
+    if (view.nodes().isEmpty()
+        && report.shards().stream().anyMatch(shard -> report.holds(shard, self))) {
+      return outside();
+    }
     List<Finding> own = new ArrayList<>(board.findings().current());
     Predicate<String> answers =
         name -> report.findings().keySet().stream().anyMatch(node -> node.name().equals(name));
@@ -179,6 +192,25 @@ final class NodeHealth {
     return new ClusterDiagnosis(cluster(view, unwanted, report), evidence, replicas)
         .health()
         .with(report.engines());
+  }
+
+  /** A node outside of its cluster can't ask the others, so it does not judge their shards. */
+  private ClusterHealth outside() {
+    String problem =
+        "%s has not joined its cluster: start the nodes that its log names, or ask another node"
+            .formatted(self.name());
+    List<String> problems = new ArrayList<>(List.of(problem));
+    List<String> warnings = new ArrayList<>();
+    for (Finding finding : board.findings().current()) {
+      (finding.kind().isProblem() ? problems : warnings).add(self.name() + ": " + finding.text());
+    }
+    return new ClusterHealth(
+        "Not well: %s. Requests at this node can fail.".formatted(problem),
+        problems,
+        warnings,
+        board.keyspaces(),
+        List.of(),
+        List.of());
   }
 
   static Status.Cluster cluster(

@@ -3,12 +3,14 @@ package dev.memdi.admin;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Keyspaces;
+import dev.memdi.api.NodeId;
 import dev.memdi.api.Status;
 import dev.memdi.config.ClusterSettings;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * Decides whether a node is ready. It is if, of every shard, it holds a voter that knows its
@@ -17,6 +19,10 @@ import java.util.function.Predicate;
  */
 public final class Readiness {
   private static final String SERVING = "serving";
+
+  /** Its replicas work, but it knows neither the other nodes nor their features. */
+  static final String NOT_JOINED =
+      "this node has not joined its cluster yet: its log names the nodes that it waits for";
 
   private final Status.Node node;
   private final ClusterView view;
@@ -198,7 +204,10 @@ public final class Readiness {
    * @param others recent reports of the other nodes, for shards without a replica here
    */
   static Optional<String> servingObstacle(
-      NodeReport board, Optional<ClusterReport> others, Optional<String> keyspace) {
+      NodeReport board,
+      ClusterView view,
+      Optional<ClusterReport> others,
+      Optional<String> keyspace) {
     List<String> wanted = keyspace.map(List::of).orElseGet(board::keyspaces);
     List<Status.Replica> replicas =
         board.node().replicas().stream()
@@ -208,15 +217,51 @@ public final class Readiness {
                     .filter(of -> wanted.contains(of.name()))
                     .isPresent())
             .toList();
-    if (replicas.stream().anyMatch(replica -> hasLeader(replica, board, others))
+    List<Status.Replica> led =
+        replicas.stream().filter(replica -> hasLeader(replica, board, others)).toList();
+    boolean hasJoined = !view.nodes().isEmpty();
+    if ((hasJoined && led.stream().anyMatch(replica -> reachesMajority(replica, view, others)))
         || board.leaderless().stream()
             .anyMatch(each -> each.takesWrites() && wanted.contains(each.keyspace()))) {
       return Optional.empty();
+    }
+    if (!led.isEmpty()) {
+      return Optional.of(hasJoined ? cutOff(view) : NOT_JOINED);
     }
     return Optional.of(
         keyspace
             .map("this node can't serve keyspace "::concat)
             .orElse("this node knows no leader of any shard"));
+  }
+
+  /** The links show that a node is cut off several seconds before its replicas do. */
+  private static boolean reachesMajority(
+      Status.Replica replica, ClusterView view, Optional<ClusterReport> others) {
+    List<Status.Peer> peers =
+        replica.role() == Status.Role.UNBORN
+            ? others.map(report -> report.shard(replica.shard()).replicas()).orElse(List.of())
+            : replica.peers();
+    List<Status.Peer> voters = peers.stream().filter(Status.Peer::voter).toList();
+    long silent = voters.stream().filter(voter -> isSilent(voter.node().name(), view)).count();
+    return silent == 0 || voters.size() - silent > voters.size() / 2;
+  }
+
+  /** By name, since a replica may have another identity than its node's process. */
+  private static boolean isSilent(String name, ClusterView view) {
+    List<NodeId> processes =
+        view.nodes().stream()
+            .map(ClusterView.Node::id)
+            .filter(id -> id.name().equals(name))
+            .toList();
+    return !processes.isEmpty() && view.reach().silent().containsAll(processes);
+  }
+
+  private static String cutOff(ClusterView view) {
+    return view.reach().silent().stream()
+        .map(NodeId::name)
+        .distinct()
+        .collect(
+            Collectors.joining(", ", "this node reaches no majority of any shard; silent: ", ""));
   }
 
   private static boolean hasLeader(

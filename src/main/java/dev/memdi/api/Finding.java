@@ -57,6 +57,10 @@ public record Finding(Kind kind, String text, List<String> keyspaces) {
     CERTIFICATE_EXPIRED(Effect.REQUESTS_FAIL),
     /** A transaction has held the lock of a shard for long, so requests for its keys wait. */
     LOCK_HELD(Effect.REQUESTS_FAIL),
+    /** Two nodes can't reach each other. Their messages go through a third node. */
+    BROKEN_LINK(Effect.DEGRADED),
+    /** A node of the cluster runs, but is no member. */
+    NOT_JOINED(Effect.DEGRADED),
     /** A problem of a later version. */
     OTHER_PROBLEM(Effect.DEGRADED),
     /** A warning of a later version. */

@@ -15,8 +15,8 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 
 /**
  * Decides when Pekko Cluster marks an incarnation of a node as down. That is necessary, because no
- * node can join or leave while an unreachable member is not marked as down. A restarted node could
- * not rejoin until every other dead node had.
+ * node can leave while an unreachable member is not marked as down. A restarted node rejoins all
+ * the same: see {@link EndedMembers}.
  *
  * <p>The decision is late and needs proof. A node that is marked as down while it is alive is
  * ignored until it restarts, and loses what it has in memory. Silence is no proof, because a

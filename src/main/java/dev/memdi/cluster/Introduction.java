@@ -1,6 +1,7 @@
 package dev.memdi.cluster;
 
 import dev.memdi.cluster.transport.ActorLocator;
+import dev.memdi.config.Address;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -32,7 +33,7 @@ import org.apache.pekko.cluster.typed.Cluster;
  * already, the request changes nothing.
  */
 public final class Introduction {
-  record Look() {}
+  public record Look() {}
 
   static final Duration INTERVAL = Duration.ofSeconds(1);
 
@@ -64,24 +65,31 @@ public final class Introduction {
     aware.add(self);
   }
 
-  static Behavior<Look> create(ActorSystem<?> system) {
+  public static Behavior<Look> create(ActorSystem<?> system) {
     Cluster cluster = Cluster.get(system);
+    Consumer<Address> join = requestToJoin(system);
+    return create(
+        cluster.selfMember().uniqueAddress(),
+        cluster::state,
+        member -> join.accept(Members.address(member)));
+  }
+
+  /** Asks the node at an address to add this one to its members. */
+  public static Consumer<Address> requestToJoin(ActorSystem<?> system) {
     var classic = org.apache.pekko.cluster.Cluster.get(system);
     var request =
         new InternalClusterAction.Join(
             classic.selfUniqueAddress(), classic.selfRoles(), classic.settings().AppVersion());
     ActorLocator actors = new ActorLocator(system);
-    return create(
-        classic.selfUniqueAddress(),
-        cluster::state,
-        member -> {
-          ActorRef itself = daemon(actors, cluster.selfMember()); // ignores the answer
-          daemon(actors, member).tell(request, itself);
-        });
+    return node -> {
+      ActorRef itself =
+          daemon(actors, Members.address(classic.selfAddress())); // ignores the answer
+      daemon(actors, node).tell(request, itself);
+    };
   }
 
-  private static ActorRef daemon(ActorLocator actors, Member member) {
-    return Adapter.toClassic(actors.actorAt(Members.address(member).toString(), DAEMON));
+  private static ActorRef daemon(ActorLocator actors, Address node) {
+    return Adapter.toClassic(actors.actorAt(node.toString(), DAEMON));
   }
 
   /**

@@ -40,6 +40,7 @@ public final class Members {
   private final ActorRef<ClusterView> receiver;
   private final ActorRef<CurrentClusterState> states;
   private final ActorRef<GossipPace.Command> pace;
+  private final ActorRef<EndedMembers.Command> ended;
   private final SharedSettingsRole.Differences differences = new SharedSettingsRole.Differences();
   private ClusterView last = ClusterView.EMPTY;
   private LinksChanged links = LinksChanged.NONE;
@@ -59,6 +60,7 @@ public final class Members {
     cluster.subscriptions().tell(new GetCurrentState(states));
     this.pace =
         context.spawn(GossipPace.create(Adapter.toClassic(context.getSystem())), "gossip-pace");
+    this.ended = context.spawn(EndedMembers.create(), "ended-members");
     context.spawn(Introduction.create(context.getSystem()), "introduction");
   }
 
@@ -84,7 +86,10 @@ public final class Members {
         links = changed;
         cluster.subscriptions().tell(new GetCurrentState(states));
       }
-      case Current(CurrentClusterState state) -> publish(state);
+      case Current(CurrentClusterState state) -> {
+        ended.tell(new EndedMembers.Changed(state));
+        publish(state);
+      }
     }
     return Behaviors.same();
   }
@@ -149,7 +154,7 @@ public final class Members {
     return status.equals(MemberStatus.leaving()) || status.equals(MemberStatus.exiting());
   }
 
-  private static boolean isLeaving(MemberStatus status) {
+  static boolean isLeaving(MemberStatus status) {
     return isStopping(status)
         || status.equals(MemberStatus.down())
         || status.equals(MemberStatus.removed());

@@ -34,6 +34,11 @@ public final class PekkoMembership {
     return !cluster.selfMember().status().equals(MemberStatus.removed());
   }
 
+  /** Whether this node is on its way out of the cluster. */
+  public boolean isLeaving() {
+    return isMember() && Members.isLeaving(cluster.selfMember().status());
+  }
+
   /** Starts a new cluster with this node as its only member. */
   public void startCluster() {
     cluster.manager().tell(new Join(cluster.selfMember().address()));
@@ -56,7 +61,11 @@ public final class PekkoMembership {
    * alive, it stops as soon as it learns of this.
    */
   public void down(String address) {
-    cluster.manager().tell(new Down(parse(address)));
+    org.apache.pekko.actor.Address node = parse(address);
+    // After a merge, two incarnations share an address for a moment. Pekko may hit the live one.
+    if (cluster.state().members().count(member -> member.address().equals(node)) <= 1) {
+      cluster.manager().tell(new Down(node));
+    }
   }
 
   private org.apache.pekko.actor.Address parse(String address) {

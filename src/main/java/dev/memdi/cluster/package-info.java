@@ -16,6 +16,7 @@
  * </pre>
  *
  * {@link dev.memdi.cluster.Introduction} makes sure that all members know a node that has joined.
+ * {@link dev.memdi.cluster.EndedMembers} lets a restarted node in while another member is silent.
  *
  * <p>The view is only a hint. A shard's members change through its log alone, so no decision of
  * this package can split a shard or lose a write.

@@ -6,6 +6,7 @@ import dev.memdi.api.Clock;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.Findings;
 import dev.memdi.api.NodeId;
+import dev.memdi.cluster.BrokenLinks;
 import dev.memdi.cluster.CrashDetector;
 import dev.memdi.cluster.DownedWhileAlive;
 import dev.memdi.cluster.Downing;
@@ -19,6 +20,7 @@ import dev.memdi.cluster.discovery.ClusterMemory;
 import dev.memdi.cluster.discovery.Discovery;
 import dev.memdi.cluster.discovery.Joining;
 import dev.memdi.cluster.discovery.NodeSource;
+import dev.memdi.cluster.discovery.Rejoining;
 import dev.memdi.cluster.transport.DirectTransport;
 import dev.memdi.config.Address;
 import dev.memdi.config.ClusterSettings;
@@ -106,6 +108,7 @@ final class ClusterAdapter implements MembershipActions {
    */
   ActorRef<AdmissionController.Command> startAdmission(
       AdmissionController.Node node, Findings findings) {
+    findings.watch(() -> BrokenLinks.findings(latest));
     return AdmissionController.start(
         system,
         node,
@@ -133,7 +136,8 @@ final class ClusterAdapter implements MembershipActions {
   void follow(
       ActorRef<NodeGuardian.Command> guardian,
       ActorRef<AdmissionController.Command> admission,
-      ClusterMemory memory) {
+      ClusterMemory memory,
+      Findings findings) {
     logNameFromSeeds();
     ClusterSettings.Discovery discovery = settings.discovery();
     boolean needsSeeds = !holdsData && discovery.joins() && !discovery.findsOthers();
@@ -176,14 +180,15 @@ final class ClusterAdapter implements MembershipActions {
     system.systemActorOf(
         DownedWhileAlive.create(membership), "memdi-taken-for-dead", Props.empty());
     system.systemActorOf(Members.create(views), "memdi-members", Props.empty());
-    join(memory);
+    join(memory, findings);
   }
 
-  private void join(ClusterMemory memory) {
+  private void join(ClusterMemory memory, Findings findings) {
     ClusterSettings.Discovery discovery = settings.discovery();
     if (!discovery.joins()) {
       return;
     }
+    system.systemActorOf(Rejoining.create(holdsData, findings), "memdi-rejoining", Props.empty());
     if (!discovery.findsOthers()) {
       system.systemActorOf(
           Joining.create(clock, settings.seeds(), settings.expect()),

@@ -89,7 +89,7 @@ public record NodeStart(
             NodeGuardian.create(parts),
             NodeGuardian.NAME,
             DispatcherSelector.fromConfig(Settings.DATA_PATH));
-    cluster.follow(guardian, admission, memory);
+    cluster.follow(guardian, admission, memory, board.findings());
     new PlannedStop(system, guardian, board::node, cluster).prepare();
     NodeGuardian.Sessions sessions =
         NodeGuardian.ask(system, guardian, "memdi-start", NodeGuardian.DescribeSessions::new)

@@ -38,6 +38,8 @@ public final class ClusterDiagnosis {
           Finding.Kind.DISK_FULL,
           Finding.Kind.QUOTA_FULL,
           Finding.Kind.NO_CATALOG,
+          Finding.Kind.BROKEN_LINK,
+          Finding.Kind.NOT_JOINED,
           Finding.Kind.DUPLICATE_NODE);
 
   /** These affect every keyspace. */

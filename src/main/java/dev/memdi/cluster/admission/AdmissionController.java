@@ -217,6 +217,7 @@ public final class AdmissionController extends AbstractBehavior<Object> {
       admitted.view(trust, now).filter(view -> !view.equals(passedOn)).ifPresent(this::passOn);
     }
     status.seals().update(own.identity(), passedOn, clock.epochMillis());
+    status.outsiders(Outsiders.of(own, peers, trust));
     report.superseded(own).forEach(actions.down());
     report.review(
         own,

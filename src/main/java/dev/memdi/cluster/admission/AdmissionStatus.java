@@ -39,6 +39,8 @@ public final class AdmissionStatus implements Extension {
   private volatile Decisions decisions =
       new Decisions(true, new HashMap<>(), Trust.TRUSTED, Set.of());
   private volatile Consumer<AdmissionController.Command> controller = _ -> {};
+  private Outsiders outsiders = Outsiders.NONE;
+  private Consumer<Outsiders> outsidersWatcher = _ -> {};
   private volatile boolean isNamed;
   private volatile boolean hasWritten;
 
@@ -117,6 +119,19 @@ public final class AdmissionStatus implements Extension {
   public boolean mayJoin(Address node) {
     return !hasOtherClusterName(node)
         && (!isNamed || decisions.contacted().contains(node.toString()));
+  }
+
+  /** Passes the outsiders to {@code watcher} after each change, on any thread. */
+  public synchronized void watchOutsiders(Consumer<Outsiders> watcher) {
+    outsidersWatcher = watcher;
+    watcher.accept(outsiders);
+  }
+
+  synchronized void outsiders(Outsiders now) {
+    if (!now.equals(outsiders)) {
+      outsiders = now;
+      outsidersWatcher.accept(now);
+    }
   }
 
   private void requestHandshake(String address) {

@@ -236,7 +236,7 @@ public final class Joining extends AbstractBehavior<Joining.Command> {
     int current = round;
     var me = getContext().getSelf();
     for (Address seed : report.others()) {
-      if (!member && bootstrap.isPresent()) {
+      if (!member && (bootstrap.isPresent() || waited().compareTo(BEGINS_ALONE_AFTER) >= 0)) {
         question.ask(seed);
       }
       Adapter.actorOf(
@@ -262,7 +262,7 @@ public final class Joining extends AbstractBehavior<Joining.Command> {
       getContext()
           .getLog()
           .warn(
-              report.text(member, waited, answers)
+              report.text(member, waited, answers, members.all())
                   + (lacksSeeds ? BEGINS_NONE : "")
                   + (member ? "" : members.text()));
       Duration pause = waited.compareTo(RAREST_REPORT) < 0 ? waited : RAREST_REPORT;

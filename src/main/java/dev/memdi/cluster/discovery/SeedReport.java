@@ -5,6 +5,7 @@ import dev.memdi.config.Address;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** Describes for an operator which seeds a node waits for. */
 record SeedReport(Address self, List<Address> seeds) {
@@ -20,8 +21,13 @@ record SeedReport(Address self, List<Address> seeds) {
   /**
    * @param member whether this node is in a cluster, but alone
    * @param answers the result of a connection to each of the others
+   * @param inCluster the seeds that have reported that they are in a cluster
    */
-  String text(boolean member, Duration waited, Map<Address, ProbeConnection.Event> answers) {
+  String text(
+      boolean member,
+      Duration waited,
+      Map<Address, ProbeConnection.Event> answers,
+      Set<Address> inCluster) {
     StringBuilder text = new StringBuilder();
     text.append("this node, ").append(self);
     text.append(member ? ", has been alone for " : ", has been waiting to join for ");
@@ -32,7 +38,11 @@ record SeedReport(Address self, List<Address> seeds) {
         text.append(" (the first, which starts a new cluster)");
       }
       ProbeConnection.Event answer = answers.get(seed);
-      text.append(": ").append(answer == null ? "no answer" : describe(member, answer));
+      if (!member && inCluster.contains(seed) && answer instanceof ProbeConnection.Event.Opened) {
+        text.append(": answers, and is in a cluster");
+      } else {
+        text.append(": ").append(answer == null ? "no answer" : describe(member, answer));
+      }
     }
     return text.toString();
   }

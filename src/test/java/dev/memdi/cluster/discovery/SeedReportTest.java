@@ -8,6 +8,7 @@ import dev.memdi.config.Address;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class SeedReportTest {
@@ -23,13 +24,22 @@ class SeedReportTest {
             report.text(
                 false,
                 Duration.ofMillis(5100),
-                Map.of(A, new Event.Failed(Failure.REFUSED), C, new Event.Opened())))
+                Map.of(A, new Event.Failed(Failure.REFUSED), C, new Event.Opened()),
+                Set.of()))
         .isEqualTo(
             """
             this node, b:2, has been waiting to join for 5 s; memdi.cluster.seeds:
               a:1 (the first, which starts a new cluster): connection refused; start that node, or correct the list
               c:3: answers, but is not in a cluster yet, or can't reach this node at b:2 (memdi.cluster.host, port)\
             """);
+  }
+
+  @Test
+  void seedThatIsInAClusterIsNotBlamed() {
+    SeedReport report = new SeedReport(B, List.of(A, B));
+
+    assertThat(report.text(false, Duration.ofSeconds(5), Map.of(A, new Event.Opened()), Set.of(A)))
+        .endsWith(": answers, and is in a cluster");
   }
 
   @Test
@@ -40,7 +50,8 @@ class SeedReportTest {
             report.text(
                 true,
                 Duration.ofSeconds(10),
-                Map.of(B, new Event.Failed(Failure.UNRESOLVED), C, new Event.Opened())))
+                Map.of(B, new Event.Failed(Failure.UNRESOLVED), C, new Event.Opened()),
+                Set.of()))
         .isEqualTo(
             """
             this node, a:1, has been alone for 10 s; memdi.cluster.seeds:

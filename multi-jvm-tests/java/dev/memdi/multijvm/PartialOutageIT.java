@@ -1,0 +1,170 @@
+package dev.memdi.multijvm;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.memdi.testing.Await;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import redis.clients.jedis.Connection;
+import redis.clients.jedis.Jedis;
+import redis.clients.jedis.Protocol;
+
+/** A machine or a link drops all packets. The nodes that are left serve all commands. */
+@Tag("long")
+class PartialOutageIT {
+  private static final CuttableWiring WIRING = new CuttableWiring();
+  private static final int TIMEOUT_MILLIS = 30_000;
+
+  /** Several times as long as Pekko takes to call a node unreachable. */
+  private static final Duration LONG_CUT = Duration.ofSeconds(10);
+
+  @RegisterExtension
+  static final RealCluster CLUSTER =
+      RealCluster.through(WIRING, 4)
+          .noticingSplits()
+          .on(new PlainDisks())
+          .preparing(Node::serveResp);
+
+  @Test
+  void restartedNodesServeAllCommandsWhileTheFirstSeedIsOff() throws Exception {
+    Node off = node(0);
+    List<Node> left = CLUSTER.without(off);
+    WIRING.isolate(off);
+    off.kill();
+
+    for (List<Node> restarted : List.of(left.subList(0, 1), left)) {
+      Node.killAtOnce(restarted);
+      Node.startAtOnce(restarted);
+      awaitServing(left);
+      serveAllCommands(left);
+    }
+
+    WIRING.heal();
+    off.start();
+    CLUSTER.awaitWhole();
+  }
+
+  @Test
+  void nodeThatWasCutOffWhileAllOthersRestartedRejoinsWithoutARestart() throws Exception {
+    Node cutOff = node(2);
+    List<Node> others = CLUSTER.without(cutOff);
+    WIRING.isolate(cutOff);
+    Await.until(
+        cutOff + " to fail its health check because of its links",
+        () -> {
+          String answer = cutOff.send("GET", "/health/serving").body();
+          return Await.unless(answer.contains("reaches no majority of any shard"), answer);
+        });
+
+    Node.killAtOnce(others);
+    Node.startAtOnce(others);
+    awaitServing(others);
+    serveAllCommands(others);
+
+    WIRING.heal();
+    CLUSTER.awaitWhole();
+    for (Node node : CLUSTER.nodes()) {
+      awaitHealth(node, "All is well: 3 nodes");
+    }
+    serveAllCommands(CLUSTER.nodes());
+  }
+
+  @Test
+  void brokenLinkStopsNothingAndAllNodesNameIt() throws Exception {
+    String named = "Not well: a and b can't reach each other: check the network between them. All";
+    WIRING.cut(node(0), node(1));
+    for (Node node : CLUSTER.nodes()) {
+      awaitHealth(node, named);
+    }
+
+    long end = System.nanoTime() + LONG_CUT.toNanos();
+    do {
+      serveAllCommands(CLUSTER.nodes());
+      for (Node node : CLUSTER.nodes()) {
+        assertThat(node.send("GET", "/health/serving").statusCode()).isEqualTo(200);
+      }
+    } while (System.nanoTime() < end);
+    for (Node node : CLUSTER.nodes()) {
+      awaitHealth(node, named);
+      assertThat(node.metric("memdi_problems{kind=\"broken-link\"}")).isEqualTo(1);
+    }
+
+    CLUSTER.killAndStart(List.of(node(1)));
+    serveAllCommands(CLUSTER.nodes());
+
+    WIRING.heal();
+    for (Node node : CLUSTER.nodes()) {
+      awaitHealth(node, "All is well: 3 nodes");
+    }
+  }
+
+  private static Node node(int index) {
+    return CLUSTER.nodes().get(index);
+  }
+
+  private static String health(Node node) throws Exception {
+    return node.send("GET", "/cluster/health").body();
+  }
+
+  private static void awaitHealth(Node node, String text) {
+    Await.until(
+        "'%s' at %s".formatted(text, node),
+        () -> {
+          String health = health(node);
+          return Await.unless(health.contains(text), health);
+        });
+  }
+
+  private static void awaitServing(List<Node> nodes) {
+    Await.until(
+        nodes + " to be ready",
+        () -> {
+          for (Node node : nodes) {
+            HttpResponse<String> answer = node.send("GET", "/health/ready");
+            if (answer.statusCode() != 200) {
+              return Optional.of(node + ": " + answer.body());
+            }
+          }
+          return Optional.empty();
+        });
+    nodes.forEach(node -> awaitHealth(node, "All keys are still served"));
+  }
+
+  /** Each node takes commands of every feature, on all shards, and publishes to all the others. */
+  private static void serveAllCommands(List<Node> nodes) throws Exception {
+    for (Node node : nodes) {
+      try (Jedis redis = new Jedis("127.0.0.1", node.respPort(), TIMEOUT_MILLIS)) {
+        for (int i = 0; i < 8; i++) {
+          redis.hset("hash" + i, "node", node.name());
+          assertThat(redis.hget("hash" + i, "node")).isEqualTo(node.name());
+        }
+        assertThat(redis.lpush("list", "x")).isPositive();
+        assertThat(redis.mset("a", "1", "b", "2", "c", "3", "d", "4")).isEqualTo("OK");
+        assertThat(redis.eval("return redis.call('get', KEYS[2])", 2, "a", "b")).isEqualTo("2");
+        for (String value : List.of("small", "large".repeat(60_000))) {
+          redis.set("value", value);
+          assertThat(redis.get("value").equals(value)).isTrue();
+          for (Node other : nodes) {
+            publish(redis, other, value);
+          }
+        }
+      }
+    }
+  }
+
+  private static void publish(Jedis publisher, Node to, String message) {
+    try (Jedis subscriber = new Jedis("127.0.0.1", to.respPort(), TIMEOUT_MILLIS)) {
+      Connection connection = subscriber.getConnection();
+      connection.sendCommand(Protocol.Command.SUBSCRIBE, message.length() + "-at-" + to);
+      connection.getOne();
+      publisher.publish(message.length() + "-at-" + to, message);
+      assertThat(((List<?>) connection.getOne()).getLast()).isEqualTo(message.getBytes(UTF_8));
+    }
+  }
+}
