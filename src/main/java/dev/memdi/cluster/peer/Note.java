@@ -14,11 +14,18 @@ public record Note(Topic topic, int kind, long number, Bytes name, Bytes body) {
     TRACKING
   }
 
+  /** The publishers of larger messages pause while a queue is full. */
+  public static final int LARGEST_UNPACED = 4096;
+
   /** The memory of a queued note besides its bytes. */
   private static final int OVERHEAD = 128;
 
   public Note(Topic topic, int kind, long number, Bytes name) {
     this(topic, kind, number, name, Bytes.EMPTY);
+  }
+
+  boolean isPaced() {
+    return topic == Topic.CHANNELS && body.length() > LARGEST_UNPACED;
   }
 
   int size() {

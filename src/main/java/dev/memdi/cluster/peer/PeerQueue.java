@@ -22,19 +22,20 @@ final class PeerQueue {
 
   static final long FULL_BYTES = 8 << 20;
 
-  /** Publishers of larger notes pause while a queue is full. */
-  private static final int SMALL = 8 << 10;
-
   /** Fits an ordinary frame of the transport. */
   private static final int BATCH_BYTES = 160 << 10;
 
   private static final long FIRST_REPEAT_MILLIS = 250;
+
+  /** A large batch is repeated only when even a slow network would have carried it. */
+  private static final long LEAST_BYTES_PER_MILLI = 4000;
 
   /** A note with its position among all that this node has sent. A question ends its batch. */
   record Queued(Note note, long position, long since, boolean isQuestion) {}
 
   private final Deque<Queued> queue = new ArrayDeque<>();
   private long bytes;
+  private long unpacedBytes;
   private List<Queued> batch = List.of(); // the head of the queue, if that is under way
   private long batchBytes;
   private long sentAt;
@@ -43,13 +44,19 @@ final class PeerQueue {
 
   void add(Queued queued) {
     queue.add(queued);
-    bytes += queued.note.size();
+    count(queued.note, 1);
   }
 
+  private void count(Note note, long sign) {
+    bytes += sign * note.size();
+    unpacedBytes += note.isPaced() ? 0 : sign * note.size();
+  }
+
+  /** While the node does not lag, the senders of notes wait, and that limits the queue. */
   boolean hasRoomFor(Note note, long now) {
     return isSilentFor(STUCK_MILLIS, now)
         ? bytes <= FULL_BYTES
-        : !lags || note.size() > SMALL || bytes <= 4 * FULL_BYTES;
+        : !lags || note.isPaced() || unpacedBytes <= 2 * FULL_BYTES;
   }
 
   /** The notes to send now: a new batch, or one that is overdue. Null if there are none. */
@@ -62,7 +69,7 @@ final class PeerQueue {
       beginBatch(now);
     }
     repeatAt =
-        now + (batchBytes > BATCH_BYTES ? STUCK_MILLIS : isNew ? FIRST_REPEAT_MILLIS : WAIT_MILLIS);
+        now + (isNew ? FIRST_REPEAT_MILLIS : WAIT_MILLIS) + batchBytes / LEAST_BYTES_PER_MILLI;
     List<Note> notes = new ArrayList<>(batch.size());
     batch.forEach(queued -> notes.add(queued.note));
     return notes;
@@ -89,8 +96,7 @@ final class PeerQueue {
 
   void acknowledge(long now) {
     lags &= now - batch.getFirst().since > PROMPT_MILLIS;
-    batch.forEach(_ -> queue.remove());
-    bytes -= batchBytes;
+    batch.forEach(_ -> count(queue.remove().note, -1));
     batch = List.of();
   }
 
@@ -107,7 +113,7 @@ final class PeerQueue {
       Queued queued = notes.next();
       if (queued.position == position) {
         notes.remove();
-        bytes -= queued.note.size();
+        count(queued.note, -1);
         return;
       }
     }

@@ -27,6 +27,7 @@ final class WriteOrder {
   private final List<Call> unplaced = new ArrayList<>(); // most batches never need their shards
   private final BitSet shards = new BitSet(); // of the writes that others wait for
   private boolean publishes;
+  private boolean hasMessages;
 
   WriteOrder(Client client, RespBackend backend, boolean ordered) {
     this.client = client;
@@ -40,6 +41,10 @@ final class WriteOrder {
    * @param allDone whether all earlier commands of the batch have their replies
    */
   boolean admits(Command command, List<Bytes> words, boolean allDone) {
+    hasMessages |= command.isIn(Category.PUBSUB);
+    if (hasMessages && command.isIn(Category.SCRIPTING)) {
+      return false; // its messages, from another node, might overtake them
+    }
     if (ordered) {
       publishes |= !allDone && command.isIn(Category.PUBSUB);
       return !publishes || command.isIn(Category.PUBSUB);

@@ -56,6 +56,20 @@ class PeersTest {
   }
 
   @Test
+  void callersShareAQuestionButGetNoAnswerFromBeforeTheirCall() {
+    network.showAll();
+    c.serve(Note.Topic.TRACKING, (_, _) -> Bytes.utf8("round " + a.position()));
+    SharedQuestions questions = new SharedQuestions(a);
+    Note question = new Note(Note.Topic.TRACKING, 0, 0, Bytes.EMPTY);
+    List<String> answers = new ArrayList<>();
+    for (int i = 0; i < 4; i++) {
+      questions.ask(question, all -> answers.add(all.getLast().utf8()));
+    }
+    network.settle();
+    assertThat(answers).containsExactly("round 1", "round 2", "round 2", "round 2");
+  }
+
+  @Test
   void silentNodeDelaysOnceAndIsAwaitedAgainAfterItsReturn() {
     network.showAll();
     network.setCutOff("c", true);
@@ -109,7 +123,6 @@ class PeersTest {
 
   @Test
   void nodeThatHasForgottenAnotherIsGreetedAgain() {
-    Cursors first = cursorsOf(a);
     int[] greetings = {0};
     a.serve(
         Note.Topic.TRACKING,
@@ -124,8 +137,8 @@ class PeersTest {
             greetings[0] += node.equals(b.self()) ? 1 : 0;
           }
         });
-    first.afterKey(Bytes.utf8("k"), 1);
-    a.viewChanged(network.view()); // b knows a only from its notes
+    a.viewChanged(network.view());
+    a.send(b.self(), note(0)); // b knows a only from this
     network.settle();
     b.send(a.self(), note(1));
     network.settle();

@@ -85,6 +85,21 @@ class PubSubTest {
   }
 
   @Test
+  void scriptInAPipelinePublishesAfterTheCommandsBeforeIt() {
+    String script = "EVAL \"return redis.call('publish', 'order', 'second')\" 1 key";
+    try (RawRespClient subscriber = nodes.raw(0);
+        RawRespClient client = nodes.raw(1)) {
+      subscriber.call("SUBSCRIBE", "order");
+      for (int i = 0; i < 10; i++) {
+        client.write("PUBLISH order first\r\n" + script + i + "\r\n");
+        assertThat(client.read() + client.read()).isEqualTo(":1:1");
+        assertThat(subscriber.read()).endsWith("first]");
+        assertThat(subscriber.read()).endsWith("second]");
+      }
+    }
+  }
+
+  @Test
   void subscriptionCountsAtOtherNodesRightAfterItsReply() {
     String numsub = "return redis.call('pubsub', 'numsub', 'now')";
     try (RawRespClient subscriber = nodes.raw(0);

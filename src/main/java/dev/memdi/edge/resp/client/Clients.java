@@ -3,6 +3,7 @@ package dev.memdi.edge.resp.client;
 import dev.memdi.access.Need;
 import dev.memdi.cluster.peer.Note;
 import dev.memdi.cluster.peer.Peers;
+import dev.memdi.cluster.peer.SharedQuestions;
 import dev.memdi.edge.resp.protocol.ErrorCounts;
 import dev.memdi.edge.resp.protocol.InputBudget;
 import java.util.Collection;
@@ -29,10 +30,12 @@ public final class Clients {
   private volatile long limit;
   private volatile long receivedBefore; // at the last reset of the statistics
   private final Peers peers;
+  private final SharedQuestions questions;
   private final Redirects redirects;
 
   public Clients(Peers peers) {
     this.peers = peers;
+    this.questions = new SharedQuestions(peers);
     this.redirects = new Redirects(this, peers);
     peers.serve(Note.Topic.TRACKING, redirects);
   }
@@ -40,6 +43,10 @@ public final class Clients {
   /** The nodes that have the other clients. */
   public Peers peers() {
     return peers;
+  }
+
+  public SharedQuestions questions() {
+    return questions;
   }
 
   public Redirects redirects() {

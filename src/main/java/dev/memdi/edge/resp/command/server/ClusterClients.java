@@ -11,7 +11,7 @@ import dev.memdi.edge.resp.dispatch.Call;
 import dev.memdi.edge.resp.dispatch.RespBackend;
 import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Reply;
-import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Runs a command on the clients of all nodes. Each node gets its words, and answers for its own
@@ -48,7 +49,7 @@ public final class ClusterClients {
             (_, note) -> {
               ByteReader in = new ByteReader(note.body());
               List<Bytes> words = in.takeList("words", in::takeBytes);
-              return answer(QUESTIONS.get(note.kind()), words, note.number(), backend);
+              return answer(QUESTIONS.get(note.kind()), words, 0, backend);
             });
   }
 
@@ -90,28 +91,28 @@ public final class ClusterClients {
   }
 
   private static void ask(Call call, Question question, Consumer<List<Bytes>> whenDone) {
-    long asker = call.client().id();
-    List<Bytes> answers = new ArrayList<>();
-    answers.add(answer(question, call.words(), asker, call.backend()));
-    if (call.redirects()) {
-      whenDone.accept(answers);
-      return;
-    }
+    Bytes own = answer(question, call.words(), call.client().id(), call.backend());
+    Consumer<Collection<Bytes>> withOwn =
+        others ->
+            whenDone.accept(
+                Stream.concat(Stream.of(own), others.stream().filter(one -> one.length() > 0))
+                    .toList());
     ByteWriter words = new ByteWriter();
     words.putVarint(call.size());
     call.words().forEach(words::putBytes);
-    int kind = QUESTIONS.indexOf(question);
-    call.backend()
-        .clients()
-        .peers()
-        .ask(
-            new Note(Note.Topic.CLIENTS, kind, asker, Bytes.EMPTY, words.toBytes()),
-            others -> {
-              others.values().stream().filter(one -> one.length() > 0).forEach(answers::add);
-              whenDone.accept(answers);
-            });
+    Note note =
+        new Note(Note.Topic.CLIENTS, QUESTIONS.indexOf(question), 0, Bytes.EMPTY, words.toBytes());
+    Clients clients = call.backend().clients();
+    if (call.redirects()) {
+      withOwn.accept(List.of());
+    } else if (question == Question.LIST || question == Question.CENSUS) {
+      clients.questions().ask(note, withOwn::accept);
+    } else {
+      clients.peers().ask(note, others -> withOwn.accept(others.values()));
+    }
   }
 
+  /** {@code asker} is the ID of the client that has sent the words; 0 at the other nodes. */
   private static Bytes answer(
       Question question, List<Bytes> words, long asker, RespBackend backend) {
     ByteWriter out = new ByteWriter();
