@@ -7,8 +7,8 @@
 #   REDISCLI_AUTH=$SECRET redis-cli -p 6381 set greeting hello
 #   grpcurl -plaintext -H "authorization: Bearer $SECRET" localhost:7381 list
 #
-# MEMDI_RESP_ADVERTISE gives cluster clients the ports on this machine. If your clients are containers in the
-# same network, remove it: they get memdi-1:6379 and so on then.
+# The variables *_ADVERTISE give Sentinel and cluster clients the ports on this machine. If your clients are
+# containers in the same network, remove them: clients get memdi-1:6379 and so on then.
 
 name: memdi
 
@@ -34,24 +34,36 @@ services:
     <<: *memdi
     build: .
     hostname: memdi-1
-    environment: {<<: *environment, MEMDI_NODE_NAME: memdi-1, MEMDI_RESP_ADVERTISE: "127.0.0.1:6381"}
-    ports: ["127.0.0.1:3001:3001", "127.0.0.1:6381:6379", "127.0.0.1:7381:50051"]
+    environment:
+      <<: *environment
+      MEMDI_NODE_NAME: memdi-1
+      MEMDI_RESP_ADVERTISE: "127.0.0.1:6381"
+      MEMDI_SENTINEL_ADVERTISE: "127.0.0.1:26381"
+    ports: ["127.0.0.1:3001:3001", "127.0.0.1:6381:6379", "127.0.0.1:26381:26379", "127.0.0.1:7381:50051"]
     volumes: ["data-1:/data", "access:/access"]
 
   memdi-2:
     <<: *memdi
     pull_policy: never
     hostname: memdi-2
-    environment: {<<: *environment, MEMDI_NODE_NAME: memdi-2, MEMDI_RESP_ADVERTISE: "127.0.0.1:6382"}
-    ports: ["127.0.0.1:3002:3001", "127.0.0.1:6382:6379", "127.0.0.1:7382:50051"]
+    environment:
+      <<: *environment
+      MEMDI_NODE_NAME: memdi-2
+      MEMDI_RESP_ADVERTISE: "127.0.0.1:6382"
+      MEMDI_SENTINEL_ADVERTISE: "127.0.0.1:26382"
+    ports: ["127.0.0.1:3002:3001", "127.0.0.1:6382:6379", "127.0.0.1:26382:26379", "127.0.0.1:7382:50051"]
     volumes: ["data-2:/data", "access:/access"]
 
   memdi-3:
     <<: *memdi
     pull_policy: never
     hostname: memdi-3
-    environment: {<<: *environment, MEMDI_NODE_NAME: memdi-3, MEMDI_RESP_ADVERTISE: "127.0.0.1:6383"}
-    ports: ["127.0.0.1:3003:3001", "127.0.0.1:6383:6379", "127.0.0.1:7383:50051"]
+    environment:
+      <<: *environment
+      MEMDI_NODE_NAME: memdi-3
+      MEMDI_RESP_ADVERTISE: "127.0.0.1:6383"
+      MEMDI_SENTINEL_ADVERTISE: "127.0.0.1:26383"
+    ports: ["127.0.0.1:3003:3001", "127.0.0.1:6383:6379", "127.0.0.1:26383:26379", "127.0.0.1:7383:50051"]
     volumes: ["data-3:/data", "access:/access"]
 
 volumes:

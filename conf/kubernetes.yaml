@@ -9,7 +9,7 @@
 # Clients in the cluster use http://memdi-client:3001, memdi-client:6379 for the Redis protocol, or
 # memdi-client:50051 for gRPC. They sign in as the user admin with that secret. A secret of this form also works
 # without the user's name. Pods start when the secret is there. Only a pod with a new volume reads it:
-# docs/containers.md says how to change it.
+# docs/containers.md says how to change it. Sentinel clients ask memdi-client:26379 for the master mymaster.
 
 # Gives each pod a host name (memdi-0.memdi and so on), so that the nodes find each other.
 apiVersion: v1
@@ -39,6 +39,8 @@ spec:
       port: 3001
     - name: redis
       port: 6379
+    - name: sentinel
+      port: 26379
     - name: grpc
       port: 50051
 ---
@@ -61,6 +63,7 @@ spec:
     - ports:
         - port: 3001
         - port: 6379
+        - port: 26379
         - port: 50051
 ---
 # Two of the three nodes must be up at any time.
@@ -129,7 +132,7 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.namespace
-            # Cluster clients connect to each node by this name, also from other namespaces.
+            # Sentinel and cluster clients connect to each node by this name, also from other namespaces.
             - name: MEMDI_RESP_ADVERTISE
               value: $(MEMDI_NODE_NAME).memdi.$(MEMDI_NAMESPACE).svc:6379
             - name: MEMDI_SEED_1
@@ -143,6 +146,8 @@ spec:
               containerPort: 3001
             - name: redis
               containerPort: 6379
+            - name: sentinel
+              containerPort: 26379
             - name: grpc
               containerPort: 50051
             - name: cluster

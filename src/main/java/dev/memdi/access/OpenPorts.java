@@ -31,7 +31,11 @@ public record OpenPorts(List<String> settings) {
   }
 
   public static OpenPorts resp(NodeSettings node) {
-    return of("memdi.node.resp.host", node.resp().enabled(), node.resp().host());
+    OpenPorts redis = of("memdi.node.resp.host", node.resp().enabled(), node.resp().host());
+    // the Sentinel port allows less, so one warning covers both
+    return redis.settings.isEmpty()
+        ? of("memdi.node.sentinel.host", node.hasSentinelPort(), node.sentinel().host())
+        : redis;
   }
 
   public static OpenPorts grpc(NodeSettings node) {

@@ -92,6 +92,8 @@ final class NodeHealth {
       case Probe.Serving _ when unwanted.contains(self) -> Optional.of(REMOVED);
       case Probe.Serving(Optional<String> keyspace) ->
           Readiness.servingObstacle(board, view, fresh(), keyspace);
+      case Probe.KnowsLeader(String keyspace) ->
+          Readiness.servingObstacle(board, view, fresh(), Optional.of(keyspace));
       case Probe.ReadyButForLostMajority() ->
           Optional.of(
                   node(view, unwanted, replica -> replica.recall() != Status.Recall.MAJORITY_LOST))

@@ -48,7 +48,7 @@ public record NodeRole(
           "memdi/([0-9a-f]{16})/([^/]+)/([^/]*)(?:/([^/]*)(?:/([^/]*)(?:/([^/]*)"
               + "(?:/([^/]*)(?:/.*)?)?)?)?)?");
   private static final Pattern NUMBER = Pattern.compile("[0-9]{1,18}");
-  private static final List<String> EVERYWHERE = List.of("0.0.0.0", "::", "[::]");
+  static final List<String> EVERYWHERE = List.of("0.0.0.0", "::", "[::]");
 
   /** A node that holds data. */
   public NodeRole(
@@ -80,7 +80,7 @@ public record NodeRole(
     return member.getRoles().stream().flatMap(role -> decode(role).stream()).findFirst();
   }
 
-  private static Optional<String> reached(String host, int port, Settings settings) {
+  static Optional<String> reached(String host, int port, Settings settings) {
     String there = EVERYWHERE.contains(host) ? settings.cluster().host() : host;
     return port == 0 ? Optional.empty() : Optional.of(new Address(there, port).toString());
   }

@@ -21,6 +21,7 @@ public record NodeSettings(
     Storage storage,
     Http http,
     Resp resp,
+    Sentinel sentinel,
     Grpc grpc,
     long clientMemory,
     Duration warmUp) {
@@ -166,6 +167,51 @@ public record NodeSettings(
   }
 
   /**
+   * The settings for clients of Redis Sentinel.
+   *
+   * @param enabled whether there is a second port, which is only a Sentinel
+   * @param advertised {@code host:port} at which clients reach that port
+   * @param signIn whether its clients have to sign in
+   * @param names the names of the master, on both ports
+   */
+  public record Sentinel(
+      boolean enabled,
+      String host,
+      int port,
+      Optional<String> advertised,
+      boolean signIn,
+      List<String> names) {
+    private static final Pattern MASTER_NAME = Pattern.compile("[A-Za-z0-9._:-]{1,255}");
+
+    public Sentinel {
+      names = List.copyOf(names);
+    }
+
+    void check(Problems problems) {
+      problems.expect(
+          !host.isBlank(), "memdi.node.sentinel.host", host, "must be the address to listen on");
+      problems.expectPort("memdi.node.sentinel.port", port);
+      problems.expect(
+          advertised.isEmpty() || advertised.flatMap(Address::parse).isPresent(),
+          "memdi.node.sentinel.advertise",
+          advertised.orElse(""),
+          "must be host:port or empty");
+      problems.expect(
+          !names.isEmpty()
+              && names.stream().filter(MASTER_NAME.asMatchPredicate()).distinct().count()
+                  == names.size(),
+          "memdi.node.sentinel.names",
+          names,
+          "must list different names of letters, digits and . _ : -, as in [mymaster]");
+    }
+  }
+
+  /** Whether the Sentinel port is open. It is a part of the server of the Redis protocol. */
+  public boolean hasSentinelPort() {
+    return resp.enabled() && sentinel.enabled();
+  }
+
+  /**
    * The settings of gRPC. Port 0 is any free port.
    *
    * @param maxCalls the calls that one connection may have open
@@ -211,6 +257,13 @@ public record NodeSettings(
             reader.duration(Resp.IDLE_TIMEOUT),
             reader.duration(Resp.TCP_KEEPALIVE),
             reader.text("memdi.node.resp.notify-keyspace-events")),
+        new Sentinel(
+            reader.flag("memdi.node.sentinel.enabled"),
+            reader.text("memdi.node.sentinel.host"),
+            reader.integer("memdi.node.sentinel.port"),
+            Optional.of(reader.text("memdi.node.sentinel.advertise")).filter(a -> !a.isEmpty()),
+            reader.flag("memdi.node.sentinel.sign-in"),
+            reader.texts("memdi.node.sentinel.names")),
         new Grpc(
             reader.flag("memdi.node.grpc.enabled"),
             reader.text("memdi.node.grpc.host"),
@@ -273,6 +326,7 @@ public record NodeSettings(
         "memdi.cluster.seeds");
     http.check(problems);
     resp.check(problems, limits, cluster);
+    sentinel.check(problems);
     grpc.check(problems);
   }
 }

@@ -90,11 +90,11 @@ public record NodeStart(
             NodeGuardian.NAME,
             DispatcherSelector.fromConfig(Settings.DATA_PATH));
     cluster.follow(guardian, admission, memory, board.findings());
-    new PlannedStop(system, guardian, board::node, cluster).prepare();
     NodeGuardian.Sessions sessions =
         NodeGuardian.ask(system, guardian, "memdi-start", NodeGuardian.DescribeSessions::new)
             .orTimeout(STARTS_WITHIN.toSeconds(), TimeUnit.SECONDS)
             .join();
+    new PlannedStop(system, guardian, board::node, cluster, sessions.leaders().primary()).prepare();
     cluster.started();
     return sessions;
   }

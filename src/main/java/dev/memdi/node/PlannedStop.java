@@ -2,9 +2,11 @@ package dev.memdi.node;
 
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.Status;
+import dev.memdi.routing.Primary;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
@@ -12,14 +14,16 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
- * Transfers all leaderships before a node stops, so that clients wait only for milliseconds (thesis
- * §3.10).
+ * Hands over the primary and all leaderships before a node stops, so that clients wait only for
+ * milliseconds (thesis §3.10).
  */
 record PlannedStop(
     ActorSystem<?> system,
     ActorRef<NodeGuardian.Command> guardian,
     Supplier<Status.Node> board,
-    ClusterAdapter cluster) {
+    ClusterAdapter cluster,
+    Primary primary) {
+  private static final Duration HAND_OVER_TIMEOUT = Duration.ofMillis(1500);
   private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(3);
   private static final Duration POPS_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
@@ -30,7 +34,7 @@ record PlannedStop(
         .addTask(
             CoordinatedShutdown.PhaseBeforeServiceUnbind(),
             "memdi-hands-over",
-            this::transferLeaderships);
+            () -> handOverPrimary().thenCompose(_ -> transferLeaderships()));
     CoordinatedShutdown.get(system)
         .addTask(CoordinatedShutdown.PhaseServiceStop(), "memdi-settles", this::settle);
   }
@@ -46,6 +50,14 @@ record PlannedStop(
     system.scheduler().scheduleOnce(POPS_TIMEOUT, goOn, system.executionContext());
     return pops.thenCompose(
         _ -> NodeGuardian.ask(system, guardian, "memdi-stop", NodeGuardian.Settle::new));
+  }
+
+  /** Comes first, so that the leaderships go where the clients go. */
+  private CompletionStage<Boolean> handOverPrimary() {
+    return primary
+        .handOver(board.get().id().name())
+        .toCompletableFuture()
+        .completeOnTimeout(false, HAND_OVER_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   /** Leaves the cluster at once, so that other nodes transfer no leadership to this one. */

@@ -11,6 +11,9 @@ public sealed interface Probe {
    */
   record Serving(Optional<String> keyspace) implements Probe {}
 
+  /** Whether the node knows a leader in a keyspace, or has lost the last one only just now. */
+  record KnowsLeader(String keyspace) implements Probe {}
+
   /**
    * Whether the node is ready, apart from shards on disk that have lost their majority. They wait
    * for an operator, and a restart of the next node takes nothing from them.

@@ -13,6 +13,7 @@ import dev.memdi.command.CommandInfo;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.KeySpec;
 import dev.memdi.command.OwnRefusals;
+import dev.memdi.command.ReservedChannels;
 import dev.memdi.command.Subscribed;
 import dev.memdi.command.Words;
 import dev.memdi.command.registry.DataCommands;
@@ -321,6 +322,7 @@ final class ScriptCommands {
   }
 
   private static ReplyValue publish(ScriptRun run, Words in, boolean sharded) {
+    ReservedChannels.checkPublish(in.word(1));
     ScriptHost host = run.scripts.host;
     run.keys.countSteps((long) STEPS_PER_PUBLISHED_BYTE * in.word(2).length());
     run.keys.afterCommit(() -> host.publish(sharded, in.word(1), in.word(2)));

@@ -14,6 +14,7 @@ import dev.memdi.access.Secrets;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.NodeId;
 import dev.memdi.cluster.NodeRole;
+import dev.memdi.cluster.SentinelRole;
 import dev.memdi.config.AccessSettings;
 import dev.memdi.config.Settings;
 import java.io.File;
@@ -146,7 +147,16 @@ class ContainerTest {
     for (JsonNode service : compose().path("services")) {
       String announced = announced(service.at("/environment/MEMDI_RESP_ADVERTISE").asText());
       assertThat(service.path("ports")).extracting(JsonNode::asText).contains(announced + ":6379");
+      String sentinel = service.at("/environment/MEMDI_SENTINEL_ADVERTISE").asText();
+      assertThat(service.path("ports")).extracting(JsonNode::asText).contains(sentinel + ":26379");
     }
+  }
+
+  @Test
+  void sentinelPortHasTheHostThatRedisClientsGet() {
+    assertThat(SentinelRole.encode(settings(Map.of("MEMDI_RESP_ADVERTISE", "kv.shop:6379"))))
+        .contains("memdi-sentinel/kv.shop%3A26379");
+    assertThat(SentinelRole.encode(settings(Map.of("MEMDI_SENTINEL", "off")))).isEmpty();
   }
 
   @Test

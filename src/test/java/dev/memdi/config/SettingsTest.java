@@ -75,6 +75,8 @@ class SettingsTest {
                         Duration.ZERO,
                         Duration.ofSeconds(300),
                         ""),
+                    new NodeSettings.Sentinel(
+                        false, "127.0.0.1", 26379, Optional.empty(), false, List.of("mymaster")),
                     new NodeSettings.Grpc(false, "127.0.0.1", 50051, 10_000, 1024),
                     (long) (Runtime.getRuntime().maxMemory() * 0.1),
                     Duration.ZERO),

@@ -176,6 +176,11 @@ final class LocalCluster {
     hints.add("  %s -p %d get hello".formatted(redisCli, first.respPort()));
     hints.add("  %s 127.0.0.1:%d list".formatted(grpcurl, first.grpcPort()));
     hints.add("  %s %s/status".formatted(curl, first.url()));
+    hints.add("clients fail over by themselves with these Sentinels (docs/failover.md):");
+    hints.add(
+        "  %s, master name mymaster"
+            .formatted(
+                nodes.stream().map(LocalCluster::sentinel).collect(Collectors.joining(","))));
     hints.add("or, with memdi's own commands:");
     hints.add(
         "  export %s=%s%s"
@@ -192,6 +197,11 @@ final class LocalCluster {
     }
     hints.add("Ctrl-C stops all nodes.");
     return hints;
+  }
+
+  private static String sentinel(LocalNode node) {
+    int option = node.options().indexOf("--sentinel");
+    return option < 0 ? "127.0.0.1:" + node.respPort() : node.options().get(option + 1);
   }
 
   private static String nodes(int count) {

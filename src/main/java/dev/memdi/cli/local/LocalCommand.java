@@ -65,6 +65,14 @@ public final class LocalCommand implements Callable<Integer> {
   private int baseRespPort = 6381;
 
   @Option(
+      names = "--base-sentinel-port",
+      paramLabel = "PORT",
+      description =
+          "Gives each node a port that is only a Redis Sentinel, counting up from this one. The"
+              + " Redis ports answer as Sentinels in any case.")
+  private Optional<Integer> baseSentinelPort = Optional.empty();
+
+  @Option(
       names = "--base-grpc-port",
       paramLabel = "PORT",
       description = "gRPC port of the first node; the others count up from it (Redis port + 1000).")
@@ -205,6 +213,13 @@ public final class LocalCommand implements Callable<Integer> {
     checkApart("--base-http-port", baseHttpPort, "--base-grpc-port", baseGrpcPort);
     checkApart("--base-resp-port", baseRespPort, "--base-grpc-port", baseGrpcPort);
     checkApart("--base-grpc-port", baseGrpcPort, "--base-cluster-port", baseClusterPort);
+    baseSentinelPort.ifPresent(port -> {
+      checkRange("--base-sentinel-port", port);
+      checkApart("--base-sentinel-port", port, "--base-http-port", baseHttpPort);
+      checkApart("--base-sentinel-port", port, "--base-resp-port", baseRespPort);
+      checkApart("--base-sentinel-port", port, "--base-grpc-port", baseGrpcPort);
+      checkApart("--base-sentinel-port", port, "--base-cluster-port", baseClusterPort);
+    });
     String seeds =
         IntStream.range(0, nodes)
             .mapToObj(i -> "127.0.0.1:" + (baseClusterPort + i))
@@ -247,6 +262,8 @@ public final class LocalCommand implements Callable<Integer> {
     List<String> options = new ArrayList<>(List.of("--name", name));
     options.addAll(List.of("--http", "127.0.0.1:" + (baseHttpPort + index)));
     options.addAll(List.of("--resp", "127.0.0.1:" + (baseRespPort + index)));
+    baseSentinelPort.ifPresent(
+        port -> options.addAll(List.of("--sentinel", "127.0.0.1:" + (port + index))));
     options.addAll(List.of("--grpc", "127.0.0.1:" + (baseGrpcPort() + index)));
     options.addAll(List.of("--cluster", "127.0.0.1:" + (baseClusterPort + index)));
     options.addAll(List.of("--seeds", seeds));

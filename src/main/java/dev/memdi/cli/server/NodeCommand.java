@@ -84,6 +84,14 @@ public final class NodeCommand implements Callable<Integer> {
   private Optional<String> resp = Optional.empty();
 
   @Option(
+      names = "--sentinel",
+      paramLabel = "HOST:PORT",
+      description =
+          "Listen address for a port that is only a Redis Sentinel, beside that of --resp"
+              + " (memdi.node.sentinel.host, port).")
+  private Optional<String> sentinel = Optional.empty();
+
+  @Option(
       names = "--grpc",
       paramLabel = "HOST:PORT",
       description = "Listen address for gRPC (memdi.node.grpc.host, port).")
@@ -226,6 +234,11 @@ public final class NodeCommand implements Callable<Integer> {
     resp.ifPresent(text -> {
       flags.address("memdi.node.resp", text, "--resp", spec);
       flags.with("memdi.node.resp.enabled", true, "--resp");
+    });
+    sentinel.ifPresent(text -> {
+      flags.address("memdi.node.sentinel", text, "--sentinel", spec);
+      flags.with("memdi.node.sentinel.enabled", true, "--sentinel");
+      flags.with("memdi.node.resp.enabled", true, "--sentinel");
     });
     grpc.ifPresent(text -> {
       flags.address("memdi.node.grpc", text, "--grpc", spec);

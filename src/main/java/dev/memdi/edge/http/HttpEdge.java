@@ -63,10 +63,10 @@ import org.apache.pekko.http.javadsl.settings.ServerSettings;
 /** Starts and stops the HTTP server of a node. */
 public final class HttpEdge {
   /**
-   * How long a node that shuts down still answers on its open connections. It must be shorter than
-   * this phase of Pekko's coordinated shutdown (5 s).
+   * How long a node that shuts down still answers on its open connections. With the next time, it
+   * must be shorter than a phase of Pekko's coordinated shutdown (5 s).
    */
-  private static final Duration DRAINS_WITHIN = Duration.ofSeconds(4);
+  private static final Duration DRAINS_WITHIN = Duration.ofSeconds(3);
 
   /** How long the remaining connections then get to end. Watches never end by themselves. */
   private static final Duration STOPS_WITHIN = Duration.ofSeconds(1);
@@ -135,17 +135,17 @@ public final class HttpEdge {
         });
   }
 
+  /** HTTP ends last: a load balancer cuts all Redis connections as soon as its checks break off. */
   private static void stopInOrder(HttpServer server, ServerDrain drain, ActorSystem<?> system) {
-    CoordinatedShutdown shutdown = CoordinatedShutdown.get(system);
-    // while leaderships are transferred, so that requests that wait for a new leader are answered
-    shutdown.addTask(
-        CoordinatedShutdown.PhaseBeforeServiceUnbind(),
-        "memdi-http-drains",
-        () -> server.unbind(drain::announce).thenCompose(unbound -> drain.begin(DRAINS_WITHIN)));
-    shutdown.addTask(
-        CoordinatedShutdown.PhaseServiceRequestsDone(),
-        "memdi-http-ends",
-        () -> server.terminate(STOPS_WITHIN));
+    CoordinatedShutdown.get(system)
+        .addTask(
+            CoordinatedShutdown.PhaseServiceRequestsDone(),
+            "memdi-http-ends",
+            () ->
+                server
+                    .unbind(drain::announce)
+                    .thenCompose(unbound -> drain.begin(DRAINS_WITHIN))
+                    .thenCompose(drained -> server.terminate(STOPS_WITHIN)));
   }
 
   /** Starts a server that the caller stops. */

@@ -94,7 +94,7 @@ final class CommandPipeline {
     this.inbox = inbox;
     this.runs = runs;
     this.pops = new PopReplies(client, backend.live(), context);
-    this.set = backend.commands().named("set").orElseThrow();
+    this.set = StandardCommands.table().named("set").orElseThrow();
     this.context = context;
     this.atPause = atPause;
     this.whenDone = whenDone;

@@ -47,9 +47,13 @@ final class Connection extends ChannelInboundHandlerAdapter {
   private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
   private static final Duration PUBLISHER_PAUSE = Duration.ofMillis(5);
 
+  /** The time in which a new client can choose local reads or another keyspace, or check health. */
+  private static final Duration OUTAGE_GRACE = Duration.ofSeconds(2);
+
   private final RespBackend backend;
   private final Function<Channel, GuardedNode> node;
   private final String keyspace;
+  private final long openedAt;
   private final RequestQueue inbox;
   private @Nullable Future<?> stall; // ends the connection while its output stays full
   private long idleSeconds;
@@ -70,6 +74,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   /** A connection that starts with the rights that {@code node} gives it, in this keyspace. */
   Connection(RespBackend backend, Function<Channel, GuardedNode> node, String keyspace) {
     this.keyspace = keyspace;
+    this.openedAt = backend.clock().nanos();
     this.backend = backend;
     this.node = node;
     this.inbox =
@@ -204,6 +209,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
     pipeline().pops().clientGoesOn();
     ByteBuf more = (ByteBuf) message;
     try {
+      if (gracefulClose().dropsInput()) {
+        return;
+      }
       inbox.append(more);
     } finally {
       more.release();
@@ -248,7 +256,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   @Override
   public void channelWritabilityChanged(ChannelHandlerContext context) throws Exception {
     boolean writable = context.channel().isWritable();
-    context.channel().config().setAutoRead(inbox.isClosed() || shouldRead(context));
+    context.channel().config().setAutoRead(gracefulClose().dropsInput() || shouldRead(context));
     if (writable) {
       endStall();
       // in a task, since this event may come between two pieces of a reply
@@ -288,6 +296,14 @@ final class Connection extends ChannelInboundHandlerAdapter {
     idleSeconds = waits ? 0 : idleSeconds + 1;
     if (idleSeconds > limitSeconds) {
       gracefulClose().closeOutput();
+    }
+  }
+
+  /** Sends the client away if this node can't serve it. Called often during an outage. */
+  void checkOutage() {
+    if (backend.clock().nanos() - openedAt >= OUTAGE_GRACE.toNanos()
+        && backend.outages().shed(client())) {
+      gracefulClose().shed();
     }
   }
 

@@ -13,8 +13,9 @@ import io.netty.channel.socket.DuplexChannel;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Ends a connection when its node shuts down: always after a reply, so that the client knows what
- * was executed. Runs on the channel's thread.
+ * Ends a connection when its node shuts down or can't serve: always after a reply, so that the
+ * client knows what was executed. It may send a command without a reply again. Runs on the
+ * channel's thread.
  */
 final class GracefulClose {
   /**
@@ -31,11 +32,20 @@ final class GracefulClose {
    */
   private static final int LINGER_MILLIS = 300;
 
+  /** An active client goes on sending until it has read all replies, and then closes its side. */
+  private static final int ACTIVE_LINGER_MILLIS = 2000;
+
+  /** How long a node without leaders waits for the end of a blocking command that it cancels. */
+  private static final int CANCEL_MILLIS = 200;
+
   private final ChannelHandlerContext context;
   private final RequestQueue inbox;
   private final CommandPipeline pipeline;
   private final Client client;
   private final PushedAnswers answers;
+  private boolean isActive; // since the node has begun to end the connection
+  private boolean hurries;
+  private boolean dropsInput;
   private boolean over;
 
   GracefulClose(
@@ -53,12 +63,38 @@ final class GracefulClose {
   }
 
   /**
+   * Follows {@link #whenIdle}. Executes the requests that have arrived, and no later ones. So the
+   * end usually falls between two pipelines: clients can't resend the half of one.
+   */
+  void afterReceived() {
+    hurries = true;
+  }
+
+  /** Whether input is only read in order to drop it. */
+  boolean dropsInput() {
+    return dropsInput || inbox.isClosed();
+  }
+
+  /** Ends the connection of a node without leaders, where commands would only time out. */
+  void shed() {
+    if (!inbox.isClosed()) {
+      afterAnswers();
+      later(this::withoutAnswers, CANCEL_MILLIS);
+    }
+  }
+
+  /**
    * Starts no more commands, and ends the connection after the replies to the started ones. A
    * command without a reply was not executed.
    */
   void afterAnswers() {
     if (!inbox.isClosed()) {
+      isActive = true;
       inbox.close();
+      context
+          .channel()
+          .config()
+          .setAutoRead(true); // the client may read only after it has sent all
       client.cancelBlocking();
       closeIfDone();
     }
@@ -96,7 +132,12 @@ final class GracefulClose {
     boolean idle = !isBusy() && inbox.isEmpty();
     long batches = pipeline.batches();
     int checks = idle && batches == seen ? idleChecks + 1 : 0;
-    if (checks == IDLE_CHECKS) {
+    isActive |= checks == 0 || client.stats().connection().output().unsent() > 0;
+    if (hurries && !dropsInput && client.transaction().isEmpty()) {
+      dropsInput = true;
+      context.channel().config().setAutoRead(true);
+    }
+    if (checks == IDLE_CHECKS || (dropsInput && idle)) {
       closeOutput();
     } else {
       later(() -> checkIdle(batches, checks), CHECK_MILLIS);
@@ -121,6 +162,7 @@ final class GracefulClose {
       return;
     }
     channel.config().setAutoRead(true);
+    int linger = isActive ? ACTIVE_LINGER_MILLIS : LINGER_MILLIS;
     Reply finalPush = answers.finalPush();
     if (finalPush != null) {
       ReplyWriter.write(finalPush, 3, context);
@@ -134,7 +176,7 @@ final class GracefulClose {
                   () -> {
                     var _ = context.close();
                   },
-                  channel.isInputShutdown() ? 0 : LINGER_MILLIS);
+                  channel.isInputShutdown() ? 0 : linger);
             });
   }
 

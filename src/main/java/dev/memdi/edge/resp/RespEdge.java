@@ -8,21 +8,26 @@ import dev.memdi.api.Clock;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.NodeId;
+import dev.memdi.cluster.SentinelRole;
 import dev.memdi.cluster.admission.AdmissionStatus;
 import dev.memdi.config.LiveSettings;
 import dev.memdi.config.NodeSettings;
 import dev.memdi.config.OpenFiles;
 import dev.memdi.config.Settings;
+import dev.memdi.edge.resp.client.Client;
 import dev.memdi.edge.resp.client.Clients;
 import dev.memdi.edge.resp.client.GuardedNode;
 import dev.memdi.edge.resp.client.SessionNumbers;
 import dev.memdi.edge.resp.client.Tracking;
 import dev.memdi.edge.resp.client.UnguardedNode;
 import dev.memdi.edge.resp.cluster.MinReplicas;
+import dev.memdi.edge.resp.cluster.Outages;
 import dev.memdi.edge.resp.cluster.Redirection;
+import dev.memdi.edge.resp.cluster.Sentinels;
 import dev.memdi.edge.resp.cluster.Topology;
 import dev.memdi.edge.resp.command.server.ClusterClients;
 import dev.memdi.edge.resp.command.server.InfoSections;
+import dev.memdi.edge.resp.command.server.SentinelPort;
 import dev.memdi.edge.resp.dispatch.AclUsers;
 import dev.memdi.edge.resp.dispatch.CommandStatistics;
 import dev.memdi.edge.resp.dispatch.DenialLog;
@@ -83,17 +88,25 @@ import org.slf4j.LoggerFactory;
 public final class RespEdge {
   private static final Logger LOG = LoggerFactory.getLogger(RespEdge.class);
 
-  /**
-   * How long a node that shuts down still answers on its open connections. It must be shorter than
-   * this phase of Pekko's coordinated shutdown (5 s).
-   */
-  private static final Duration DRAINS_WITHIN = Duration.ofSeconds(4);
+  // Two phases of Pekko's coordinated shutdown take 5 s each: the first has the next two times.
 
-  /** How long busy connections then get for the replies to commands that have started. */
-  private static final Duration ENDS_WITHIN = Duration.ofSeconds(1);
+  /** How long a stopping primary waits for its successor before it ends connections. */
+  private static final Duration HANDS_OVER_WITHIN = Duration.ofMillis(1500);
+
+  /** How long it then still answers on its open connections. */
+  private static final Duration DRAINS_WITHIN = Duration.ofSeconds(3);
+
+  /** How long busy connections then get for the requests that have arrived. */
+  private static final Duration FINISHES_WITHIN = Duration.ofSeconds(1);
+
+  /** How long they then get for the replies to commands that have started. */
+  private static final Duration ENDS_WITHIN = Duration.ofMillis(2500);
 
   /** How long clients get to read the final replies after the deadline. */
-  private static final Duration LAST_MOMENT = Duration.ofMillis(300);
+  private static final Duration LAST_MOMENT = Duration.ofSeconds(1);
+
+  /** A keyspace that has failed its check for leaders gets this many checks a second. */
+  private static final int CHECKS_IN_DOUBT = 5;
 
   private static final String NEEDS_TLS =
       "-ERR this port needs TLS: connect with it, as redis-cli --tls does\r\n";
@@ -112,6 +125,7 @@ public final class RespEdge {
   private final EventLoopGroup threads;
   private final ClientTls tls;
   private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
+  private volatile Optional<RespEdge> sentinelPort = Optional.empty();
   private volatile boolean stopping;
   private volatile boolean ending;
   private volatile boolean rejecting;
@@ -160,6 +174,9 @@ public final class RespEdge {
             topology,
             new MinReplicas(topology::followers),
             new Redirection(resp.redirect(), self, leaders),
+            new Sentinels(settings.node().sentinel(), self, leaders, Optional.empty()),
+            new Outages(
+                administration::probe, self, leaders, routers.home(resp.keyspace()).keyspace()),
             clock,
             StandardCommands.table(),
             clients,
@@ -189,11 +206,85 @@ public final class RespEdge {
             new Connection(backend, _ -> GuardedNode.signedIn(node, caller), keyspace));
     RedisGateway.of(system).register(local);
     var _ = system.getWhenTerminated().thenRun(local::stop);
-    return edge.bind()
+    return edge.listen(resp.host(), resp.port(), system)
+        .thenCompose(
+            address -> edge.addSentinelPort(address.getPort(), system).thenApply(_ -> address));
+  }
+
+  private CompletionStage<InetSocketAddress> listen(String host, int port, ActorSystem<?> system) {
+    return bind(host, port)
         .thenApply(listening -> {
-          edge.stopInOrder(listening, system);
+          stopInOrder(listening, system);
+          var _ =
+              system.getWhenTerminated().thenRun(backend.sentinels().announceTo(this::announce));
           return (InetSocketAddress) listening.localAddress();
         });
+  }
+
+  private CompletionStage<?> addSentinelPort(int redisPort, ActorSystem<?> system) {
+    NodeSettings.Sentinel settings = backend.sentinels().settings();
+    if (!settings.enabled()) {
+      return CompletableFuture.completedStage(Done.getInstance());
+    }
+    RespBackend own =
+        backend.forSentinelPort(
+            new Sentinels.OwnPort(id -> SentinelRole.addressOf(id, system), redisPort),
+            SentinelPort.table(backend.commands(), settings.signIn()));
+    RespEdge edge = new RespEdge(own, node, threads, tls);
+    sentinelPort = Optional.of(edge);
+    return edge.listen(settings.host(), settings.port(), system);
+  }
+
+  /** Jedis follows every Sentinel, so a node that may be wrong about the primary stays silent. */
+  private void announce(Bytes message) {
+    if (!backend.outages().isInTouch()) {
+      return;
+    }
+    if (backend.sentinels().isOwnPort()) {
+      backend.clients().open().stream()
+          .filter(Client::isSubscribed)
+          .forEach(client -> SentinelPort.announce(client, message));
+    } else {
+      backend.subscriptions().announceSwitch(message);
+    }
+  }
+
+  private void watchLeaders(ActorSystem<?> system) {
+    var _ =
+        checkLeaders()
+            .thenAccept(inDoubt -> {
+              for (int i = 1; inDoubt && i < CHECKS_IN_DOUBT; i++) {
+                Duration delay = Duration.ofSeconds(i).dividedBy(CHECKS_IN_DOUBT);
+                system
+                    .scheduler()
+                    .scheduleOnce(delay, this::checkLeaders, system.executionContext());
+              }
+            });
+  }
+
+  private CompletionStage<Boolean> checkLeaders() {
+    Routers routers = node.routers();
+    List<Keyspace> used =
+        routers.inOrder().size() == 1
+            ? List.of(routers.inOrder().getFirst().keyspace())
+            : backend.clients().open().stream()
+                .map(client -> client.router().keyspace())
+                .distinct()
+                .toList();
+    return backend
+        .outages()
+        .check(used, keyspace -> routers.of(keyspace.first()).isPresent())
+        .thenApply(inDoubt -> {
+          shed();
+          sentinelPort.ifPresent(RespEdge::shed);
+          return inDoubt;
+        });
+  }
+
+  private void shed() {
+    if (backend.outages().exist()) {
+      connections.forEach(channel -> onHandler(channel, Connection::checkOutage));
+    }
   }
 
   private void connect(ActorSystem<?> system, Channels channels, MeterRegistry meters) {
@@ -218,7 +309,8 @@ public final class RespEdge {
     var _ =
         system
             .scheduler()
-            .scheduleWithFixedDelay(second, second, this::eachSecond, system.executionContext());
+            .scheduleWithFixedDelay(
+                second, second, () -> eachSecond(system), system.executionContext());
   }
 
   /** A script does not know its keyspace, so that is only certain if there is no other. */
@@ -231,7 +323,8 @@ public final class RespEdge {
             .sections(detailed, InfoSections.wantedBy(words)));
   }
 
-  private void eachSecond() {
+  private void eachSecond(ActorSystem<?> system) {
+    watchLeaders(system);
     backend.statistics().sample(backend.clients().requests(), backend.clock().nanos());
     var _ = backend.minReplicas().refresh();
     long limit = backend.settings().node().resp().idleTimeout().toSeconds();
@@ -255,8 +348,7 @@ public final class RespEdge {
     socket.setOption(ChannelOption.SO_KEEPALIVE, seconds > 0);
   }
 
-  private CompletionStage<Channel> bind() {
-    NodeSettings.Resp resp = backend.settings().node().resp();
+  private CompletionStage<Channel> bind(String host, int port) {
     ServerBootstrap bootstrap =
         new ServerBootstrap()
             .group(threads)
@@ -277,7 +369,7 @@ public final class RespEdge {
                 });
     CompletableFuture<Channel> bound = new CompletableFuture<>();
     bootstrap
-        .bind(resp.host(), resp.port())
+        .bind(host, port)
         .addListener(
             (ChannelFutureListener)
                 future -> {
@@ -330,8 +422,20 @@ public final class RespEdge {
     shutdown.addTask(
         CoordinatedShutdown.PhaseBeforeServiceUnbind(),
         "memdi-resp-drains",
-        () -> drain(listening));
-    shutdown.addTask(CoordinatedShutdown.PhaseServiceRequestsDone(), "memdi-resp-ends", this::end);
+        () -> handOver().thenCompose(_ -> drain(listening)));
+    // before HTTP ends, since a load balancer cuts the connections of a node without health checks
+    shutdown.addTask(CoordinatedShutdown.PhaseServiceUnbind(), "memdi-resp-ends", this::end);
+  }
+
+  /**
+   * A client that loses its connection asks the Sentinels, which must name another node by then.
+   */
+  private CompletionStage<Boolean> handOver() {
+    return backend
+        .sentinels()
+        .handOver(backend.self().name())
+        .toCompletableFuture()
+        .completeOnTimeout(false, HANDS_OVER_WITHIN.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   /** Stops listening before it ends connections, so that clients can't reconnect to this node. */
@@ -353,8 +457,12 @@ public final class RespEdge {
    */
   private CompletionStage<Done> end() {
     ending = true;
-    connections.forEach(channel -> onConnection(channel, GracefulClose::afterAnswers));
-    return closed(ENDS_WITHIN)
+    connections.forEach(channel -> onConnection(channel, GracefulClose::afterReceived));
+    return closed(FINISHES_WITHIN)
+        .thenCompose(over -> {
+          connections.forEach(channel -> onConnection(channel, GracefulClose::afterAnswers));
+          return closed(ENDS_WITHIN);
+        })
         .thenCompose(over -> {
           connections.forEach(channel -> onConnection(channel, GracefulClose::withoutAnswers));
           return closed(LAST_MOMENT);

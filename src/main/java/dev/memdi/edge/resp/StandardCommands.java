@@ -14,6 +14,7 @@ import dev.memdi.edge.resp.command.server.ConnectionCommands;
 import dev.memdi.edge.resp.command.server.LatencyCommands;
 import dev.memdi.edge.resp.command.server.PubSubCommands;
 import dev.memdi.edge.resp.command.server.SaveCommand;
+import dev.memdi.edge.resp.command.server.SentinelCommands;
 import dev.memdi.edge.resp.command.server.ServerCommands;
 import dev.memdi.edge.resp.command.server.SignInCommands;
 import dev.memdi.edge.resp.command.server.TrackingCommands;
@@ -55,6 +56,7 @@ public final class StandardCommands {
     add(PubSubCommands.rows(), "pubsub");
     add(ScriptCommandRows.rows(), "scripting", Category.SCRIPTING);
     add(ClusterCommands.rows(), "cluster");
+    add(SentinelCommands.rows(), "sentinel");
     add(MemdiCommands.rows(), "memdi");
   }
 

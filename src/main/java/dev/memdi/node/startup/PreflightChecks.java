@@ -89,6 +89,10 @@ public final class PreflightChecks {
     if (resp.enabled()) {
       checkPort(resp.host(), resp.port(), "memdi.node.resp, --resp");
     }
+    NodeSettings.Sentinel sentinel = settings.node().sentinel();
+    if (settings.node().hasSentinelPort()) {
+      checkPort(sentinel.host(), sentinel.port(), "memdi.node.sentinel, --sentinel");
+    }
     NodeSettings.Grpc grpc = settings.node().grpc();
     if (grpc.enabled()) {
       checkPort(grpc.host(), grpc.port(), "memdi.node.grpc, --grpc");

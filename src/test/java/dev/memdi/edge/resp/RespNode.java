@@ -13,6 +13,7 @@ import dev.memdi.cluster.peer.Peers;
 import dev.memdi.config.LiveSettings;
 import dev.memdi.link.LoopExecutor;
 import dev.memdi.pubsub.ClusterChannels;
+import dev.memdi.routing.Administration;
 import dev.memdi.routing.LeaderDirectory;
 import dev.memdi.routing.Routers;
 import dev.memdi.testing.Await;
@@ -102,6 +103,19 @@ public final class RespNode implements AutoCloseable {
   /** Serves a node's data, but with the admission and the lifetime of {@code system}. */
   static int serve(
       ActorSystem<?> system, Memdi node, String settings, Routers routers, Access access) {
+    LeaderDirectory leaders = new LeaderDirectory(node.routers().keyspaces().shards());
+    return serve(system, node, settings, routers, access, leaders, node.administration());
+  }
+
+  /** Serves a node's data, but with a view of the cluster that the test controls. */
+  static int serve(
+      ActorSystem<?> system,
+      Memdi node,
+      String settings,
+      Routers routers,
+      Access access,
+      LeaderDirectory leaders,
+      Administration administration) {
     return RespEdge.serve(
             system,
             LoopExecutor.ownThreads(system),
@@ -112,10 +126,10 @@ public final class RespNode implements AutoCloseable {
             node.id(),
             "test",
             routers,
-            node.administration(),
+            administration,
             access,
             new ClusterChannels(Peers.none(), (_, _, _) -> {}, false),
-            new LeaderDirectory(node.routers().keyspaces().shards()),
+            leaders,
             new MachineClock(),
             new SimpleMeterRegistry())
         .toCompletableFuture()

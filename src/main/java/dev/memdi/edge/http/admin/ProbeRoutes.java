@@ -2,6 +2,7 @@ package dev.memdi.edge.http.admin;
 
 import dev.memdi.access.Need;
 import dev.memdi.edge.http.route.HttpBackend;
+import dev.memdi.edge.http.route.Problem;
 import dev.memdi.edge.http.route.ProblemType;
 import dev.memdi.edge.http.route.Rejection;
 import dev.memdi.edge.http.route.RequestContext;
@@ -24,6 +25,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
+import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.http.javadsl.model.ContentType;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
@@ -37,6 +39,8 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 public final class ProbeRoutes {
   private static final ContentType PROMETHEUS =
       ContentTypes.parse("text/plain; version=0.0.4; charset=utf-8");
+
+  private static final Problem STOPPING = Problem.of(ProblemType.NOT_READY, "the node is stopping");
 
   private final Administration node;
   private final PrometheusMeterRegistry meters;
@@ -73,6 +77,9 @@ public final class ProbeRoutes {
 
   private CompletionStage<HttpResponse> ready(RequestContext context) {
     Optional<String> ignore = context.text("ignore");
+    if (isStopping(context)) {
+      throw new Rejection(STOPPING);
+    }
     if (ignore.isEmpty()) {
       return answer(
           context,
@@ -87,7 +94,15 @@ public final class ProbeRoutes {
   }
 
   private CompletionStage<HttpResponse> serving(RequestContext context) {
+    if (isStopping(context)) {
+      // With this status, HAProxy sends no new clients, but leaves the open connections alone.
+      throw new Rejection(STOPPING.withStatus(404));
+    }
     return answer(context, "serving", node.probe(new Probe.Serving(context.text("keyspace"))));
+  }
+
+  private static boolean isStopping(RequestContext context) {
+    return CoordinatedShutdown.get(context.backend().system()).getShutdownReason().isPresent();
   }
 
   private static CompletionStage<HttpResponse> answer(

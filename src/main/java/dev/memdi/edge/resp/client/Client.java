@@ -130,6 +130,11 @@ public final class Client {
     return knowsEvictions;
   }
 
+  /** Whether it is memdi's Java client. One of memdi 0.1 shows that with its first request. */
+  public boolean isJavaClient() {
+    return knowsEvictions || answers.areUsed();
+  }
+
   public void setKnowsEvictions(boolean knows) {
     knowsEvictions = knows;
   }

@@ -24,6 +24,7 @@ import dev.memdi.api.Result;
 import dev.memdi.api.Status;
 import dev.memdi.client.protocol.SessionTicket;
 import dev.memdi.command.CommandException;
+import dev.memdi.command.ReservedChannels;
 import dev.memdi.command.registry.ScriptCommand;
 import dev.memdi.command.scan.Glob;
 import dev.memdi.edge.resp.protocol.WireRequest;
@@ -332,6 +333,7 @@ public final class GuardedNode {
 
   /** Throws {@link CommandException} if the user may not publish on this channel. */
   public void checkPublish(Bytes channel) {
+    ReservedChannels.checkPublish(channel);
     check(rights().publish(), Verb.PUBLISH, channel, channel);
   }
 

@@ -69,6 +69,10 @@ public final class PushedAnswers {
     }
   }
 
+  boolean areUsed() {
+    return used;
+  }
+
   /** Whether the client waits for an answer. */
   public boolean areOwed() {
     return owed.get() > 0;

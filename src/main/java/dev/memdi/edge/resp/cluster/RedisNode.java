@@ -16,8 +16,11 @@ import java.util.Optional;
 public record RedisNode(String name, RedisAddress address, int bus) {
   /** Empty if the node is unreachable or has no address for Redis clients. */
   static Optional<RedisNode> of(ClusterView.Node node) {
+    return withAddress(node).filter(_ -> node.reachable());
+  }
+
+  static Optional<RedisNode> withAddress(ClusterView.Node node) {
     return node.resp()
-        .filter(_ -> node.reachable())
         .flatMap(RedisAddress::parse)
         .map(address -> new RedisNode(node.id().name(), address, bus(node)));
   }

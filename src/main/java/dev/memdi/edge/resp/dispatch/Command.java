@@ -100,6 +100,11 @@ public record Command(
     return has(Flag.NOSCRIPT) || group.equals("memdi");
   }
 
+  /** This row for a port where it needs another right, or does something else. */
+  public Command with(Need need, Action other) {
+    return new Command(name, arity, flags, need, keys, group, categories, summary, mode, other);
+  }
+
   public boolean has(Flag flag) {
     return flags.contains(flag);
   }

@@ -4,6 +4,7 @@ import dev.memdi.command.CommandException;
 import dev.memdi.edge.resp.client.Client;
 import dev.memdi.edge.resp.client.Tracker;
 import dev.memdi.edge.resp.client.Transaction;
+import dev.memdi.edge.resp.cluster.Outages;
 import dev.memdi.edge.resp.plan.Errors;
 import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Reply;
@@ -33,6 +34,10 @@ public final class CommandDispatcher {
           "quit",
           "reset");
 
+  /** Redis allows these while it loads. In an outage, they would lose a message or claim slots. */
+  private static final Set<String> NOT_IN_OUTAGES =
+      Set.of("publish", "spublish", "cluster|slots", "cluster|shards");
+
   private CommandDispatcher() {}
 
   public static Plan plan(
@@ -44,6 +49,8 @@ public final class CommandDispatcher {
   public static boolean runsUnchanged(Command command, Client client, RespBackend backend) {
     return client.node().allows(command.name(), command.needs())
         && !backend.minReplicas().refusesWrites(client.router())
+        && !backend.outages().affect(client)
+        && !backend.sentinels().isOwnPort()
         && client.tracker() == null
         && client.transaction().isEmpty()
         && !client.isSubscribed()
@@ -79,6 +86,10 @@ public final class CommandDispatcher {
             ("ERR Can't execute '%s': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET"
                     + " are allowed in this context")
                 .formatted(command.name()));
+      }
+      if (backend.outages().affect(client)
+          && (!command.has(Command.Flag.LOADING) || NOT_IN_OUTAGES.contains(command.name()))) {
+        throw Outages.loading();
       }
       // SUNSUBSCRIBE is never redirected, since the subscription is on this node
       if (backend.redirection().isOn() && !command.name().equals("sunsubscribe")) {

@@ -4,6 +4,7 @@ import dev.memdi.access.Access;
 import dev.memdi.access.User;
 import dev.memdi.api.Clock;
 import dev.memdi.api.NodeId;
+import dev.memdi.cluster.peer.Peers;
 import dev.memdi.command.scan.Cursors;
 import dev.memdi.config.LiveSettings;
 import dev.memdi.config.Settings;
@@ -11,7 +12,9 @@ import dev.memdi.edge.resp.client.Clients;
 import dev.memdi.edge.resp.client.SessionNumbers;
 import dev.memdi.edge.resp.client.Tracking;
 import dev.memdi.edge.resp.cluster.MinReplicas;
+import dev.memdi.edge.resp.cluster.Outages;
 import dev.memdi.edge.resp.cluster.Redirection;
+import dev.memdi.edge.resp.cluster.Sentinels;
 import dev.memdi.edge.resp.cluster.Topology;
 import dev.memdi.edge.resp.pubsub.KeyspaceEvents;
 import dev.memdi.edge.resp.pubsub.Subscriptions;
@@ -35,6 +38,8 @@ public record RespBackend(
     Topology topology,
     MinReplicas minReplicas,
     Redirection redirection,
+    Sentinels sentinels,
+    Outages outages,
     Clock clock,
     CommandTable commands,
     Clients clients,
@@ -53,6 +58,38 @@ public record RespBackend(
   public List<User> users() {
     List<User> ofFile = access.users();
     return ofFile.isEmpty() ? aclUsers.users() : ofFile;
+  }
+
+  /** The backend of the Sentinel port, whose clients the Redis port neither lists nor counts. */
+  public RespBackend forSentinelPort(Sentinels.OwnPort port, CommandTable table) {
+    Clients own = new Clients(Peers.none());
+    own.setLimit(settings().node().resp().maxClients());
+    return new RespBackend(
+        self,
+        version,
+        live,
+        access,
+        aclUsers,
+        denials,
+        topology,
+        minReplicas,
+        redirection,
+        sentinels.at(port),
+        outages,
+        clock,
+        table,
+        own,
+        memory,
+        new CommandStatistics(statistics.node(), own.errors()),
+        new SlowCommands(),
+        new Monitors(),
+        new Subscriptions(),
+        events,
+        tracking,
+        parameters,
+        cursors,
+        sessions,
+        setRuns);
   }
 
   /** The current settings. */

@@ -1,6 +1,7 @@
 package dev.memdi.edge.resp.pubsub;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.command.ReservedChannels;
 import dev.memdi.command.Subscribed;
 import dev.memdi.command.scan.Glob;
 import dev.memdi.edge.resp.client.ChannelKind;
@@ -88,7 +89,15 @@ public final class Subscriptions implements Channels.Listener {
    */
   @Override
   public Channels.Audience audience(boolean sharded, Bytes channel) {
-    return audience(sharded, channel, _ -> true);
+    // a node of an earlier release lets its clients publish there
+    return channel.equals(ReservedChannels.SWITCH_MASTER)
+        ? new Matches(List.of())
+        : audience(sharded, channel, _ -> true);
+  }
+
+  /** Sends a message of {@code +switch-master} to this node's subscribers. */
+  public void announceSwitch(Bytes message) {
+    audience(false, ReservedChannels.SWITCH_MASTER, _ -> true).tell(message);
   }
 
   /** The current subscribers of a channel that also pass a filter. */

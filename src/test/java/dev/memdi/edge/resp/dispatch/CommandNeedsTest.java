@@ -150,6 +150,16 @@ class CommandNeedsTest {
       SAVE
       SCAN 0
       SELECT 0
+      SENTINEL CKQUORUM other
+      SENTINEL FAILOVER other
+      SENTINEL GET-MASTER-ADDR-BY-NAME mymaster
+      SENTINEL MASTER mymaster
+      SENTINEL MASTERS
+      SENTINEL MYID
+      SENTINEL REPLICAS mymaster
+      SENTINEL RESET *
+      SENTINEL SENTINELS mymaster
+      SENTINEL SLAVES mymaster
       SLOWLOG GET
       SLOWLOG LEN
       SLOWLOG RESET

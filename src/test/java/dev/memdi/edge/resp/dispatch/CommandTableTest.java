@@ -27,6 +27,7 @@ class CommandTableTest {
     List<String> ours =
         commands.all().stream()
             .filter(command -> !command.group().equals("memdi"))
+            .filter(command -> !command.group().equals("sentinel")) // no Redis server has it
             .map(CommandTableTest::line)
             .toList();
     assertThat(redis.values()).containsAll(ours);

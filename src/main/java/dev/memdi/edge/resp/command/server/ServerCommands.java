@@ -94,7 +94,7 @@ public final class ServerCommands {
             call.backend(),
             Optional.of(call.client().router().keyspace()),
             call.client().node().shards(),
-            false)
+            call.backend().outages().affect(call.client()))
         .sections(detailed, wants);
   }
 

@@ -139,7 +139,7 @@ public final class SignInCommands {
   }
 
   private static Reply helloReply(Call call, int version, String name) {
-    if (!call.client().node().meets(Need.USER)) {
+    if (!call.client().node().meets(Need.USER) && !call.backend().sentinels().isOpen()) {
       throw new CommandException(
           "NOAUTH HELLO must be called with the client already authenticated, otherwise the HELLO"
               + " <proto> AUTH <user> <pass> option can be used to authenticate the client and"
@@ -152,8 +152,9 @@ public final class SignInCommands {
     about.put("version", Reply.bulk(ConnectionCommands.REDIS_VERSION));
     about.put("proto", Reply.integer(version));
     about.put("id", Reply.integer(call.client().id()));
-    about.put("mode", Reply.bulk(call.backend().redirection().mode()));
-    about.put("role", Reply.bulk("master"));
+    boolean isSentinel = call.backend().sentinels().isOwnPort();
+    about.put("mode", Reply.bulk(isSentinel ? "sentinel" : call.backend().redirection().mode()));
+    about.put("role", Reply.bulk(isSentinel ? "sentinel" : "master"));
     about.put("modules", Reply.array());
     return Reply.map(about);
   }

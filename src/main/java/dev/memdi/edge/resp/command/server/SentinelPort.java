@@ -1,0 +1,142 @@
+package dev.memdi.edge.resp.command.server;
+
+import static dev.memdi.command.ReservedChannels.SWITCH_MASTER;
+
+import dev.memdi.access.Need;
+import dev.memdi.api.Bytes;
+import dev.memdi.command.CommandException;
+import dev.memdi.command.scan.Glob;
+import dev.memdi.edge.resp.client.ChannelKind;
+import dev.memdi.edge.resp.client.Client;
+import dev.memdi.edge.resp.client.ClientChannels;
+import dev.memdi.edge.resp.cluster.RedisNode;
+import dev.memdi.edge.resp.cluster.Sentinels;
+import dev.memdi.edge.resp.dispatch.Call;
+import dev.memdi.edge.resp.dispatch.Command;
+import dev.memdi.edge.resp.dispatch.CommandTable;
+import dev.memdi.edge.resp.plan.Plan;
+import dev.memdi.edge.resp.protocol.Reply;
+import dev.memdi.edge.resp.protocol.ReplyWriter;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The commands of the port that is only a Sentinel. It has no keys, and no messages but those of
+ * {@code +switch-master}. So a subscription needs no right to a channel.
+ */
+public final class SentinelPort {
+  private static final Set<String> AS_ON_THE_REDIS_PORT =
+      Set.of(
+          ("auth hello ping quit reset unsubscribe punsubscribe client client|id client|getname"
+                  + " client|setname client|setinfo client|help command command|count command|docs"
+                  + " command|info")
+              .split(" "));
+
+  private static final Map<String, Command.Action> OWN =
+      Map.of(
+          "info",
+          SentinelPort::info,
+          "role",
+          SentinelPort::role,
+          "subscribe",
+          call -> subscribe(call, ChannelKind.CHANNEL),
+          "psubscribe",
+          call -> subscribe(call, ChannelKind.PATTERN));
+
+  /** Clients need not sign in, so each gets little memory. Redis' Sentinel has about 40 events. */
+  private static final int MOST_SUBSCRIPTIONS = 64;
+
+  private static final int LONGEST_CHANNEL = 256;
+
+  private SentinelPort() {}
+
+  /** Takes its rows from the table of the Redis port. Operators' commands keep their rights. */
+  public static CommandTable table(CommandTable standard, boolean needsSignIn) {
+    List<Command> rows = new ArrayList<>();
+    for (Command row : standard.all()) {
+      String name = row.name();
+      if (AS_ON_THE_REDIS_PORT.contains(name)
+          || OWN.containsKey(name)
+          || name.startsWith("sentinel")) {
+        boolean keeps = row.needs() == Need.OPERATE || row.needs() == Need.NOTHING;
+        Need need = keeps ? row.needs() : needsSignIn ? Need.USER : Need.NOTHING;
+        rows.add(row.with(need, OWN.getOrDefault(name, row.action())));
+      }
+    }
+    return new CommandTable(rows);
+  }
+
+  private static Plan role(Call call) {
+    List<Reply> names = call.backend().sentinels().names().stream().map(Reply::bulk).toList();
+    return Plan.now(Reply.array(Reply.bulk("sentinel"), Reply.array(names)));
+  }
+
+  private static Plan info(Call call) {
+    Sentinels sentinels = call.backend().sentinels();
+    Map<String, Object> server = new LinkedHashMap<>();
+    server.put("redis_version", ConnectionCommands.REDIS_VERSION);
+    server.put("redis_mode", "sentinel");
+    server.put("run_id", RedisNode.id(sentinels.self().name()));
+    server.put("tcp_port", sentinels.settings().port());
+    server.put("uptime_in_seconds", call.backend().statistics().node().uptime().toSeconds());
+    Map<String, Object> masters = new LinkedHashMap<>();
+    masters.put("sentinel_masters", sentinels.names().size());
+    masters.put("sentinel_tilt", 0);
+    SentinelCommands.knownPrimary(call)
+        .ifPresent(primary -> {
+          for (String name : sentinels.names()) {
+            masters.put(
+                "master" + sentinels.names().indexOf(name),
+                "name=%s,status=ok,address=%s,slaves=0,sentinels=%d"
+                    .formatted(name, primary.address(), sentinels.others().size() + 1));
+          }
+        });
+    Map<String, Map<String, Object>> sections = new LinkedHashMap<>();
+    sections.put("Server", server);
+    sections.put("Sentinel", masters);
+    sections.keySet().removeIf(InfoSections.wantedBy(call.words()).negate());
+    return Plan.now(Reply.verbatim(InfoSections.text(sections)));
+  }
+
+  private static Plan subscribe(Call call, ChannelKind kind) {
+    List<Bytes> names = call.words().subList(1, call.size());
+    ClientChannels channels = call.client().channels();
+    long added = names.stream().filter(name -> !channels.names(kind).contains(name)).count();
+    if (channels.countFor(kind) + added > MOST_SUBSCRIPTIONS
+        || names.stream().anyMatch(name -> name.length() > LONGEST_CHANNEL)) {
+      throw new CommandException(
+          "ERR the Sentinel port allows %d subscriptions of %d bytes: use the Redis port"
+              .formatted(MOST_SUBSCRIPTIONS, LONGEST_CHANNEL));
+    }
+    List<Reply> replies = new ArrayList<>();
+    for (Bytes name : names) {
+      var _ = channels.add(kind, name);
+      Reply count = Reply.integer(channels.countFor(kind));
+      replies.add(out -> push(out, count, kind.subscribe(), name));
+    }
+    return Plan.now(new Reply.Pushed(replies));
+  }
+
+  /** Sends a message of {@code +switch-master} for each matching subscription. Thread-safe. */
+  public static void announce(Client client, Bytes message) {
+    client.push(out -> {
+      if (client.channels().names(ChannelKind.CHANNEL).contains(SWITCH_MASTER)) {
+        push(out, Reply.bulk(message), ChannelKind.CHANNEL.message(), SWITCH_MASTER);
+      }
+      for (Bytes pattern : client.channels().names(ChannelKind.PATTERN)) {
+        if (Glob.of(pattern).matches(SWITCH_MASTER)) {
+          push(out, Reply.bulk(message), ChannelKind.PATTERN.message(), pattern, SWITCH_MASTER);
+        }
+      }
+    });
+  }
+
+  private static void push(ReplyWriter out, Reply last, Bytes... first) {
+    out.push(first.length + 1);
+    List.of(first).forEach(out::bulk);
+    last.write(out);
+  }
+}

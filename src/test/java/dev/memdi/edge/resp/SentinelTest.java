@@ -1,0 +1,154 @@
+package dev.memdi.edge.resp;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.memdi.Memdi;
+import dev.memdi.Ports;
+import dev.memdi.access.FixedAccess;
+import dev.memdi.api.ClusterView;
+import dev.memdi.api.NodeId;
+import dev.memdi.edge.resp.cluster.RedisNode;
+import dev.memdi.raft.LeaderChange;
+import dev.memdi.raft.core.log.Peer;
+import dev.memdi.routing.LeaderDirectory;
+import dev.memdi.testing.SharedClusters;
+import dev.memdi.testing.SharesClusters;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The replies of a Sentinel on both ports, in a cluster that the test makes up. */
+@Tag("cluster")
+@SharesClusters
+class SentinelTest {
+  private static final NodeId B = new NodeId("b", 1);
+  private static final NodeId C = new NodeId("c", 1);
+  private static final String SWITCH = "mymaster 10.0.0.2 6379 ::3 6380";
+
+  private final Memdi node = SharedClusters.oneNode().node(0);
+  private final LeaderDirectory leaders = new LeaderDirectory(node.routers().keyspaces().shards());
+  private final FixedAccess access = new FixedAccess();
+  private final int sentinelPort = Ports.free();
+  private int redisPort;
+
+  private void start(String settings) {
+    access.with("admin", "secret", "read,write", "publish,subscribe", "status,operate");
+    redisPort =
+        RespNode.serve(
+            node.system(),
+            node,
+            "memdi.access.file = users.conf, memdi.node.sentinel { enabled = on, port = %d\n%s }"
+                .formatted(sentinelPort, settings),
+            node.routers(),
+            access,
+            leaders,
+            node.administration());
+  }
+
+  private void join() {
+    leaders.viewChanged(
+        new ClusterView(
+            List.of(
+                member(node.id(), "10.0.0.1:6379", true),
+                member(B, "10.0.0.2:6379", true),
+                member(C, "[::3]:6380", false))));
+    leaders.leaderChanged(new LeaderChange(0, 1, Optional.of(new Peer(B, "b:1"))));
+    leaders.primary().catalogNames(Optional.of("b"));
+  }
+
+  private static ClusterView.Node member(NodeId id, String resp, boolean reachable) {
+    return new ClusterView.Node(id, "h:1", Optional.empty(), Optional.of(resp), reachable, false);
+  }
+
+  private static RawRespClient admin(int port) {
+    RawRespClient client = new RawRespClient(port);
+    assertThat(client.call("AUTH", "admin", "secret")).isEqualTo("+OK");
+    return client;
+  }
+
+  @Test
+  void redisPortNamesThePrimaryOnceItsNodeKnowsALeader() {
+    start("names = [mymaster, shop]");
+    try (RawRespClient client = admin(redisPort)) {
+      assertThat(client.call("SENTINEL", "MASTERS")).startsWith("-LOADING ");
+      assertThat(client.call("PING")).as("a starting node lets clients wait").isEqualTo("+PONG");
+      join();
+      assertThat(client.call("SENTINEL", "get-master-addr-by-name", "shop"))
+          .isEqualTo("[10.0.0.2, 6379]");
+      assertThat(client.call("SENTINEL", "get-master-addr-by-name", "x")).isEqualTo("nil");
+      assertThat(client.call("SENTINEL", "MASTER", "x")).startsWith("-ERR No such master");
+      String fields =
+          "ip, 10.0.0.2, port, 6379, runid, %s, flags, master, num-slaves, 0, num-other-sentinels, 2, quorum, 2"
+              .formatted(RedisNode.id("b"));
+      assertThat(client.call("SENTINEL", "MASTERS"))
+          .isEqualTo("[[name, mymaster, %1$s], [name, shop, %1$s]]".formatted(fields));
+      assertThat(client.call("SENTINEL", "SENTINELS", "shop"))
+          .matches(
+              ".*10.0.0.2, port, 6379.*flags, sentinel].*::3, port, 6380.*flags, s_down,[a-z,]*]]");
+      assertThat(client.call("SENTINEL", "REPLICAS", "shop")).isEqualTo("[]");
+      assertThat(client.call("SENTINEL", "CKQUORUM", "shop")).startsWith("+OK 2 usable");
+      assertThat(client.call("SENTINEL", "RESET", "s*")).isEqualTo(":1");
+      assertThat(client.call("SENTINEL", "FAILOVER", "shop")).startsWith("-NOGOODSLAVE");
+      client.call("HELLO", "3");
+      assertThat(client.exactly(List.of("SENTINEL", "MASTER", "shop")).kind()).isEqualTo('%');
+    }
+  }
+
+  @Test
+  void onlyAChangeOfThePrimaryIsPublishedOnSwitchMaster() {
+    start("");
+    join();
+    try (RawRespClient client = admin(redisPort);
+        RawRespClient onRedisPort = admin(redisPort);
+        RawRespClient onOwnPort = new RawRespClient(sentinelPort)) {
+      onRedisPort.call("SUBSCRIBE", "+switch-master");
+      assertThat(onOwnPort.call("PSUBSCRIBE", "*")).isEqualTo("[psubscribe, *, :1]");
+      assertThat(onOwnPort.call("SUBSCRIBE", "+switch-master")).endsWith(":2]");
+      assertThat(client.call("PUBLISH", "news", "x")).isEqualTo(":0");
+      assertThat(client.call("PUBLISH", "+switch-master", "x")).startsWith("-ERR only memdi");
+      assertThat(client.call("EVAL", "return redis.call('publish', '+switch-master', 'x')", "0"))
+          .startsWith("-ERR only memdi");
+
+      leaders.primary().catalogNames(Optional.of("c"));
+
+      assertThat(onRedisPort.read()).isEqualTo("[message, +switch-master, " + SWITCH + "]");
+      assertThat(onOwnPort.read()).isEqualTo("[message, +switch-master, " + SWITCH + "]");
+      assertThat(onOwnPort.read()).isEqualTo("[pmessage, *, +switch-master, " + SWITCH + "]");
+    }
+  }
+
+  @Test
+  void openSentinelPortServesStrangersButHasNoData() {
+    start("");
+    join();
+    try (RawRespClient stranger = new RawRespClient(sentinelPort);
+        RawRespClient admin = admin(sentinelPort)) {
+      assertThat(stranger.call("HELLO", "3")).contains("mode, sentinel");
+      assertThat(stranger.call("CLIENT", "SETINFO", "LIB-NAME", "x")).isEqualTo("+OK");
+      assertThat(stranger.call("ROLE")).isEqualTo("[sentinel, [mymaster]]");
+      assertThat(stranger.call("INFO"))
+          .contains("redis_mode:sentinel", "master0:name=mymaster,status=ok,address=10.0.0.2:6379");
+      assertThat(stranger.call("SENTINEL", "GET-MASTER-ADDR-BY-NAME", "mymaster"))
+          .isEqualTo("[10.0.0.2, 6379]");
+      assertThat(stranger.call("SENTINEL", "FAILOVER", "mymaster")).startsWith("-NOAUTH");
+      assertThat(stranger.call("SUBSCRIBE", "x".repeat(257))).startsWith("-ERR the Sentinel port");
+      for (String line : List.of("SET k v", "GET k", "PUBLISH c m", "EVAL x 0", "CLIENT LIST")) {
+        assertThat(admin.call(line.split(" "))).startsWith("-ERR unknown");
+      }
+    }
+  }
+
+  @Test
+  void sentinelPortCanNeedASignIn() {
+    start("sign-in = on");
+    join();
+    try (RawRespClient stranger = new RawRespClient(sentinelPort);
+        RawRespClient admin = admin(sentinelPort)) {
+      for (String line : List.of("SENTINEL MASTERS", "HELLO 3", "INFO", "PSUBSCRIBE *")) {
+        assertThat(stranger.call(line.split(" "))).startsWith("-NOAUTH");
+      }
+      assertThat(admin.call("SENTINEL", "MASTERS")).contains("10.0.0.2");
+    }
+  }
+}

@@ -1,0 +1,105 @@
+package dev.memdi.edge.resp.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.memdi.api.ClusterView;
+import dev.memdi.api.Durability;
+import dev.memdi.api.Keyspace;
+import dev.memdi.api.Keyspaces;
+import dev.memdi.api.NodeId;
+import dev.memdi.raft.LeaderChange;
+import dev.memdi.raft.core.log.Peer;
+import dev.memdi.routing.LeaderDirectory;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class OutagesTest {
+  private static final NodeId SELF = new NodeId("a", 1);
+  private static final NodeId OTHER = new NodeId("b", 1);
+  private static final Keyspace HOME = Keyspaces.single(2, Durability.MEMORY).byDefault();
+
+  private final LeaderDirectory leaders = new LeaderDirectory(2);
+  private final List<CompletableFuture<Optional<String>>> probes = new ArrayList<>();
+  private final Outages outages =
+      new Outages(
+          _ -> {
+            probes.add(new CompletableFuture<>());
+            return probes.getLast();
+          },
+          SELF,
+          leaders,
+          HOME);
+
+  private void ledBy(NodeId leader) {
+    leaders.leaderChanged(new LeaderChange(1, 1, Optional.of(new Peer(leader, "h:1"))));
+  }
+
+  private void check() {
+    var _ = outages.check(List.of(), _ -> true);
+  }
+
+  private void answer(int times, boolean passes) {
+    for (int i = 0; i < times; i++) {
+      check();
+      probes.getLast().complete(passes ? Optional.empty() : Optional.of("no leader"));
+    }
+  }
+
+  @Test
+  void outageNeedsFailuresInARowAndEndsWithOneSuccess() {
+    ledBy(OTHER);
+    answer(Outages.FAILURES - 1, false);
+    answer(1, true);
+    answer(Outages.FAILURES - 1, false);
+    assertThat(outages.isInTouch()).isTrue();
+    answer(1, false);
+    assertThat(outages.exist()).isTrue();
+    assertThat(outages.isInTouch()).isFalse();
+    answer(1, true);
+    assertThat(outages.exist()).isFalse();
+  }
+
+  @Test
+  void nodeThatRestartsAloneHasNoOutage() {
+    answer(1, true);
+    answer(2 * Outages.FAILURES_WITHOUT_REPLICA, false);
+    assertThat(outages.exist()).isFalse();
+    assertThat(outages.isInTouch()).isFalse();
+  }
+
+  @Test
+  void nodeWithoutAReplicaWaitsLonger() {
+    leaders.viewChanged(
+        new ClusterView(
+            Stream.of(SELF, OTHER)
+                .map(id -> new ClusterView.Node(id, "h:1", Optional.empty(), true, false))
+                .toList()));
+    answer(1, true);
+    answer(Outages.FAILURES_WITHOUT_REPLICA - 1, false);
+    assertThat(outages.isInTouch()).isTrue();
+    answer(1, false);
+    assertThat(outages.exist()).isTrue();
+  }
+
+  @Test
+  void checksThatPileUpInAPauseCountOnce() {
+    ledBy(OTHER);
+    for (int i = 0; i < 2 * Outages.FAILURES; i++) {
+      check();
+    }
+    probes.forEach(probe -> probe.complete(Optional.of("no leader")));
+    assertThat(outages.exist()).isFalse();
+  }
+
+  @Test
+  void leaderAsksNobody() {
+    ledBy(SELF);
+    check();
+    assertThat(probes).isEmpty();
+    assertThat(outages.isInTouch()).isTrue();
+  }
+}
