@@ -20,4 +20,9 @@ public interface Clock {
 
   /** Milliseconds since 1970 by the node's wall clock, which may be wrong and may jump. */
   long epochMillis();
+
+  /** Like {@link #epochMillis}, in microseconds if the clock has them. */
+  default long epochMicros() {
+    return epochMillis() * 1000;
+  }
 }

@@ -31,6 +31,15 @@ public interface ScriptKeys {
   /** The first keys with a prefix, in order, as {@link Operation.Names} finds them. */
   List<Key> names(Bytes prefix, Optional<Key> after, int limit);
 
+  /**
+   * The script's Unix time in microseconds. It stands still, and is later than that of each earlier
+   * script on the same keys.
+   */
+  long epochMicros();
+
+  /** Removes all keys with these prefixes, each within its database. All nodes must know that. */
+  void flush(List<Bytes> prefixes);
+
   /** A count that grows with the work of commands and listings, in the units of {@link Keys}. */
   long work();
 

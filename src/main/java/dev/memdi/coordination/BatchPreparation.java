@@ -9,6 +9,7 @@ import dev.memdi.store.transaction.BatchId;
 import dev.memdi.store.transaction.CommitMessage;
 import dev.memdi.store.transaction.CommitReply;
 import dev.memdi.store.transaction.TransactionCodec;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -44,6 +45,7 @@ final class BatchPreparation {
   private final BatchId id;
   private final boolean locksHome;
   private final Consumer<End> whenDone;
+  private final BatchTime time;
   private final SortedMap<Integer, BatchShard> shards = new TreeMap<>();
   private final Set<Integer> asked = new TreeSet<>(); // shards that may hold a lock or be silent
   private List<WaitingExec> requests;
@@ -69,6 +71,7 @@ final class BatchPreparation {
     this.requests = requests;
     this.locksHome = locksHome;
     this.whenDone = whenDone;
+    this.time = new BatchTime(context);
   }
 
   BatchId id() {
@@ -98,7 +101,7 @@ final class BatchPreparation {
   /** A short run stays on the event loop, since two context switches would cost more. */
   void start(boolean triesLoop) {
     if (triesLoop && areShortScripts()) {
-      BatchRun run = new BatchRun(context, this::shard, room());
+      BatchRun run = new BatchRun(context, this::shard, time, room());
       run.limitToLoop();
       List<WaitingExec> staying = run.execute(requests);
       leftLoop = run.isSpoiled() || run.lacksData();
@@ -132,7 +135,7 @@ final class BatchPreparation {
     BatchRun run;
     boolean givesUp;
     do {
-      run = new BatchRun(context, this::shard, room());
+      run = new BatchRun(context, this::shard, time, room());
       requests = run.execute(requests);
       givesUp = run.lacksData() && !mayFetch();
       if (givesUp) {
@@ -152,6 +155,7 @@ final class BatchPreparation {
     } else if (asked.isEmpty()
         && !locksHome
         && !run.table().wasListed()
+        && time.lag(run.table(), context.home()) == 0
         && Set.of(context.home()).containsAll(read.keySet())) {
       whenDone.accept(new Prepared(run, read.getOrDefault(context.home(), Map.of())));
     } else {
@@ -173,10 +177,19 @@ final class BatchPreparation {
     return WriteBounds.Room.FREE;
   }
 
+  /** A request that is alone may go on until its client stops waiting. */
   private boolean mayFetch() {
-    return fetchRounds < CoordinatorLimits.MOST_FETCH_ROUNDS
-        && shards.values().stream().mapToLong(BatchShard::fetchedBytes).sum()
-            < context.limits().fetchedBytes();
+    boolean hasTime =
+        fetchRounds < CoordinatorLimits.MOST_FETCH_ROUNDS
+            || (fetchingFor == 1
+                && requests.size() == 1
+                && context.host().millis() - requests.getFirst().arrivedMillis
+                    < context.limits().patience().toMillis());
+    return hasTime && fetchedBytes() < context.limits().fetchedBytes();
+  }
+
+  private long fetchedBytes() {
+    return shards.values().stream().mapToLong(BatchShard::fetchedBytes).sum();
   }
 
   /** Starts again with fewer requests. Only one that was alone is known to need too much. */
@@ -194,9 +207,11 @@ final class BatchPreparation {
       fetchingFor = requests.size();
     }
     List<BatchShard> lacking = shards.values().stream().filter(BatchShard::lacksData).toList();
+    boolean readsAhead = fetchedBytes() < context.limits().fetchedBytes() / 4;
     unanswered = lacking.size();
     for (BatchShard shard : lacking) {
       shard.load(
+          readsAhead,
           context
               .messenger()
               .unlessCancelled(answered -> {
@@ -221,7 +236,7 @@ final class BatchPreparation {
           }
         });
     if (locks.isEmpty() || (lockRounds > 0 && !context.rules().locksNewKeys())) {
-      whenDone.accept(new Prepared(run, Map.of()));
+      endWhenExpired(run);
       return;
     }
     for (int number = 0; whole && number < context.shards(); number++) {
@@ -233,10 +248,29 @@ final class BatchPreparation {
     }
     lockRounds++;
     unanswered = locks.size();
-    locks.forEach((number, lock) -> lock(shard(number), lock, run));
+    locks.forEach((number, lock) -> lock(shard(number), lock, () -> validate(run)));
   }
 
-  private void lock(BatchShard shard, CommitMessage.Lock lock, BatchRun run) {
+  /** An empty lock shows that a shard's log has reached the deadlines that the run saw pass. */
+  private void endWhenExpired(BatchRun run) {
+    SortedMap<Integer, Long> lagging = time.lagging(run.table());
+    if (lagging.isEmpty()) {
+      whenDone.accept(new Prepared(run, Map.of()));
+      return;
+    }
+    unanswered = lagging.size();
+    var empty = new CommitMessage.Lock(id, List.of(), false);
+    lagging.forEach((number, lag) -> {
+      Runnable ask = () -> lock(shard(number), empty, () -> endWhenExpired(run));
+      if (lag == 0) {
+        ask.run();
+      } else {
+        context.messenger().later(Duration.ofMillis(lag), ask);
+      }
+    });
+  }
+
+  private void lock(BatchShard shard, CommitMessage.Lock lock, Runnable whenAllReplied) {
     asked.add(shard.number);
     long sentAt = context.host().millis();
     context
@@ -249,43 +283,35 @@ final class BatchPreparation {
               switch (reply.orElse(null)) {
                 case CommitReply.Locked locked -> {
                   shard.locked(lock, locked);
-                  if (!hasRightTime(run, shard)) {
-                    long midway = (sentAt + context.host().millis()) / 2;
-                    context.clocks().set(shard.number, locked.shardTime(), midway);
-                  }
+                  time.locked(
+                      shard.number,
+                      locked.shardTime(),
+                      sentAt,
+                      lock.whole() || !lock.keys().isEmpty());
                 }
                 case CommitReply.Fenced(long epoch) -> failure = Optional.of(new Deposed(epoch));
                 case null, default -> noAnswerFrom(shard.number);
               }
-              countDown(() -> validate(run));
+              countDown(whenAllReplied);
             });
   }
 
   private void validate(BatchRun run) {
-    boolean valid = run.room() == room();
+    boolean valid = run.room() == room() && time.holds(run);
     for (Map.Entry<Integer, Map<Key, Long>> read : run.table().revisions().entrySet()) {
       BatchShard shard = shard(read.getKey());
       if (shard.differsFrom(read.getValue()) && context.rules().runsAgainAfterChange()) {
         metChanges = true;
         valid = false;
       }
-      valid &=
-          hasRightTime(run, shard) && !(run.table().wasListed() && !run.sawWhole(shard.number));
+      valid &= !run.table().wasListed() || run.sawWhole(shard.number);
     }
     if (valid) {
       lockOrEnd(run);
     } else {
       context.host().count(CoordinatorEvent.RERUN, 1);
-      shards.values().forEach(BatchShard::forgetRows);
       run();
     }
-  }
-
-  private boolean hasRightTime(BatchRun run, BatchShard shard) {
-    return ShardClocks.agree(
-        run.shardTime(shard.number),
-        shard.shardTime().orElseThrow(),
-        context.host().millis() - run.startMillis());
   }
 
   private void noAnswerFrom(int shard) {

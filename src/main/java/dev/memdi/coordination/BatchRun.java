@@ -8,10 +8,12 @@ import dev.memdi.api.SizeEstimate;
 import dev.memdi.api.WriteBounds;
 import dev.memdi.store.BatchExecutor;
 import dev.memdi.store.transaction.BatchAnswer;
+import dev.memdi.store.transaction.CommitRules;
 import dev.memdi.store.transaction.MergedTable;
 import dev.memdi.store.transaction.PendingRevisions;
 import dev.memdi.store.transaction.ShardEffects;
 import dev.memdi.table.MemoryTable;
+import dev.memdi.table.StoredValue;
 import dev.memdi.table.Table;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -20,6 +22,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -33,22 +36,31 @@ final class BatchRun implements MergedTable.Shards {
 
   private final CoordinatorContext context;
   private final IntFunction<BatchShard> shards;
+  private final BatchTime time;
   private final long startMillis;
   private final MergedTable table = new MergedTable(this);
   private final BatchExecutor executor;
   private final Map<Integer, Table> copies = new HashMap<>();
   private final Map<Integer, Long> times = new HashMap<>();
   private final Set<Integer> wholeShards = new HashSet<>(); // locked whole before they were copied
+  private final Set<Integer> declared =
+      new HashSet<>(); // the shards of the keys that requests name
   private final List<BatchAnswer> answers = new ArrayList<>();
   private final List<WaitingExec> answered = new ArrayList<>();
   private final WriteBounds.Room room;
   private Optional<Integer> unusable = Optional.empty(); // a shard that the current request needs
   private long bytesAtStart; // of the current request
   private long answerBytes;
+  private OptionalLong moment = OptionalLong.empty();
   private boolean spoiled;
   private boolean onLoop;
 
-  BatchRun(CoordinatorContext context, IntFunction<BatchShard> shards, WriteBounds.Room room) {
+  BatchRun(
+      CoordinatorContext context,
+      IntFunction<BatchShard> shards,
+      BatchTime time,
+      WriteBounds.Room room) {
+    this.time = time;
     this.context = context;
     this.shards = shards;
     this.room = room;
@@ -89,7 +101,9 @@ final class BatchRun implements MergedTable.Shards {
   private boolean lacksDeclaredKeys(List<WaitingExec> requests) {
     for (WaitingExec request : requests) {
       for (Key key : request.refusal.isEmpty() ? request.exec.keys() : List.<Key>of()) {
-        Table copy = copy(table.shardOf(key));
+        int shard = table.shardOf(key);
+        declared.add(shard);
+        Table copy = copy(shard);
         if (copy != null && !(copy instanceof MemoryTable)) {
           var _ = copy.get(key);
         }
@@ -177,18 +191,49 @@ final class BatchRun implements MergedTable.Shards {
 
   @Override
   public long shardTime(int shard) {
-    return times.computeIfAbsent(
-        shard,
-        _ -> shards.apply(shard).shardTime().orElse(context.clocks().timeOf(shard, startMillis)));
+    Long known = times.get(shard);
+    if (known == null) {
+      loadSkewOf(shard);
+      known = moment() + context.clocks().skewOf(shard);
+      times.put(shard, known);
+    }
+    return known;
+  }
+
+  /** The time of the run, by the home's clock. */
+  long moment() {
+    if (moment.isEmpty()) {
+      declared.forEach(this::loadSkewOf);
+      time.lockedShards().forEach(this::loadSkewOf);
+      moment = OptionalLong.of(time.moment(declared));
+    }
+    return moment.getAsLong();
+  }
+
+  /** Needs no lock, since only this coordinator writes the key. */
+  private void loadSkewOf(int shard) {
+    if (shard != context.home() && context.mayUse(shard) && !context.clocks().isLoaded()) {
+      Table home = copy(context.home());
+      StoredValue skews = home == null ? null : home.get(ShardClocks.SKEWS);
+      if (home != null && !shards.apply(context.home()).lacksData()) {
+        context.clocks().load(skews);
+      }
+    }
+  }
+
+  @Override
+  public long epochMicros() {
+    return time.epochMicros;
+  }
+
+  @Override
+  public CommitRules rules() {
+    return context.rules();
   }
 
   /** An upper bound for the size of its commit. */
   long bytes() {
     return table.bytes() + answerBytes;
-  }
-
-  long startMillis() {
-    return startMillis;
   }
 
   WriteBounds.Room room() {
@@ -233,11 +278,25 @@ final class BatchRun implements MergedTable.Shards {
   /** The encoded effects for each of these shards, which include all that have any. */
   SortedMap<Integer, Bytes> effects(Collection<Integer> of) {
     SortedMap<Integer, List<ShardEffects.KeyWrite>> writes = executor.writes();
+    context
+        .clocks()
+        .unsaved()
+        .ifPresent(skews -> {
+          writes
+              .computeIfAbsent(context.home(), _ -> new ArrayList<>())
+              .add(ShardEffects.KeyWrite.hidden(skews));
+          counts().add(context.clocks()::saved);
+        });
     SortedMap<Integer, Bytes> effects = new TreeMap<>();
     for (int shard : of) {
       effects.put(
           shard,
-          new ShardEffects(shardTime(shard), writes.getOrDefault(shard, List.of())).toBytes());
+          new ShardEffects(
+                  shardTime(shard),
+                  writes.getOrDefault(shard, List.of()),
+                  Optional.empty(),
+                  table.flushed())
+              .toBytes());
     }
     return effects;
   }

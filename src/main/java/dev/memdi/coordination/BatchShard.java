@@ -24,9 +24,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * What one batch knows of a shard: its lock, and where the batch reads its data. That is this
  * node's replica if it is in the heap and agrees with the lock. Otherwise the rows are fetched from
- * the shard's leader.
+ * the shard's leader, until the replica has caught up.
  */
 final class BatchShard {
+  private static final int FIRST_ROUND_AHEAD = 4;
+
   final int number;
   private final CoordinatorHost host;
   private final CommitRules rules;
@@ -35,6 +37,7 @@ final class BatchShard {
   private OptionalLong wholeAt = OptionalLong.empty(); // the index of a lock of all keys
   private WriteBounds.Room room = WriteBounds.Room.FREE;
   private @Nullable FetchedRows fetched;
+  private int fetches;
   private boolean lacksView;
   private boolean askedReplica;
 
@@ -42,11 +45,6 @@ final class BatchShard {
     this.number = number;
     this.host = host;
     this.rules = rules;
-  }
-
-  /** The shard's time when it was first locked; empty before that. */
-  OptionalLong shardTime() {
-    return shardTime;
   }
 
   boolean isWhole() {
@@ -64,6 +62,9 @@ final class BatchShard {
   void locked(CommitMessage.Lock lock, CommitReply.Locked reply) {
     for (int i = 0; i < lock.keys().size(); i++) {
       locked.put(lock.keys().get(i), reply.revisions().get(i));
+      if (fetched != null) {
+        fetched.forgetUnlessAt(lock.keys().get(i), reply.revisions().get(i));
+      }
     }
     if (shardTime.isEmpty()) {
       shardTime = OptionalLong.of(reply.shardTime());
@@ -81,22 +82,22 @@ final class BatchShard {
         .anyMatch(key -> !key.getValue().equals(locked.getOrDefault(key.getKey(), key.getValue())));
   }
 
-  /** Forgets the fetched rows, since they may be older than the lock. */
   void forgetRows() {
     fetched = null;
   }
 
   /** A table for one run. Its answers are worthless if the shard {@link #lacksData} afterwards. */
   Table copy() {
-    Optional<PublishedTable> replica = fetched == null ? host.replica(number) : Optional.empty();
+    Optional<PublishedTable> replica = host.replica(number);
     PublishedTable.View view = replica.map(PublishedTable::lookAgainSoon).orElse(null);
-    if (view == null && replica.isPresent() && !askedReplica) {
+    if (view == null && replica.isPresent() && !askedReplica && fetched == null) {
       lacksView = true;
       return new MemoryTable();
     }
     Optional<Table> local =
         view == null || view.appliedIndex() < wholeAt.orElse(0) ? Optional.empty() : view.copy();
     if (local.isPresent() && (hasLockedRevisions(local.get()) || !rules.avoidsReplicasBehind())) {
+      fetched = null;
       return local.get();
     }
     fetched = fetched == null ? new FetchedRows() : fetched;
@@ -123,8 +124,13 @@ final class BatchShard {
     return lacksView || (fetched != null && fetched.hasMisses());
   }
 
+  /** Most runs need few rounds. Those whose reads depend on each other get twice as much each. */
+  private int rowsAhead() {
+    return ++fetches < FIRST_ROUND_AHEAD ? 0 : 32 << Math.min(fetches - FIRST_ROUND_AHEAD, 10);
+  }
+
   /** Gets the data that were lacking, and tells whether the shard has answered. */
-  void load(Consumer<Boolean> whenDone) {
+  void load(boolean readsAhead, Consumer<Boolean> whenDone) {
     FetchedRows rows = fetched;
     if (rows == null) {
       lacksView = false;
@@ -134,7 +140,7 @@ final class BatchShard {
     }
     host.submit(
         number,
-        new Operation.Fetch(rows.takeQuery()),
+        new Operation.Fetch(rows.takeQuery(readsAhead ? rowsAhead() : 0)),
         CoordinatorLimits.LOCK_TIMEOUT,
         outcome -> {
           Optional<Bytes> answer = ShardMessenger.payload(outcome);

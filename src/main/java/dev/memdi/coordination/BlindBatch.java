@@ -104,7 +104,7 @@ final class BlindBatch {
     for (int shard = 0; shard < context.shards(); shard++) {
       if (!keys.get(shard).isEmpty()) {
         var sets = Optional.of(runs.get(shard).build());
-        effects.put(shard, new ShardEffects(0, List.of(), sets).toBytes());
+        effects.put(shard, new ShardEffects(0, List.of(), sets, List.of()).toBytes());
       }
     }
     return keys;

@@ -318,6 +318,11 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
     }
 
     @Override
+    public long epochMicros() {
+      return setup.clock.epochMicros();
+    }
+
+    @Override
     public void offLoop(Runnable task) {
       if (lent) {
         task.run();

@@ -37,6 +37,9 @@ interface CoordinatorHost {
 
   long millis();
 
+  /** The wall clock. */
+  long epochMicros();
+
   /** Runs a task that may take long, before any other callback. The caller does nothing more. */
   default void offLoop(Runnable task) {
     task.run();

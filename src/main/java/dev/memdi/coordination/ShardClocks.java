@@ -1,31 +1,101 @@
 package dev.memdi.coordination;
 
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Database;
+import dev.memdi.api.Key;
+import dev.memdi.api.codec.ByteReader;
+import dev.memdi.api.codec.ByteWriter;
+import dev.memdi.table.StoredValue;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
-/** Estimates the time of each shard from the node's clock, for runs before the shard is locked. */
+/**
+ * What a coordinator knows of the shards' clocks: an estimate of each, and its <em>skew</em>.
+ *
+ * <p>A batch runs at one moment of the home's clock, and a shard's time is that moment plus its
+ * skew. Keys with one TTL expire together only while the skews stay the same. So a skew is 0 until
+ * the clock is far off, it changes seldom, and the next coordinator finds it in a hidden key.
+ */
 final class ShardClocks {
-  private static final long TOLERANCE_MILLIS = 2;
+  /** The key with the skews, if one was ever needed. Its tag is of slot 0. */
+  static final Key SKEWS = Database.key(Database.SCRIPTS, Bytes.utf8("clock-skews{06S}"));
+
+  /** A skew changes when it is wrong by more. A batch may wait that long for a slow clock. */
+  static final long MOST_ERROR_MILLIS = 100;
 
   private final int home;
-  private final Map<Integer, Long> offsets = new HashMap<>();
+  private final Map<Integer, Long> offsets = new HashMap<>(); // to the node's clock
+  private final Map<Integer, Long> skews = new TreeMap<>();
+  private boolean loaded;
+  private boolean changed; // since the skews were stored
 
   ShardClocks(int home) {
     this.home = home;
   }
 
-  /** The shard had that time when the node's clock showed {@code millis}. */
-  void set(int shard, long shardTime, long millis) {
-    offsets.put(shard, shardTime - millis);
+  /** The home had at least that time when the node's clock showed {@code millis}. */
+  void arrived(long shardTime, long millis) {
+    offsets.merge(home, shardTime - millis, Math::max);
   }
 
+  /** The shard had that time between these two of the node's clock. */
+  void measured(int shard, long shardTime, long sentAt, long receivedAt) {
+    long offset = Math.clamp(timeOf(shard, 0), shardTime - receivedAt, shardTime - sentAt);
+    offsets.put(shard, offset);
+    if (loaded) {
+      reviewSkew(shard);
+    }
+  }
+
+  private void reviewSkew(int shard) {
+    long skew = timeOf(shard, 0) - timeOf(home, 0);
+    if (Math.abs(skew - skewOf(shard)) > MOST_ERROR_MILLIS) {
+      skews.put(shard, Math.abs(skew) > MOST_ERROR_MILLIS ? skew : 0);
+      changed = true;
+    }
+  }
+
+  /** The estimated time of a shard when the node's clock shows {@code millis}. */
   long timeOf(int shard, long millis) {
-    return millis + offsets.getOrDefault(shard, offsets.getOrDefault(home, 0L));
+    Long offset = offsets.get(shard);
+    return millis + (offset != null ? offset : offsets.getOrDefault(home, 0L) + skewOf(shard));
   }
 
-  /** Whether an estimate agrees with a shard time that was taken up to {@code elapsed} later. */
-  static boolean agree(long estimate, long shardTime, long elapsed) {
-    return estimate <= shardTime + TOLERANCE_MILLIS
-        && estimate >= shardTime - elapsed - TOLERANCE_MILLIS;
+  long skewOf(int shard) {
+    return skews.getOrDefault(shard, 0L);
+  }
+
+  boolean isLoaded() {
+    return loaded;
+  }
+
+  /** Takes the value of {@link #SKEWS}. */
+  void load(@Nullable StoredValue stored) {
+    loaded = true;
+    ByteReader in = new ByteReader(stored == null ? Bytes.EMPTY : stored.value());
+    while (in.remaining() > 0) {
+      skews.put((int) in.takeVarint(), in.takeSigned());
+    }
+    offsets.keySet().forEach(this::reviewSkew);
+  }
+
+  /** The value of {@link #SKEWS} for the next commit, if it has changed. */
+  Optional<StoredValue> unsaved() {
+    if (!changed) {
+      return Optional.empty();
+    }
+    ByteWriter out = new ByteWriter();
+    skews.forEach((shard, skew) -> {
+      out.putVarint(shard);
+      out.putSigned(skew);
+    });
+    return Optional.of(StoredValue.of(SKEWS.bytes(), out, 0, StoredValue.NO_DEADLINE));
+  }
+
+  void saved() {
+    changed = false;
   }
 }

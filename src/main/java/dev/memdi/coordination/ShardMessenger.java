@@ -74,7 +74,7 @@ final class ShardMessenger {
             outcome -> reply.accept(payload(outcome).map(TransactionCodec::readReply))));
   }
 
-  /** Sends a message until the shard replies. */
+  /** Sends a message until the shard has finished it. */
   void send(int shard, CommitMessage message, Consumer<CommitReply> whenDone) {
     send(shard, TransactionCodec.operation(message), whenDone);
   }
@@ -84,10 +84,13 @@ final class ShardMessenger {
         shard,
         message,
         TIMEOUT,
-        reply ->
-            reply.ifPresentOrElse(
-                whenDone,
-                () -> later(CoordinatorLimits.PAUSE, () -> send(shard, message, whenDone))));
+        reply -> {
+          switch (reply.orElse(null)) {
+            case null -> later(CoordinatorLimits.PAUSE, () -> send(shard, message, whenDone));
+            case CommitReply.Unfinished _ -> send(shard, message, whenDone);
+            case CommitReply last -> whenDone.accept(last);
+          }
+        });
   }
 
   /** The shards that have not answered since they last missed a timeout. */

@@ -83,7 +83,7 @@ final class TransactionCoordinator {
 
   /** Takes the requests of a burst, which arrived when the home had that time. */
   void add(Burst burst, long shardTime, long arrivedMillis, ActorRef<Answers> replyTo) {
-    context.clocks().set(context.home(), shardTime, arrivedMillis);
+    context.clocks().arrived(shardTime, arrivedMillis);
     for (BurstDecoder writes = new BurstDecoder(burst); writes.hasNext(); ) {
       if (writes.next() instanceof LoggedCommand.Client write
           && write.write() instanceof Operation.Exec exec) {
@@ -208,10 +208,11 @@ final class TransactionCoordinator {
       then.run();
       return;
     }
-    Map<Integer, Long> applied = new HashMap<>(Map.of(context.home(), decision.index()));
+    Map<Integer, Long> applied = new HashMap<>();
     Runnable endIfAll =
         () -> {
-          if (applied.size() - 1 == context.rules().awaitedReleases(decision.effects().size())) {
+          if (applied.size() == context.rules().awaitedReleases(decision.effects().size())) {
+            applied.putIfAbsent(context.home(), decision.index());
             amended =
                 decision.provisional().stream()
                     .map(answer -> answer.with(PendingRevisions.resolve(answer.outcome(), applied)))
@@ -421,7 +422,7 @@ final class TransactionCoordinator {
                 abort();
               }
               case CommitReply.Fenced(long byEpoch) -> begin(byEpoch);
-              case CommitReply.Begun _, CommitReply.Locked _ ->
+              case CommitReply.Begun _, CommitReply.Locked _, CommitReply.Unfinished _ ->
                   throw new IllegalStateException("no reply to a commit: " + reply);
             }
           });

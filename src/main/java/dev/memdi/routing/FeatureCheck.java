@@ -13,6 +13,7 @@ import dev.memdi.api.Request;
 import dev.memdi.api.SetRun;
 import dev.memdi.api.Step;
 import dev.memdi.api.feature.Feature;
+import dev.memdi.command.registry.ScriptCommand;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -91,7 +92,8 @@ public final class FeatureCheck {
       case Step.Alter alter -> needed(alter.type());
       case Step.OnStrings(Step inner) -> Feature.COLLECTIONS.and(needed(inner));
       case Step.Call call -> Feature.ofCommand(call.call().level());
-      case Step.Script _ -> Feature.TRANSACTIONS;
+      case Step.Script script ->
+          ScriptCommand.flushOf(script).isPresent() ? Feature.ATOMIC_FLUSHES : Feature.TRANSACTIONS;
       case Step.AsOf timed -> Feature.EXACT_EXPIRY.and(needed(timed.step()));
       default -> Feature.STRINGS;
     };

@@ -14,6 +14,7 @@ import dev.memdi.command.ScriptKeys;
 import dev.memdi.command.Scripts;
 import dev.memdi.command.Words;
 import dev.memdi.command.registry.ScriptCommand;
+import dev.memdi.command.scan.ScanCommands;
 import java.util.List;
 import java.util.Optional;
 
@@ -39,6 +40,10 @@ public final class KeyspaceScripts implements Scripts {
   @Override
   public Outcome run(Step.Script step, ScriptKeys keys) {
     try {
+      Optional<String> flush = ScriptCommand.flushOf(step);
+      if (flush.isPresent()) {
+        return flushKeys(flush.get(), step, keys);
+      }
       ScriptCommand command = ScriptCommand.of(step.words()).orElseThrow(CommandException::syntax);
       command.checkArity(step.words());
       if (keys.stepsOnLoop().isPresent() && !isBoundedBySteps(command, step)) {
@@ -91,6 +96,17 @@ public final class KeyspaceScripts implements Scripts {
       case SCRIPT_KILL, FUNCTION_KILL ->
           throw new CommandException("NOTBUSY No scripts in execution right now.");
     };
+  }
+
+  private static Outcome flushKeys(String command, Step.Script step, ScriptKeys keys) {
+    ScriptRights rights = ScriptRights.of(step);
+    if (!rights.commands().allow(command)) {
+      throw new CommandException(
+          "NOPERM this user has no permissions to run the '" + command + "' command");
+    }
+    keys.flush(
+        ScanCommands.flushed(command.equals("flushall"), step.database(), rights.changeable()));
+    return done(ReplyValue.OK);
   }
 
   /** The text is kept after the run: a write before it would let the script ignore full memory. */

@@ -64,7 +64,7 @@ final class ScriptCommands {
     return switch (name) {
       case "ping" -> (_, in) -> ping(in);
       case "echo" -> (_, in) -> ReplyValue.bulk(in.word(1));
-      case "time" -> (_, in) -> time(in.epochMillis());
+      case "time" -> (run, _) -> time(run);
       case "select" -> ScriptCommands::select;
       case "info" -> ScriptCommands::info;
       case "wait" -> (_, in) -> waitForReplicas(in);
@@ -136,7 +136,7 @@ final class ScriptCommands {
     }
     // scans have no seed, so all runs share the cursor of a page
     long seed = row.name().equals("randomkey") ? run.random.nextLong() : 0;
-    var context = new CommandContext.InShard(run.database, run.request.epochMillis(), seed);
+    var context = new CommandContext.InShard(run.database, run.epochMillis, seed);
     calls.started++;
     ReplyValue reply = handler.run(run, new Words(row.name(), words, context));
     calls.done++;
@@ -145,8 +145,7 @@ final class ScriptCommands {
 
   private static ReplyValue onKeys(ScriptRun run, DataCommand command, List<Bytes> words) {
     ScriptTally.Calls calls = admit(run, command, words);
-    Step.Call step =
-        command.step(words, run.database, run.request.epochMillis(), run.random.nextLong());
+    Step.Call step = command.step(words, run.database, run.epochMillis, run.random.nextLong());
     checkRights(run, run.request.rights().refuse(step.call()));
     checkWrite(run, step.writes(), words);
     if (step.writes()) {
@@ -287,10 +286,12 @@ final class ScriptCommands {
     return in.size() == 1 ? new ReplyValue.Simple("PONG") : ReplyValue.bulk(in.word(1));
   }
 
-  private static ReplyValue time(long millis) {
+  private static ReplyValue time(ScriptRun run) {
+    long micros = run.keys.epochMicros();
+    run.epochMillis = micros / 1000;
     return ReplyValue.array(
-        ReplyValue.text(Long.toString(millis / 1000)),
-        ReplyValue.text(Long.toString(millis % 1000 * 1000)));
+        ReplyValue.text(Long.toString(micros / 1_000_000)),
+        ReplyValue.text(Long.toString(micros % 1_000_000)));
   }
 
   private static ReplyValue select(ScriptRun run, Words in) {

@@ -3,6 +3,7 @@ package dev.memdi.script;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Step;
+import dev.memdi.api.feature.Feature;
 import dev.memdi.command.CommandInfo;
 import dev.memdi.command.Subscribed;
 import dev.memdi.command.scan.Cursors;
@@ -13,6 +14,11 @@ import java.util.Optional;
 public interface ScriptHost {
   /** The row of a command in the table of the node. */
   Optional<? extends CommandInfo> command(List<Bytes> words);
+
+  /** Whether all nodes are known to have a feature. */
+  default boolean has(Feature feature) {
+    return false;
+  }
 
   Cursors cursors();
 

@@ -8,6 +8,7 @@ import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
 import dev.memdi.api.Step;
+import dev.memdi.api.feature.Feature;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.OwnRefusals;
 import dev.memdi.command.StepPlan;
@@ -140,6 +141,15 @@ final class ScriptPages implements KeyPages {
   @Override
   public List<Bytes> beginFlush() {
     return run.request.rights().changeable();
+  }
+
+  @Override
+  public boolean flushAtOnce(List<Bytes> prefixes) {
+    return run.scripts.host.has(Feature.ATOMIC_FLUSHES)
+        && run.charged(() -> {
+          run.keys.flush(prefixes);
+          return true;
+        });
   }
 
   @Override

@@ -40,6 +40,10 @@ final class ScriptRun {
   final ScriptTally tally = new ScriptTally();
   final ScriptAudit audit;
   int database;
+
+  /** The time for its commands: the request's arrival, or its {@code TIME} once it has asked. */
+  long epochMillis;
+
   boolean isResp3;
   boolean isReadOnly;
 
@@ -55,6 +59,7 @@ final class ScriptRun {
     this.random = new SplittableRandom(request.seed());
     this.audit = new ScriptAudit(request.rights().terms().audit(), scripts.replyBytes);
     this.database = request.database();
+    this.epochMillis = request.epochMillis();
   }
 
   /** Applies the flags of the script, and makes this run the context of its builtins. */

@@ -14,8 +14,10 @@ import dev.memdi.api.WriteBounds;
 import dev.memdi.command.OwnRefusals;
 import dev.memdi.command.ScriptKeys;
 import dev.memdi.command.Scripts;
+import dev.memdi.store.history.Causes;
 import dev.memdi.store.transaction.MergedTable;
 import dev.memdi.store.transaction.PendingRevisions;
+import dev.memdi.store.transaction.ScriptClock;
 import dev.memdi.store.transaction.ShardEffects;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -40,11 +42,15 @@ public final class BatchExecutor {
   /** A request starts no further script once its scripts have used this many steps of Lua. */
   static final long MOST_STEPS = 200_000_000;
 
+  /** A key that never exists. Its removal gives a flush a place among the changes, for an undo. */
+  private static final Key FLUSH_MARK = Database.key(Database.SCRIPTS, Bytes.utf8("flush{06S}"));
+
   private final MergedTable table;
   private final Scripts scripts;
   private final BooleanSupplier mustStop;
   private final History history = new History(Long.MAX_VALUE, 0, StoreRules.SOUND);
   private final WriteExecutor executor;
+  private final ScriptClock clock;
   private final List<Runnable> afterCommit = new ArrayList<>();
   private final List<Runnable> counts = new ArrayList<>();
   private long requests;
@@ -67,6 +73,7 @@ public final class BatchExecutor {
     this.table = table;
     this.scripts = scripts;
     this.mustStop = mustStop;
+    this.clock = new ScriptClock(table);
     this.executor = new WriteExecutor(StoreRules.SOUND, table, history, this::script);
   }
 
@@ -110,6 +117,10 @@ public final class BatchExecutor {
         writes
             .computeIfAbsent(table.shardOf(key), _ -> new ArrayList<>())
             .add(table.writeOf(key, causes)));
+    clock.save((shard, time) ->
+        writes
+            .computeIfAbsent(shard, _ -> new ArrayList<>())
+            .add(ShardEffects.KeyWrite.hidden(time)));
     return writes;
   }
 
@@ -132,8 +143,19 @@ public final class BatchExecutor {
                   + OwnRefusals.NO_STEPS_LEFT));
     }
     int actions = afterCommit.size();
-    KeysOfScript keys = new KeysOfScript(executor.transaction().size(), script.reportsReads());
+    int counted = counts.size();
+    long written = executor.transaction().written();
+    long steps = luaSteps;
+    KeysOfScript keys = new KeysOfScript(executor.transaction().size(), script);
     Outcome outcome = scripts.run(script, keys);
+    if (keys.micros != 0 && clock.isOutdated(keys.micros)) { // by a key that it has not declared
+      executor.transaction().undoDownTo(keys.changesBefore);
+      executor.transaction().setWritten(written);
+      afterCommit.subList(actions, afterCommit.size()).clear();
+      counts.subList(counted, counts.size()).clear();
+      luaSteps = steps;
+      return script(script);
+    }
     if (outcome instanceof Outcome.Refused) {
       if (stepsOnLoop.isPresent()) {
         throw new Stopped(); // refuses the whole request
@@ -147,12 +169,21 @@ public final class BatchExecutor {
 
   private final class KeysOfScript implements ScriptKeys {
     private final int changesBefore;
+    private final List<Key> declared;
+    private long micros; // 0 until the script asks
     private final Set<Key> read = new LinkedHashSet<>();
     private long room; // for the names of further keys that are read
 
-    KeysOfScript(int changesBefore, boolean reportsReads) {
+    KeysOfScript(int changesBefore, Step.Script script) {
       this.changesBefore = changesBefore;
-      this.room = reportsReads ? REPORTED_BYTES : 0;
+      this.declared = script.keys();
+      this.room = script.reportsReads() ? REPORTED_BYTES : 0;
+    }
+
+    @Override
+    public long epochMicros() {
+      micros = micros == 0 ? clock.next(declared) : micros;
+      return checked(micros);
     }
 
     private void noteReads(Step step) {
@@ -197,6 +228,17 @@ public final class BatchExecutor {
     @Override
     public List<Key> names(Bytes prefix, Optional<Key> after, int limit) {
       return checked(table.names(prefix, after, limit));
+    }
+
+    @Override
+    public void flush(List<Bytes> prefixes) {
+      WriteTransaction transaction = executor.transaction();
+      int position = transaction.size();
+      transaction.remove(FLUSH_MARK, Causes.DELETE);
+      for (Bytes prefix : prefixes) {
+        checked(table.flush(prefix, transaction.revision().index(), position))
+            .forEach(key -> transaction.remove(key, Causes.DELETE));
+      }
     }
 
     @Override

@@ -18,6 +18,7 @@ import dev.memdi.store.transaction.ShardLock;
 import dev.memdi.store.transaction.TransactionCodec;
 import dev.memdi.table.Elements;
 import dev.memdi.table.StoredValue;
+import dev.memdi.table.Table;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -32,14 +33,22 @@ import org.jspecify.annotations.Nullable;
  */
 final class Participant {
   private final StoreRules rules;
+  private final Table table;
   private final Sessions sessions;
   private final UnconfirmedPops pops;
   private final WriteExecutor executor;
   private final WriteTransaction transaction;
   private ParticipantState state = ParticipantState.UNUSED;
+  private @Nullable FlushSweep sweep;
 
-  Participant(StoreRules rules, Sessions sessions, UnconfirmedPops pops, WriteExecutor executor) {
+  Participant(
+      StoreRules rules,
+      Table table,
+      Sessions sessions,
+      UnconfirmedPops pops,
+      WriteExecutor executor) {
     this.rules = rules;
+    this.table = table;
     this.sessions = sessions;
     this.pops = pops;
     this.executor = executor;
@@ -52,6 +61,7 @@ final class Participant {
 
   void restore(ParticipantState restored) {
     state = restored;
+    sweep = null;
   }
 
   @Nullable ShardLock lock() {
@@ -80,8 +90,20 @@ final class Participant {
   /** An index grows with time, so the epoch also grows if the shard has lost its log. */
   private CommitReply begin(CommitMessage.Begin begin, long index) {
     long epoch = Math.max(index, Math.max(state.epoch(), begin.above()) + 1);
+    ShardLock held = lock();
     state = state.withEpoch(epoch).finishing(new BatchId(begin.home(), epoch, 0));
+    if (held != null && awaitsRelease(held.id()) && rules.keepsLockUntilFlushed()) {
+      state = state.with(held);
+    }
     return new CommitReply.Begun(epoch, state.decision());
+  }
+
+  /** Whether that is this home's last decision, and it has a flush to apply like other shards. */
+  private boolean awaitsRelease(BatchId id) {
+    return state
+        .decision()
+        .filter(last -> last.id().equals(id) && last.effects().containsKey(id.home()))
+        .isPresent();
   }
 
   private CommitReply lock(CommitMessage.Lock lock, WriteBounds.Room room, long index) {
@@ -134,10 +156,13 @@ final class Participant {
       commit.answers().forEach(this::keep);
     }
     commit.answers().forEach(answer -> pops.add(answer.popped()));
-    Optional.ofNullable(commit.effects().get(id.home()))
-        .map(ShardEffects::read)
-        .ifPresent(this::apply);
-    state = state.finishing(id).with(commit.decisionAt(index));
+    state = state.with(commit.decisionAt(index));
+    if (!awaitsRelease(id)) {
+      Optional.ofNullable(commit.effects().get(id.home()))
+          .map(ShardEffects::read)
+          .ifPresent(this::apply);
+      state = state.finishing(id);
+    }
     outcomes.committed(commit);
     return new CommitReply.Applied(index);
   }
@@ -169,12 +194,22 @@ final class Participant {
     ShardLock held = lock();
     Optional<ShardEffects> effects = release.effects().map(ShardEffects::read);
     if (effects.isPresent() && rules.appliesRelease(covers(held, id, effects.get()), room)) {
+      if (!effects.get().flushed().isEmpty() && sweepPage(id, effects.get())) {
+        return new CommitReply.Unfinished();
+      }
       apply(effects.get());
       state = state.with(new ParticipantState.Released(id, index));
     }
     state = state.finishing(held == null ? id : rules.endedByRelease(id, held.id()));
     return new CommitReply.Applied(
         state.released().filter(last -> last.id().equals(id)).map(last -> last.index()).orElse(0L));
+  }
+
+  private boolean sweepPage(BatchId id, ShardEffects effects) {
+    FlushSweep present = sweep != null && sweep.id.equals(id) ? sweep : new FlushSweep(id, effects);
+    boolean more = present.removePage(table, transaction);
+    sweep = more ? present : null;
+    return more;
   }
 
   /** An accepted loss may have taken a part of the lock, and the state that the batch has read. */

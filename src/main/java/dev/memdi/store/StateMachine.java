@@ -90,7 +90,7 @@ public final class StateMachine implements WaitedKeys.Source {
     this.history = new History(historyBytes, 1, rules);
     this.executor = new WriteExecutor(rules, table, history);
     this.runs = new SetRunExecutor(table, executor);
-    this.participant = new Participant(rules, sessions, pops, executor);
+    this.participant = new Participant(rules, table, sessions, pops, executor);
   }
 
   /** Changes the size of the history, to at most that many bytes. */

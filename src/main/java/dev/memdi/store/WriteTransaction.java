@@ -300,6 +300,9 @@ final class WriteTransaction {
         table.put(change.key.bytes().array(), change.before);
       }
     }
+    if (merged != null) {
+      merged.undoFlushes(index, size);
+    }
   }
 
   /**

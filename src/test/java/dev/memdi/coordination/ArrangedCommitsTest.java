@@ -2,15 +2,20 @@ package dev.memdi.coordination;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.fail;
 
 import dev.memdi.api.Assurance;
 import dev.memdi.api.Bytes;
+import dev.memdi.api.Condition;
+import dev.memdi.api.Expiry;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
+import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
 import dev.memdi.command.ScriptKeys;
+import dev.memdi.command.registry.DataCommands;
 import dev.memdi.raft.environment.CoordinatorEvent;
 import dev.memdi.routing.ShardCopy;
 import dev.memdi.sim.CommitBugs;
@@ -31,12 +36,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Schedules of coordinators that the random ones of the {@link CommitModel} seldom have. */
@@ -153,16 +159,139 @@ class ArrangedCommitsTest {
     assertThat(isLocked(1)).isFalse();
   }
 
-  @ParameterizedTest(name = "{0} keys of {1} bytes")
-  @CsvSource({"250, 1", "50, 100000"})
-  void aRequestThatFetchesTooMuchIsTheOnlyOneToBeRefused(int keys, int bytes) {
-    Bytes value = Bytes.wrap(new byte[bytes]);
-    IntStream.range(0, keys).forEach(n -> write(1, Operation.Set.of(link(n), value)));
+  @ParameterizedTest(name = "{0}")
+  @ValueSource(strings = {"keys", "fields", "hashes"})
+  void aThousandReadsThatDependOnEachOtherNeedFewFetches(String kind) {
+    addLinks(kind, 1000);
     Stepped home = new Stepped(0);
-    home.hasReplicas = false;
-    Step script = new Step.Script(List.of(Bytes.utf8("eval")), List.of(), 0, 0, 0);
+    home.replicas = _ -> null;
+    home.add(1, script(kind));
+    home.run();
+
+    assertThat(home.answers).singleElement().asString().contains("Int[value=1000]");
+    assertThat(home.fetches).isLessThan(25);
+  }
+
+  @Test
+  void aRunReturnsToAReplicaThatHasCaughtUpWithTheLock() {
+    addLinks("fields", 300);
+    shards.get(1).replicate(0);
+    Stepped home = new Stepped(0);
+    home.replicas = n -> n == 0 ? shards.get(0).atLeader() : shards.get(n).atFollower();
+    home.add(1, script("fields"));
+    home.runUntil(sent -> sent.is(CommitMessage.Lock.class));
+    write(1, new Operation.Steps(List.of(), List.of(linkStep("fields", 300, true))));
+    home.runUntil(sent -> sent.operation instanceof Operation.Fetch);
+    shards.get(1).replicate(0);
+    home.run();
+
+    assertThat(home.answers).singleElement().asString().contains("Int[value=301]");
+    assertThat(home.fetches).isEqualTo(1);
+  }
+
+  @Test
+  void aFlushOfSeveralPagesSurvivesItsCoordinatorAndItsShardsRestart() {
+    shards =
+        IntStream.range(0, CommitModel.SHARDS)
+            .mapToObj(n -> new PerfectShard(n, StoreRules.SOUND, _ -> {}))
+            .toList();
+    String tag = "{06S}"; // of the home
+    List<Operation.Set> sets =
+        IntStream.range(0, 10_000)
+            .mapToObj(n -> Operation.Set.of(Key.utf8(tag + n), Bytes.EMPTY))
+            .toList();
+    write(0, new Operation.SetMany(sets));
+    write(1, Operation.Set.of(B, Bytes.EMPTY));
+    Stepped first = new Stepped(0);
+    first.add(1, script("flush"));
+    first.runUntil(_ -> keysIn(0) < sets.size());
+    first.coordinator.stop();
+    assertThat(keysIn(0)).isEqualTo(sets.size() - 4096);
+    shards.get(0).restart();
+
+    Stepped next = new Stepped(0);
+    next.runUntil(sent -> sent.is(CommitMessage.Release.class));
+    assertThat(isLocked(0)).isTrue();
+    next.run();
+
+    assertThat(List.of(keysIn(0), keysIn(1)))
+        .as("the clocks' skews, and the script's key")
+        .containsExactly(2L, 0L);
+    assertThat(isLocked(0)).isFalse();
+  }
+
+  @Test
+  void keysWithOneTtlAreAllGoneOnceTheFastestClockHasExpiredOne() {
+    assertThat(foundAfterOneShardHasExpiredItsKey(StoreRules.SOUND)).isZero();
+  }
+
+  @Test
+  void aRunThatIgnoresTheFastestClockIsNoticed() {
+    StoreRules bug = CommitBugs.all().get("a run ignores that a faster clock has expired keys");
+    assertThat(foundAfterOneShardHasExpiredItsKey(bug)).isEqualTo(1);
+  }
+
+  /** The reader is a new coordinator, which must find the skews that the writer has used. */
+  private long foundAfterOneShardHasExpiredItsKey(StoreRules rules) {
+    var expiry = new Expiry.After(Duration.ofMillis(50));
+    Stepped writer = new Stepped(0);
+    writer.add(
+        1,
+        each(key -> new Step.Make(new Operation.Set(key, Bytes.EMPTY, expiry, Condition.ALWAYS))));
+    writer.run();
+    shards.get(1).clockOffset += 60;
+    shards.get(1).expire(0);
+
+    Stepped reader = new Stepped(0, rules);
+    reader.passTime = delay -> shards.get(0).clockOffset += delay.toMillis();
+    reader.add(2, each(Step.Peek::new));
+    reader.runUntil(sent -> sent.is(CommitMessage.Lock.class));
+    reader.millis = 60; // a slow lock does not show that the clock is ahead
+    reader.run();
+
+    var all = (Result.Many) ((Outcome.Done) reader.answers.getFirst()).result();
+    return all.results().stream().filter(Result.Found.class::isInstance).count();
+  }
+
+  private static Operation.Exec each(Function<Key, Step> step) {
+    return new Operation.Exec(
+        new Operation.Steps(List.of(), Stream.of(A, B).map(step).toList()), false);
+  }
+
+  private long keysIn(int shard) {
+    return shards.get(shard).keys();
+  }
+
+  private static Operation.Exec script(String word) {
+    Step script = new Step.Script(List.of(Bytes.utf8(word)), List.of(), 0, 0, 0);
+    return new Operation.Exec(new Operation.Steps(List.of(), List.of(script)), false);
+  }
+
+  private void addLinks(String kind, int count) {
+    List<Step> steps =
+        IntStream.range(0, count).<Step>mapToObj(n -> linkStep(kind, n, true)).toList();
+    write(1, new Operation.Steps(List.of(), steps));
+  }
+
+  private static Step.Call linkStep(String kind, int n, boolean writes) {
+    String line =
+        switch (kind) {
+          case "keys" -> writes ? "setnx %1$s 1" : "exists %1$s";
+          case "fields" -> writes ? "hsetnx %2$s %3$d 1" : "hexists %2$s %3$d";
+          default -> writes ? "hsetnx %1$s f 1" : "hexists %1$s f";
+        };
+    Stream<String> words = Stream.of(line.formatted(link(n), link(0), n).split(" "));
+    return DataCommands.step(words.map(Bytes::utf8).toList(), 0, 1, 1);
+  }
+
+  @Test
+  void aRequestThatFetchesTooMuchIsTheOnlyOneToBeRefused() {
+    Bytes value = Bytes.wrap(new byte[100_000]);
+    IntStream.range(0, 100).forEach(n -> write(1, Operation.Set.of(link(n), value)));
+    Stepped home = new Stepped(0);
+    home.replicas = _ -> null;
     home.add(1, sets(A, B));
-    home.add(2, new Operation.Exec(new Operation.Steps(List.of(), List.of(script)), false));
+    home.add(2, script("keys"));
     home.add(3, sets(keyIn("c", 0), keyIn("d", 1)));
     home.run();
 
@@ -175,15 +304,24 @@ class ArrangedCommitsTest {
   }
 
   private static Key link(int number) {
-    return keyIn("link" + number + ":", 1);
+    return Key.utf8("{" + B + "}" + number);
   }
 
-  /** Each of its reads depends on the one before. */
+  /**
+   * Flushes and then sets a key, or counts links. Each of these reads depends on the one before.
+   */
   private static Outcome followLinks(Step.Script script, ScriptKeys keys) {
+    String kind = script.words().getFirst().utf8();
+    if (kind.equals("flush")) {
+      keys.flush(List.of(Bytes.EMPTY));
+      return keys.run(new Step.Make(Operation.Set.of(A, Bytes.EMPTY)));
+    }
     for (int n = 0; ; n++) {
-      Outcome read = keys.run(new Step.Peek(link(n)));
-      if (!(read instanceof Outcome.Done(Result.Found _, _))) {
-        return read;
+      if (!(keys.run(linkStep(kind, n, false))
+              instanceof Outcome.Done(Result.Replied(ReplyValue.Int(long found)), _)
+          && found == 1)) {
+        return new Outcome.Done(
+            new Result.Replied(ReplyValue.integer(n)), new Assurance.Linearizable());
       }
     }
   }
@@ -226,18 +364,20 @@ class ArrangedCommitsTest {
     final List<Outcome> answers = new ArrayList<>();
     private final int home;
     final List<Sent> underWay = new ArrayList<>();
-    boolean hasReplicas = true;
+    IntFunction<PublishedTable> replicas = n -> shards.get(n).atLeader();
+    Consumer<Duration> passTime = _ -> fail("nothing has timed out");
+    int fetches;
+    long millis;
 
     Stepped(int home) {
+      this(home, StoreRules.SOUND);
+    }
+
+    Stepped(int home, StoreRules rules) {
       this.home = home;
       this.coordinator =
           new TransactionCoordinator(
-              home,
-              shards.size(),
-              LIMITS,
-              ArrangedCommitsTest::followLinks,
-              StoreRules.SOUND,
-              this);
+              home, shards.size(), LIMITS, ArrangedCommitsTest::followLinks, rules, this);
       leaders.put(home, this);
     }
 
@@ -275,12 +415,13 @@ class ArrangedCommitsTest {
     @Override
     public void submit(
         int shard, Operation operation, Duration timeout, Consumer<Outcome> whenDone) {
+      fetches += operation instanceof Operation.Fetch ? 1 : 0;
       underWay.add(new Sent(shard, operation, whenDone));
     }
 
     @Override
     public Optional<PublishedTable> replica(int shard) {
-      return hasReplicas ? Optional.of(shards.get(shard).atLeader()) : Optional.empty();
+      return Optional.ofNullable(replicas.apply(shard));
     }
 
     @Override
@@ -290,7 +431,8 @@ class ArrangedCommitsTest {
 
     @Override
     public void schedule(Duration delay, Runnable task) {
-      throw new AssertionError("nothing has timed out");
+      passTime.accept(delay);
+      task.run();
     }
 
     @Override
@@ -307,8 +449,13 @@ class ArrangedCommitsTest {
     }
 
     @Override
-    public long millis() {
+    public long epochMicros() {
       return 0;
+    }
+
+    @Override
+    public long millis() {
+      return millis;
     }
   }
 }

@@ -25,7 +25,6 @@ class BatchRunTest {
   @CsvSource({"0, 1", "400, 4", "1000, 9", "60000, 14"})
   void aSlowNodeRunsMoreRequestsTogetherTheLongerTheyHaveWaited(long waitedMillis, int together) {
     List<WaitingExec> requests = IntStream.rangeClosed(1, 50).mapToObj(this::request).toList();
-    now = waitedMillis;
     CoordinatorHost host = slowHost();
     var context =
         new CoordinatorContext(
@@ -39,7 +38,9 @@ class BatchRunTest {
             new ShardClocks(0));
     var shard = new BatchShard(0, host, StoreRules.SOUND);
 
-    assertThat(new BatchRun(context, _ -> shard, WriteBounds.Room.FREE).execute(requests))
+    var time = new BatchTime(context);
+    now = waitedMillis;
+    assertThat(new BatchRun(context, _ -> shard, time, WriteBounds.Room.FREE).execute(requests))
         .isEqualTo(requests.subList(0, together));
   }
 
@@ -50,7 +51,7 @@ class BatchRunTest {
             getClass().getClassLoader(),
             new Class<?>[] {CoordinatorHost.class},
             (_, method, _) -> {
-              assertThat(method.getName()).isEqualTo("millis");
+              assertThat(method.getName()).isIn("millis", "epochMicros");
               now += MILLIS_PER_REQUEST;
               return now - MILLIS_PER_REQUEST;
             });

@@ -16,6 +16,7 @@ import dev.memdi.api.Result;
 import dev.memdi.api.Step;
 import dev.memdi.api.WriteBounds;
 import dev.memdi.command.ScriptKeys;
+import dev.memdi.command.Scripts;
 import dev.memdi.command.registry.DataCommands;
 import dev.memdi.raft.environment.CoordinatorEvent;
 import dev.memdi.routing.ShardCopy;
@@ -62,6 +63,7 @@ final class CommitModel implements TransactionClients.Nodes {
   private final RandomGenerator random;
   private final StoreRules rules;
   private final Checked checked;
+  private final Scripts scripts;
   private final List<Invariant> invariants;
   private final List<PerfectShard> shards = new ArrayList<>();
   private final List<Leadership> leaderships = new ArrayList<>();
@@ -71,6 +73,11 @@ final class CommitModel implements TransactionClients.Nodes {
   private boolean faulty;
 
   CommitModel(long seed, StoreRules rules, Checked checked) {
+    this(seed, rules, checked, CommitModel::script);
+  }
+
+  CommitModel(long seed, StoreRules rules, Checked checked, Scripts scripts) {
+    this.scripts = scripts;
     this.random = new SplittableRandom(seed);
     this.rules = rules;
     this.checked = checked;
@@ -86,18 +93,27 @@ final class CommitModel implements TransactionClients.Nodes {
   Map<String, Integer> run() {
     var clients = new TransactionClients(this, SHARDS, random, checked);
     clients.start(5, 80, 8);
-    runFor(50);
-    faulty = true;
-    disturb();
-    runUntil(clients::isIdle);
-    faulty = false;
-    shards.forEach(shard -> shard.room = WriteBounds.Room.FREE);
-    runFor(QUIET_MILLIS);
-    check(Invariant::ended);
+    runWithFaults(50, clients::isIdle);
     clients.readEverything();
     runUntil(clients::isIdle);
     clients.check();
     return clients.done();
+  }
+
+  /** Has faults from the end of the calm until the clients are idle, and then a quiet time. */
+  void runWithFaults(long calmMillis, BooleanSupplier isIdle) {
+    runFor(calmMillis);
+    faulty = true;
+    disturb();
+    runUntil(isIdle);
+    faulty = false;
+    shards.forEach(shard -> shard.room = WriteBounds.Room.FREE);
+    runFor(QUIET_MILLIS);
+    check(Invariant::ended);
+  }
+
+  PerfectShard shard(int number) {
+    return shards.get(number);
   }
 
   private void disturb() {
@@ -316,8 +332,7 @@ final class CommitModel implements TransactionClients.Nodes {
 
     Leadership(int home) {
       this.home = home;
-      this.coordinator =
-          new TransactionCoordinator(home, SHARDS, LIMITS, CommitModel::script, rules, this);
+      this.coordinator = new TransactionCoordinator(home, SHARDS, LIMITS, scripts, rules, this);
     }
 
     void add(Burst burst) {
@@ -376,6 +391,11 @@ final class CommitModel implements TransactionClients.Nodes {
     @Override
     public void answer(Map<WaitingExec, Outcome> outcomes) {
       outcomes.forEach((request, outcome) -> requests.get(request.id).accept(outcome));
+    }
+
+    @Override
+    public long epochMicros() {
+      return millis() * 1000;
     }
 
     @Override

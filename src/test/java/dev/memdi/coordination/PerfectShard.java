@@ -33,10 +33,15 @@ final class PerfectShard {
   private int replicated;
   WriteBounds.Room room = WriteBounds.Room.FREE;
   long awayUntil;
+  private long latest;
+
+  /** At first the shards' clocks are hours apart, so the time of the wrong shard shows in a TTL. */
+  long clockOffset;
 
   PerfectShard(int number, StoreRules rules, Consumer<Consumer<Invariant>> invariants) {
     this.number = number;
     this.rules = rules;
+    this.clockOffset = 10_000_000L * (1 + (number + 1) % CommitModel.SHARDS);
     this.invariants = invariants;
     this.leader = empty();
     this.follower = empty();
@@ -46,9 +51,13 @@ final class PerfectShard {
     return new StateMachine(number, HISTORY_BYTES, rules);
   }
 
-  /** The shards' clocks are hours apart, so the time of the wrong shard shows in each TTL. */
   long time(long now) {
-    return now + 10_000_000L * (1 + (number + 1) % CommitModel.SHARDS);
+    latest = Math.max(latest, now + clockOffset);
+    return latest;
+  }
+
+  long keys() {
+    return leader.keys();
   }
 
   boolean isUsed() {

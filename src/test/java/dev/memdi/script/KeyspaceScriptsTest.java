@@ -54,6 +54,16 @@ class KeyspaceScriptsTest implements ScriptKeys {
   }
 
   @Override
+  public long epochMicros() {
+    return 1;
+  }
+
+  @Override
+  public void flush(List<Bytes> prefixes) {
+    throw new AssertionError("the host lacks the feature");
+  }
+
+  @Override
   public long work() {
     return data.work();
   }

@@ -156,12 +156,12 @@ class LuaScriptsTest {
   }
 
   @Test
-  void timeAndChanceComeFromTheRequest() {
+  void timeComesFromTheRunAndChanceFromTheRequest() {
     shard.eval("for i = 1, 99 do redis.call('sadd', 's', i) redis.call('set', i, 1) end");
     String text =
         "return {math.random(1e9), redis.call('srandmember', 's', 5), redis.call('randomkey'), redis.call('scan', 0), redis.call('time')}";
     String first = shard.eval(text);
-    assertThat(shard.eval(text)).isEqualTo(first).endsWith("1700000000 $6 123000");
+    assertThat(shard.eval(text)).isEqualTo(first).endsWith("1700000000 $6 123456");
     shard.seed++;
     assertThat(shard.eval(text)).isNotEqualTo(first);
   }

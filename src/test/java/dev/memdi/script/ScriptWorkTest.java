@@ -12,6 +12,8 @@ import dev.memdi.api.codec.Allowance;
 import dev.memdi.command.Scripts;
 import dev.memdi.lua.LuaLimits;
 import dev.memdi.store.BatchExecutor;
+import dev.memdi.store.StoreRules;
+import dev.memdi.store.transaction.CommitRules;
 import dev.memdi.store.transaction.MergedTable;
 import dev.memdi.table.MemoryTable;
 import dev.memdi.table.Table;
@@ -96,6 +98,16 @@ class ScriptWorkTest implements MergedTable.Shards {
         new Operation.Steps(List.of(), Collections.nCopies(times, script)),
         new WriteBounds(1 << 20, 32 << 20),
         Allowance.ANY);
+  }
+
+  @Override
+  public long epochMicros() {
+    return 1;
+  }
+
+  @Override
+  public CommitRules rules() {
+    return StoreRules.SOUND;
   }
 
   @Override

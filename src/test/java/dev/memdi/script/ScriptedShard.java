@@ -146,6 +146,16 @@ final class ScriptedShard implements ScriptKeys, ScriptHost {
   }
 
   @Override
+  public long epochMicros() {
+    return 1_700_000_000_123_456L;
+  }
+
+  @Override
+  public void flush(List<Bytes> prefixes) {
+    throw new AssertionError("the host lacks the feature");
+  }
+
+  @Override
   public long work() {
     return 0;
   }

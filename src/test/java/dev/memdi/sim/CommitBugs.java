@@ -25,6 +25,7 @@ public final class CommitBugs {
     addOfReleases(bugs);
     addOfRuns(bugs);
     addOfRecovery(bugs);
+    addOfClocks(bugs);
     return bugs;
   }
 
@@ -184,6 +185,41 @@ public final class CommitBugs {
           public ParticipantState inSnapshot(ParticipantState all) {
             return new ParticipantState(
                 all.epoch(), all.lock(), all.finished(), Optional.empty(), all.released());
+          }
+        });
+  }
+
+  private static void addOfClocks(Map<String, StoreRules> bugs) {
+    bugs.put(
+        "a script ignores the time of earlier scripts",
+        new StoreRules() {
+          @Override
+          public boolean timeRises() {
+            return false;
+          }
+        });
+    bugs.put(
+        "a run ignores that a faster clock has expired keys",
+        new StoreRules() {
+          @Override
+          public boolean expiresByFastestClock() {
+            return false;
+          }
+        });
+    bugs.put(
+        "a batch does not wait for a slow clock",
+        new StoreRules() {
+          @Override
+          public boolean waitsForSlowClocks() {
+            return false;
+          }
+        });
+    bugs.put(
+        "recovery unlocks a home that has not flushed",
+        new StoreRules() {
+          @Override
+          public boolean keepsLockUntilFlushed() {
+            return false;
           }
         });
   }

@@ -43,7 +43,7 @@ public enum Feature {
   CATALOG_PARAMETERS(8, "the parameters of CONFIG SET in the catalog"),
   CATALOG_USERS(8, "users in the catalog"),
   ORDERED_PIPELINES(8, "pipelines that take effect in order", Mode.LEADER),
-  ONE_CLOCK(8, "one time for all shards of a transaction", Mode.LEADER),
+  ATOMIC_FLUSHES(8, "atomic flushes", Mode.LEADER),
   REDELIVERY(8, "returning popped elements that nobody received", Mode.LEADER),
   REDIS_8(8, "the commands of Redis 8", Mode.COMMANDS);
 

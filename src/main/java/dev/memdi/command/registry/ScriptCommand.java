@@ -118,9 +118,21 @@ public enum ScriptCommand {
         .filter(command -> isParent || command.word.indexOf('|') < 0);
   }
 
-  /** Words that name no command count as the kind that needs most rights. */
+  /**
+   * Words that name no command count as the kind that needs most rights. A flush needs none, since
+   * it covers only the keys that the script is allowed.
+   */
   public static Kind kindOf(Step.Script script) {
-    return of(script.words()).map(ScriptCommand::kind).orElse(Kind.MANAGES);
+    return of(script.words())
+        .map(ScriptCommand::kind)
+        .orElseGet(() -> flushOf(script).isPresent() ? Kind.OPEN : Kind.MANAGES);
+  }
+
+  /** The name, if it is {@code flushall} or {@code flushdb}. These need a coordinator too. */
+  public static Optional<String> flushOf(Step.Script script) {
+    return script.keys().isEmpty() && script.words().size() == 1
+        ? Optional.of(lower(script.words(), 0)).filter(name -> name.matches("flush(all|db)"))
+        : Optional.empty();
   }
 
   private static String lower(List<Bytes> words, int at) {

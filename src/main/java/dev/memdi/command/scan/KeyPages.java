@@ -47,6 +47,11 @@ public interface KeyPages {
   /** The prefixes of the names that the user may read and write. Throws if there are none. */
   List<Bytes> beginFlush();
 
+  /** Removes all stored keys with these prefixes in one step, if it can. */
+  default boolean flushAtOnce(List<Bytes> prefixes) {
+    return false;
+  }
+
   void delete(List<Key> keys, Runnable next);
 
   /** Ends a flush with OK. */

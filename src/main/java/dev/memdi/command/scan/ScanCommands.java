@@ -51,8 +51,7 @@ public final class ScanCommands {
 
   private static final int PAGE = 1000;
   private static final int SAMPLE = 64;
-  private static final String IN_BATCHES =
-      " that the user may read and write, in batches; not atomic";
+  private static final String OF_USER = " that the user may read and write";
 
   private final Words in;
   private final KeyPages pages;
@@ -83,8 +82,8 @@ public final class ScanCommands {
   public static List<DataCommand> serverRows() {
     return List.of(
         read("dbsize", 1, command -> command::count, "Returns the number of keys").fast(),
-        flushRow("flushdb", "Deletes the keys of one database" + IN_BATCHES),
-        flushRow("flushall", "Deletes the keys of all databases" + IN_BATCHES));
+        flushRow("flushdb", "Deletes the keys of one database" + OF_USER),
+        flushRow("flushall", "Deletes the keys of all databases" + OF_USER));
   }
 
   public static List<DataCommand> hashRows() {
@@ -201,12 +200,28 @@ public final class ScanCommands {
     }
     List<Bytes> prefixes = pages.beginFlush();
     boolean all = in.command().equals("flushall") && pages.hasDatabases();
-    List<Range> ranges =
-        (all ? IntStream.range(0, Database.COUNT) : IntStream.of(database))
-            .boxed()
-            .flatMap(number -> prefixes.stream().map(prefix -> new Range(number, prefix)))
-            .toList();
-    return () -> walk(ranges, Optional.empty(), pages::delete, pages::endFlush);
+    List<Range> ranges = ranges(all, database, prefixes);
+    return () -> {
+      if (pages.flushAtOnce(flushed(all, database, prefixes))) {
+        pages.endFlush();
+      } else {
+        walk(ranges, Optional.empty(), pages::delete, pages::endFlush);
+      }
+    };
+  }
+
+  /** The prefixes of the stored keys whose names have these, in all databases or in one. */
+  public static List<Bytes> flushed(boolean all, int database, List<Bytes> prefixes) {
+    return ranges(all, database, prefixes).stream()
+        .map(range -> Database.key(range.database, range.prefix).bytes())
+        .toList();
+  }
+
+  private static List<Range> ranges(boolean all, int database, List<Bytes> prefixes) {
+    return (all ? IntStream.range(0, Database.COUNT) : IntStream.of(database))
+        .boxed()
+        .flatMap(number -> prefixes.stream().map(prefix -> new Range(number, prefix)))
+        .toList();
   }
 
   private record Range(int database, Bytes prefix) {}

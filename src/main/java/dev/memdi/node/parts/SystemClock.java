@@ -1,6 +1,8 @@
 package dev.memdi.node.parts;
 
 import dev.memdi.api.Clock;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 
@@ -23,13 +25,23 @@ public final class SystemClock implements Clock {
 
   private final LongSupplier monotonicNanos;
   private final LongSupplier wallMillis;
+  private final LongSupplier wallMicros;
   private final AtomicReference<Lead> lead;
 
   public SystemClock() {
-    this(System::nanoTime, System::currentTimeMillis);
+    this(
+        System::nanoTime,
+        System::currentTimeMillis,
+        () -> ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now()));
   }
 
   public SystemClock(LongSupplier monotonicNanos, LongSupplier wallMillis) {
+    this(monotonicNanos, wallMillis, () -> wallMillis.getAsLong() * 1000);
+  }
+
+  private SystemClock(
+      LongSupplier monotonicNanos, LongSupplier wallMillis, LongSupplier wallMicros) {
+    this.wallMicros = wallMicros;
     this.monotonicNanos = monotonicNanos;
     this.wallMillis = wallMillis;
     long now = monotonicNanos.getAsLong();
@@ -70,5 +82,10 @@ public final class SystemClock implements Clock {
   @Override
   public long epochMillis() {
     return wallMillis.getAsLong();
+  }
+
+  @Override
+  public long epochMicros() {
+    return wallMicros.getAsLong();
   }
 }

@@ -4,12 +4,14 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Clock;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Step;
+import dev.memdi.api.feature.Feature;
 import dev.memdi.command.CommandInfo;
 import dev.memdi.command.Subscribed;
 import dev.memdi.command.scan.Cursors;
 import dev.memdi.config.LiveSettings;
 import dev.memdi.edge.resp.StandardCommands;
 import dev.memdi.pubsub.Channels;
+import dev.memdi.routing.ClusterLimits;
 import dev.memdi.routing.guard.SizeCheck;
 import dev.memdi.script.ScriptHost;
 import dev.memdi.statistics.NodeStatistics;
@@ -27,12 +29,18 @@ record NodeScriptHost(
     Channels channels,
     NodeStatistics statistics,
     Clock clock,
+    ClusterLimits limits,
     Cursors cursors,
     AtomicLong shared)
     implements ScriptHost {
   @Override
   public Optional<? extends CommandInfo> command(List<Bytes> words) {
     return StandardCommands.table().find(words);
+  }
+
+  @Override
+  public boolean has(Feature feature) {
+    return limits.has(feature);
   }
 
   @Override

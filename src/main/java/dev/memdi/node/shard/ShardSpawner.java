@@ -88,6 +88,7 @@ public final class ShardSpawner {
                 channels,
                 NodeStatistics.of(context.getSystem()),
                 parts.clock(),
+                parts.limits(),
                 NodeCursors.of(context.getSystem()),
                 new AtomicLong()));
     this.revisions = new RevisionClock(parts.clock());

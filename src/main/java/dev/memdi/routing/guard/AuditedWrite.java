@@ -68,6 +68,14 @@ record AuditedWrite(
           && ScriptCommand.kindOf(script) == ScriptCommand.Kind.MANAGES) {
         String command = ScriptCommand.of(script.words()).map(ScriptCommand::word).orElse("script");
         audit.record(caller, command, keyspace, ending(outcome, i));
+      } else if (step instanceof Step.Script script && ScriptCommand.flushOf(script).isPresent()) {
+        String command = ScriptCommand.flushOf(script).get();
+        String database = Integer.toString(script.database());
+        audit.record(
+            caller,
+            command,
+            ScriptAudit.targetOfFlush(command, keyspace, database),
+            ending(outcome, i));
       } else if (audit.includesWrites()) {
         KeyUses.find(step, recorder(ending(outcome, i)));
       }

@@ -31,7 +31,7 @@ public sealed interface CommitMessage {
   }
 
   /**
-   * Commits a batch at its home, and unlocks the home.
+   * Commits a batch at its home, and unlocks the home. After a flush, a {@link Release} does that.
    *
    * @param checks keys of the home that are not locked, with the revisions that they must have
    * @param effects the encoded {@link ShardEffects} for the home and for each locked shard
@@ -62,7 +62,7 @@ public sealed interface CommitMessage {
     public CommitDecision decisionAt(long index) {
       SortedMap<Integer, Bytes> others = new TreeMap<>();
       effects.forEach((shard, ofShard) -> {
-        if (shard != id.home()) {
+        if (shard != id.home() || ShardEffects.flushes(ofShard)) {
           others.put(shard, ofShard);
         }
       });

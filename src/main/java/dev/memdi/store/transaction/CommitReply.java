@@ -26,6 +26,9 @@ public sealed interface CommitReply {
    */
   record Rejected(List<BatchAnswer> settled) implements CommitReply {}
 
+  /** A release has removed a page of flushed keys. The shard stays locked until it is repeated. */
+  record Unfinished() implements CommitReply {}
+
   /** Another coordinator has begun, with at least that epoch. */
   record Fenced(long epoch) implements CommitReply {}
 }

@@ -88,6 +88,26 @@ public interface CommitRules {
     return true;
   }
 
+  /** A batch sees no key whose deadline has passed by the clock of any of its shards. */
+  default boolean expiresByFastestClock() {
+    return true;
+  }
+
+  /** A key that a batch saw expired has expired by its own shard's clock, so it never returns. */
+  default boolean waitsForSlowClocks() {
+    return true;
+  }
+
+  /** A script's time is later than that of each earlier script in its shards. */
+  default boolean timeRises() {
+    return true;
+  }
+
+  /** A new coordinator leaves its home locked while the last decision's flush is not applied. */
+  default boolean keepsLockUntilFlushed() {
+    return true;
+  }
+
   /** A decision is replaced only when all its shards have applied it. */
   default int awaitedReleases(int sent) {
     return sent;

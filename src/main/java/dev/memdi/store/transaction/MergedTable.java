@@ -36,12 +36,39 @@ public final class MergedTable implements WritableTable {
 
     /** The same time for the whole run. */
     long shardTime(int shard);
+
+    /** The node's wall clock, the same for the whole run. */
+    long epochMicros();
+
+    CommitRules rules();
   }
 
-  private final Shards shards;
+  /**
+   * The deadlines around the run's time, among those that it has read in one shard. The run would
+   * have seen the same keys at any time from {@code passed} on and before {@code next}.
+   */
+  public record SeenDeadlines(long passed, long next) {
+    private static final SeenDeadlines NONE =
+        new SeenDeadlines(Long.MIN_VALUE, StoredValue.NO_DEADLINE);
+  }
+
+  /**
+   * @param revision that of its request
+   * @param position the number of that request's changes before it
+   * @param hidden the keys that count as absent only because of it
+   */
+  private record Flush(Bytes prefix, long revision, int position, List<Key> hidden) {
+    boolean covers(Key key) {
+      return key.bytes().startsWith(prefix) && Database.of(key) == Database.of(new Key(prefix));
+    }
+  }
+
+  final Shards shards;
   private final MergedElements elements = new MergedElements();
   private final Map<Key, StoredValue> touched = new HashMap<>(); // with removals for absent keys
   private final SortedMap<Integer, Map<Key, Long>> revisions = new TreeMap<>();
+  private final Map<Integer, SeenDeadlines> deadlines = new HashMap<>();
+  private final List<Flush> flushes = new ArrayList<>();
   private boolean listed;
   private long bytes;
   private long visited;
@@ -61,6 +88,28 @@ public final class MergedTable implements WritableTable {
   /** By shard, the keys that were touched, with the revisions that they had; 0 if absent. */
   public SortedMap<Integer, Map<Key, Long>> revisions() {
     return revisions;
+  }
+
+  public SeenDeadlines deadlines(int shard) {
+    return deadlines.getOrDefault(shard, SeenDeadlines.NONE);
+  }
+
+  /** Whether a key has expired. A hash with expired fields may have further deadlines anywhere. */
+  private boolean isDue(StoredValue stored, int shard) {
+    long next = stored.nextDeadline();
+    if (next == StoredValue.NO_DEADLINE) {
+      return false;
+    }
+    long time = shards.shardTime(shard);
+    boolean due = stored.isDue(time);
+    long end = Math.min(stored.deadline(), stored.endOfFields());
+    SeenDeadlines seen = deadlines(shard);
+    deadlines.put(
+        shard,
+        new SeenDeadlines(
+            next > time ? seen.passed : Math.max(seen.passed, Math.min(end, time)),
+            due ? seen.next : Math.min(seen.next, Math.max(next, time + 1))));
+    return due;
   }
 
   /** Whether keys were listed, so that the run depends on all keys of all shards. */
@@ -86,6 +135,45 @@ public final class MergedTable implements WritableTable {
         : new ShardEffects.KeyWrite(stored, causes, false, List.of());
   }
 
+  /**
+   * Hides all keys with a prefix, within the database of the prefix. Returns those that were
+   * touched before, which the caller must remove.
+   */
+  public List<Key> flush(Bytes prefix, long revision, int position) {
+    Flush flush = new Flush(prefix, revision, position, new ArrayList<>());
+    flushes.add(flush);
+    bytes += (long) shards.count() * (BYTES_PER_KEY + prefix.length());
+    var _ = names(prefix, Optional.empty(), 0); // makes the run depend on all shards
+    return touched.entrySet().stream()
+        .filter(key -> !key.getValue().isRemoval() && flush.covers(key.getKey()))
+        .map(Map.Entry::getKey)
+        .sorted()
+        .toList();
+  }
+
+  /** Undoes the flushes of a request from that position on. */
+  public void undoFlushes(long revision, int position) {
+    while (!flushes.isEmpty()
+        && flushes.getLast().revision == revision
+        && flushes.getLast().position >= position) {
+      flushes.removeLast().hidden.forEach(touched::remove);
+    }
+  }
+
+  /** The prefixes whose keys each shard must remove before it applies the writes. */
+  public List<Bytes> flushed() {
+    return flushes.isEmpty() ? List.of() : flushes.stream().map(Flush::prefix).distinct().toList();
+  }
+
+  private @Nullable Flush flushOf(Key key) {
+    for (Flush flush : flushes) {
+      if (flush.covers(key)) {
+        return flush;
+      }
+    }
+    return null;
+  }
+
   /** The first keys with a prefix, in order, within the database of the prefix. */
   public List<Key> names(Bytes prefix, Optional<Key> after, int limit) {
     listed = true;
@@ -95,7 +183,11 @@ public final class MergedTable implements WritableTable {
       Table copy = shards.copy(shard);
       if (copy != null) {
         revisions.putIfAbsent(shard, new LinkedHashMap<>());
-        long time = shards.shardTime(shard);
+        var _ = shards.shardTime(shard);
+        if (flushOf(new Key(prefix)) != null) {
+          continue;
+        }
+        int number = shard;
         long enough = (long) names.size() + limit;
         copy.scan(
             prefix,
@@ -103,7 +195,8 @@ public final class MergedTable implements WritableTable {
             stored -> {
               visited++;
               Key key = new Key(stored.key());
-              return stored.isDue(time)
+              return isDue(stored, number)
+                  || flushOf(key) != null
                   || touched.containsKey(key)
                   || (names.add(key) && names.size() < enough);
             });
@@ -131,13 +224,20 @@ public final class MergedTable implements WritableTable {
   }
 
   private StoredValue load(Key key) {
+    Flush flush = flushOf(key);
+    if (flush != null) {
+      flush.hidden.add(key);
+      bytes += BYTES_PER_KEY + key.bytes().length();
+      return StoredValue.removal(key.bytes(), 0);
+    }
     int shard = shardOf(key);
     Table copy = shards.copy(shard);
     if (copy == null) {
       return StoredValue.removal(key.bytes(), 0);
     }
+    var _ = shards.shardTime(shard); // a run that lacks the clocks' skews must learn that now
     StoredValue stored = copy.get(key);
-    if (stored == null || stored.isDue(shards.shardTime(shard))) {
+    if (stored == null || isDue(stored, shard)) {
       stored = StoredValue.removal(key.bytes(), 0);
     } else if (stored.isCollection()) {
       stored = stored.withNumber(elements.add(copy.elements(), stored.number()));

@@ -16,8 +16,13 @@ import java.util.Optional;
  *
  * @param shardTime the time at which the batch ran
  * @param sets the plain sets of a batch that has read nothing, in their order
+ * @param flushed prefixes whose keys go before the writes, each within the prefix's database
  */
-public record ShardEffects(long shardTime, List<KeyWrite> writes, Optional<SetRun> sets) {
+public record ShardEffects(
+    long shardTime, List<KeyWrite> writes, Optional<SetRun> sets, List<Bytes> flushed) {
+  /** In place of the time, it tells that prefixes come first. No shard has that time. */
+  private static final long WITH_FLUSH = Long.MIN_VALUE;
+
   private static final int REMOVAL = 0;
   private static final int VALUE = 1;
   private static final int OLD_COLLECTION = 2;
@@ -35,7 +40,12 @@ public record ShardEffects(long shardTime, List<KeyWrite> writes, Optional<SetRu
    * @param elements the changes of the collection, in order
    */
   public record KeyWrite(
-      StoredValue stored, List<Cause> causes, boolean isNew, List<ElementWrite> elements) {}
+      StoredValue stored, List<Cause> causes, boolean isNew, List<ElementWrite> elements) {
+    /** The write of a hidden key, of which no client is notified. */
+    public static KeyWrite hidden(StoredValue stored) {
+      return new KeyWrite(stored, List.of(Cause.SET), false, List.of());
+    }
+  }
 
   /** A change of a collection. A place is the part of an element, followed by its name. */
   public sealed interface ElementWrite {
@@ -47,11 +57,20 @@ public record ShardEffects(long shardTime, List<KeyWrite> writes, Optional<SetRu
   }
 
   public ShardEffects(long shardTime, List<KeyWrite> writes) {
-    this(shardTime, writes, Optional.empty());
+    this(shardTime, writes, Optional.empty(), List.of());
+  }
+
+  /** Whether encoded effects have a flush. */
+  static boolean flushes(Bytes encoded) {
+    return new ByteReader(encoded).takeSigned() == WITH_FLUSH;
   }
 
   public Bytes toBytes() {
     ByteWriter out = new ByteWriter(256 + sets.map(SetRun::sizeInBytes).orElse(0));
+    if (!flushed.isEmpty()) {
+      out.putSigned(WITH_FLUSH);
+      TransactionCodec.putAll(flushed, out, out::putBytes);
+    }
     out.putSigned(shardTime);
     TransactionCodec.putAll(writes, out, write -> put(write, out));
     sets.ifPresent(run -> {
@@ -63,10 +82,14 @@ public record ShardEffects(long shardTime, List<KeyWrite> writes, Optional<SetRu
 
   public static ShardEffects read(Bytes bytes) {
     ByteReader in = new ByteReader(bytes);
+    long first = in.takeSigned();
+    List<Bytes> flushed = first == WITH_FLUSH ? in.takeList("prefixes", in::takeBytes) : List.of();
+    long shardTime = first == WITH_FLUSH ? in.takeSigned() : first;
     return new ShardEffects(
-        in.takeSigned(),
+        shardTime,
         in.takeList("keys", () -> takeKey(in)),
-        in.remaining() == 0 ? Optional.empty() : Optional.of(in.takeRun()));
+        in.remaining() == 0 ? Optional.empty() : Optional.of(in.takeRun()),
+        flushed);
   }
 
   private static void put(KeyWrite write, ByteWriter out) {

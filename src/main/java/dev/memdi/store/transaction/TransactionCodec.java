@@ -40,6 +40,7 @@ public final class TransactionCodec {
   private static final int APPLIED = 3;
   private static final int REJECTED = 4;
   private static final int FENCED = 5;
+  private static final int UNFINISHED = 6;
 
   // the flags of an answer
   private static final int PROVISIONAL = 1;
@@ -145,6 +146,7 @@ public final class TransactionCodec {
         out.putByte(REJECTED);
         putAnswers(settled, out);
       }
+      case CommitReply.Unfinished _ -> out.putByte(UNFINISHED);
       case CommitReply.Fenced(long epoch) -> {
         out.putByte(FENCED);
         out.putVarint(epoch);
@@ -167,6 +169,7 @@ public final class TransactionCodec {
               in.takeList("revisions", in::takeVarint));
       case APPLIED -> new CommitReply.Applied(in.takeVarint());
       case REJECTED -> new CommitReply.Rejected(takeAnswers(in));
+      case UNFINISHED -> new CommitReply.Unfinished();
       case FENCED -> new CommitReply.Fenced(in.takeVarint());
       default -> throw new MalformedBytesException("unknown tag of a shard's reply " + tag);
     };

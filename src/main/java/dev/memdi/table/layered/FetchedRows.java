@@ -1,6 +1,7 @@
 package dev.memdi.table.layered;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.Key;
 import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
 import dev.memdi.engine.EngineReader;
@@ -9,7 +10,10 @@ import dev.memdi.table.OrderedCells;
 import dev.memdi.table.RowCodec;
 import dev.memdi.table.StoredValue;
 import dev.memdi.table.Table;
+import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.Collections;
+import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +39,7 @@ public final class FetchedRows implements EngineReader {
   private final NavigableMap<Bytes, Bytes> rows = new TreeMap<>();
   private final NavigableMap<Bytes, Bytes> known = new TreeMap<>(); // ranges that do not touch
   private final Set<Miss> misses = new LinkedHashSet<>();
+  private final Deque<Bytes> collections = new ArrayDeque<>(); // keys whose ends may be unknown
   private long bytes;
 
   /** A new table on these rows. Its changes stay in it. */
@@ -46,8 +51,15 @@ public final class FetchedRows implements EngineReader {
     return !misses.isEmpty();
   }
 
-  /** The query for the rows that were missed. Those that it has no room for are missed again. */
-  public Bytes takeQuery() {
+  /**
+   * The query for the rows that were missed. Those that it has no room for are missed again.
+   *
+   * @param ahead how many further rows to ask for, which later runs may need
+   */
+  public Bytes takeQuery(int ahead) {
+    if (ahead > 0 && hasMisses()) {
+      readAhead(misses.iterator().next().from, ahead);
+    }
     ByteWriter out = new ByteWriter();
     for (Miss miss : misses) {
       if (out.size() < MOST_QUERY_BYTES) {
@@ -59,6 +71,48 @@ public final class FetchedRows implements EngineReader {
     }
     misses.clear();
     return out.toBytes();
+  }
+
+  /** Asks for the unknown rows on both sides of one, and for the ends of further collections. */
+  private void readAhead(Bytes row, int ahead) {
+    if (row.at(0) == RowKind.KEY.code) {
+      readAround(row, RowKind.KEY.row(new byte[0]), RowKind.KEY.end(), ahead);
+    } else if (row.at(0) == RowKind.ELEMENT.code) {
+      long number = Elements.numberOf(Arrays.copyOfRange(row.array(), 1, row.length()));
+      byte[] end = RowKind.ELEMENT.row(Elements.prefix(number + 1));
+      readAround(row, RowKind.ELEMENT.row(Elements.prefix(number)), end, ahead);
+    }
+    for (int i = 0; i < ahead && !collections.isEmpty(); i++) {
+      missRow(collections.remove()); // the ends come with a key that is asked for alone
+    }
+  }
+
+  private void readAround(Bytes row, byte[] first, byte[] end, int ahead) {
+    Bytes after = knownUntil(Bytes.wrap(OrderedCells.after(row.array())));
+    Bytes before = knownFrom(row);
+    if (after.compareTo(Bytes.wrap(end)) < 0) {
+      misses.add(new Miss(after, Bytes.wrap(end), false, ahead));
+    }
+    if (before.compareTo(Bytes.wrap(first)) > 0) {
+      misses.add(new Miss(Bytes.wrap(first), before, true, ahead));
+    }
+  }
+
+  private void missRow(Bytes row) {
+    misses.add(new Miss(row, Bytes.wrap(OrderedCells.after(row.array())), false, 1));
+  }
+
+  /** Forgets a key that has another revision by now. Its elements go when it is fetched again. */
+  public void forgetUnlessAt(Key key, long revision) {
+    Bytes row = Bytes.wrap(RowKind.KEY.row(key.bytes().array()));
+    Bytes value = rows.get(row);
+    if ((value == null ? 0 : decode(row, value).revision()) != revision) {
+      forget(row, Bytes.wrap(OrderedCells.after(row.array())));
+    }
+  }
+
+  private static StoredValue decode(Bytes row, Bytes value) {
+    return RowCodec.decode(new ByteReader(row.array(), 1, row.length() - 1), new ByteReader(value));
   }
 
   /** The size of all answers so far. */
@@ -92,17 +146,21 @@ public final class FetchedRows implements EngineReader {
     if (row.at(0) != RowKind.KEY.code) {
       return;
     }
-    StoredValue stored =
-        RowCodec.decode(new ByteReader(row.array(), 1, row.length() - 1), new ByteReader(value));
+    StoredValue stored = decode(row, value);
     if (stored.isCollection()) {
+      collections.add(row);
       forget(RowKind.ELEMENT, stored.number());
       forget(RowKind.SIZE, stored.number());
     }
   }
 
   private void forget(RowKind kind, long number) {
-    Bytes from = Bytes.wrap(kind.row(Elements.prefix(number)));
-    Bytes to = Bytes.wrap(kind.row(Elements.prefix(number + 1)));
+    forget(
+        Bytes.wrap(kind.row(Elements.prefix(number))),
+        Bytes.wrap(kind.row(Elements.prefix(number + 1))));
+  }
+
+  private void forget(Bytes from, Bytes to) {
     Bytes first = knownFrom(from);
     Bytes end = knownUntil(to);
     rows.subMap(from, to).clear();
@@ -120,7 +178,7 @@ public final class FetchedRows implements EngineReader {
     Bytes row = Bytes.wrap(key);
     Bytes value = rows.get(row);
     if (value == null && knownUntil(row).equals(row)) {
-      misses.add(new Miss(row, Bytes.wrap(OrderedCells.after(key)), false, 1));
+      missRow(row);
     }
     return value == null ? null : value.array();
   }

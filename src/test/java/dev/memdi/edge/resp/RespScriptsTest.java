@@ -10,6 +10,7 @@ import dev.memdi.command.registry.ScriptCommand;
 import dev.memdi.testing.Await;
 import dev.memdi.testing.LogLines;
 import dev.memdi.testing.SharesClusters;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -101,6 +102,65 @@ class RespScriptsTest {
     }
     assertThat(client.read())
         .isEqualTo("[+OK, e0e1f9fabfc9d4800c877a703b823ac0578ff8db, :1, +OK, 5]");
+  }
+
+  @Test
+  void aRateLimiterOnTimeAllowsExactlyItsLimit() {
+    String limiter =
+        """
+        if redis.call('zcard', KEYS[1]) >= 100 then return 0 end
+        local now = redis.call('time')
+        redis.call('zadd', KEYS[1], now[1], now[1] .. ' ' .. now[2])
+        return 1\
+        """;
+    for (int i = 0; i < 75; i++) {
+      client.send("EVAL", limiter, "1", "a");
+      other.send("EVAL", limiter, "2", "a", "b"); // at the coordinator of shard 0
+    }
+    List<String> replies = new ArrayList<>();
+    for (int i = 0; i < 75; i++) {
+      replies.addAll(List.of(client.read(), other.read()));
+    }
+    assertThat(replies).filteredOn(":1"::equals).hasSize(100);
+  }
+
+  @Test
+  void timeOfAScriptIsThatOfItsDeadlines() {
+    String script =
+        """
+        local now = redis.call('time')
+        local at = now[1] * 1000 + math.floor(now[2] / 1000) + 100000
+        redis.call('set', KEYS[1], 1, 'pxat', string.format('%d', at))
+        return {redis.call('pexpiretime', KEYS[1]) - at, math.floor(redis.call('pttl', KEYS[1]) / 1000)}\
+        """;
+    assertThat(client.call("EVAL", script, "1", "a")).isEqualTo("[:0, :100]");
+  }
+
+  @Test
+  void aFlushTakesItsPlaceAmongTheCommandsOfATransaction() {
+    client.call("MSET", "a", "0", "b", "0", "c", "0");
+    client.call("RPUSH", "moved", "x", "y");
+    client.write("MULTI\r\nSET d 0\r\nMOVE moved 1\r\nFLUSHDB\r\nINCR a\r\nEXISTS b d\r\nEXEC\r\n");
+    for (int i = 0; i < 6; i++) {
+      assertThat(client.read()).isIn("+OK", "+QUEUED");
+    }
+    assertThat(client.read()).isEqualTo("[+OK, :1, +OK, :1, :0]");
+    assertThat(other.call("KEYS", "*")).isEqualTo("[a]");
+    assertThat(other.call("SELECT", "1") + other.call("LRANGE", "moved", "0", "-1"))
+        .isEqualTo("+OK[x, y]");
+  }
+
+  @Test
+  void aFlushIsUndoneWithItsScript() {
+    client.call("MSET", "a", "1", "b", "2");
+    client.send(
+        "EVAL",
+        "redis.call('get', 'a') redis.call('flushall') redis.call('get', 'b') string.rep('x', 1e9)",
+        "0");
+    client.send("EVAL", ANY, "0", "MGET", "a", "b");
+    assertThat(client.read()).endsWith("changed nothing");
+    assertThat(client.read()).isEqualTo("[1, 2]");
+    assertThat(other.call("DBSIZE")).isEqualTo(":2");
   }
 
   @Test

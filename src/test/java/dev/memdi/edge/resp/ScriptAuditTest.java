@@ -68,9 +68,7 @@ class ScriptAuditTest {
       assertThat(client.call("CLIENT", "TRACKING", "on"))
           .isEqualTo("+OK"); // adds a report of reads
       assertThat(client.call("EVAL", ANY, "0", "FLUSHALL")).isEqualTo("+OK");
-      assertThat(actions())
-          .containsExactly(
-              "write,default/b,done,lua", "write,default/c,done,lua", "flushall,default,done,lua");
+      assertThat(actions()).containsExactly("flushall,default,done,lua");
     }
   }
 

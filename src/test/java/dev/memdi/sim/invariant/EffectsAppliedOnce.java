@@ -24,7 +24,8 @@ public final class EffectsAppliedOnce extends CommitInvariant {
               "shard %d applies %s, which is not committed",
               shard,
               id);
-          note(shard, id, released.index());
+          // after a flush, the home applies its own decision later
+          note(shard == id.home() ? -1 - shard : shard, id, released.index());
         });
   }
 

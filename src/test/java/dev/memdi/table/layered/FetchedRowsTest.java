@@ -27,12 +27,14 @@ class FetchedRowsTest {
   private final Table table = new MemoryTable();
   private final FetchedRows rows = new FetchedRows();
   private long pageBytes = 1 << 20;
+  private int ahead;
   private int rounds;
 
   @ParameterizedTest(name = "seed {0}")
   @ValueSource(longs = {1, 2, 3, 4, 5, 6})
   void eachReadEndsWithTheResultOfTheTable(long seed) {
     RandomGenerator random = new SplittableRandom(seed);
+    ahead = (int) (seed % 3);
     pageBytes = seed % 2 == 0 ? 200 : 1 << 20;
     for (int n = 0; n < 40; n += 1 + random.nextInt(2)) {
       if (random.nextInt(3) == 0) {
@@ -159,7 +161,7 @@ class FetchedRowsTest {
       if (!rows.hasMisses()) {
         return result;
       }
-      rows.add(RowPages.answer(table, rows.takeQuery(), pageBytes));
+      rows.add(RowPages.answer(table, rows.takeQuery(ahead), pageBytes));
     }
     throw new AssertionError("the read still misses rows");
   }

@@ -7,6 +7,7 @@ import dev.memdi.api.Key;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
+import dev.memdi.command.registry.ScriptCommand;
 import dev.memdi.edge.resp.client.OwnWrites.Write;
 import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Reply;
@@ -132,7 +133,7 @@ public final class Tracker {
       return plan;
     }
     if (keyed.steps().getFirst() instanceof Step.Script script) {
-      return wanted ? track(script, since) : plan;
+      return wanted && ScriptCommand.flushOf(script).isEmpty() ? track(script, since) : plan;
     }
     if (!readOnly || !wanted) {
       return !readOnly && !mayBlock && has(Option.NOLOOP) ? own.note(keyed, client) : plan;

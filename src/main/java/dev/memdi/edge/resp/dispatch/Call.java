@@ -63,6 +63,11 @@ public record Call(
     return client.readsAtLeaders();
   }
 
+  /** Whether this is a flush that a coordinator can do, so that it may be in a transaction. */
+  public boolean isAtomicFlush() {
+    return command.name().startsWith("flush") && has(Feature.ATOMIC_FLUSHES);
+  }
+
   public int size() {
     return words.size();
   }

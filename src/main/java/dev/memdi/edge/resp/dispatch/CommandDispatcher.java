@@ -145,7 +145,9 @@ public final class CommandDispatcher {
   }
 
   private static Plan queue(Call call) {
-    if (call.command().mode() == Command.Mode.NO_MULTI && !isQueuedAuth(call)) {
+    if (call.command().mode() == Command.Mode.NO_MULTI
+        && !isQueuedAuth(call)
+        && !call.isAtomicFlush()) {
       throw new CommandException("ERR Command not allowed inside a transaction");
     }
     call.requireRoom();

@@ -1,6 +1,7 @@
 package dev.memdi.edge.resp.command.data;
 
 import dev.memdi.api.Consistency;
+import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Step;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
@@ -87,7 +88,17 @@ public final class DataCommandRows {
 
   private static Plan walk(ScanCommands.OfKeys action, Call call) {
     ConnectionPages pages = new ConnectionPages(call);
-    return pages.later(action.plan(call.in(), pages));
+    Runnable work = action.plan(call.in(), pages); // checks the words and the rights
+    if (!call.isAtomicFlush()) {
+      return pages.later(work);
+    }
+    return Plan.one(
+        new Step.Script(List.of(call.word(0)), List.of(), call.database(), call.epochMillis(), 0),
+        answers -> {
+          ReplyValue reply = answers.replied(0);
+          call.backend().tracking().flushed(call.client());
+          return reply;
+        });
   }
 
   /** In a batch, the read could become part of a write, or go to a follower. */

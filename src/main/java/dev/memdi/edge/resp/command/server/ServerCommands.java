@@ -56,9 +56,9 @@ public final class ServerCommands {
 
   private static Plan time(Call call) {
     return new Plan.Now(() -> {
-      long now = call.backend().clock().epochMillis();
+      long now = call.backend().clock().epochMicros();
       return Reply.array(
-          Reply.bulk(Long.toString(now / 1000)), Reply.bulk(Long.toString(now % 1000 * 1000)));
+          Reply.bulk(Long.toString(now / 1_000_000)), Reply.bulk(Long.toString(now % 1_000_000)));
     });
   }
 
