@@ -22,12 +22,20 @@ public record ClusterSettings(
     Keyspaces keyspaces,
     List<LeaderlessKeyspace> leaderless,
     Duration rebalanceAfter,
+    Leaders leaders,
     Link link,
     Discovery discovery) {
   private static final Set<String> EVERYWHERE = Set.of("0.0.0.0", "::", "[::]");
 
   private static final String NO_HOST =
       "is not a valid host name: use letters, digits, dots and hyphens, but no underscores";
+
+  /** Where the leaders of shards should be. */
+  public enum Leaders {
+    AUTO,
+    PRIMARY,
+    SPREAD
+  }
 
   /**
    * The settings of links, the connections between nodes for reads and writes.
@@ -109,6 +117,7 @@ public record ClusterSettings(
         keyspaces.inOrder(),
         keyspaces.leaderless(),
         reader.duration("memdi.cluster.rebalance-after"),
+        reader.choice("memdi.cluster.leaders", Leaders.class),
         new Link(
             reader.flag("memdi.cluster.link.enabled"),
             reader.integer("memdi.cluster.link.port"),

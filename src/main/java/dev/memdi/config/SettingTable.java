@@ -30,6 +30,7 @@ public final class SettingTable {
           row(Scope.CLUSTER, "memdi.engine.disk-reserve"),
           row(Scope.CLUSTER, "memdi.requests.timeout").atLeast(Minimum.duration("100ms", "5s")),
           row(Scope.CLUSTER, "memdi.cluster.rebalance-after").atLeast(Minimum.duration("1s", "2s")),
+          row(Scope.CLUSTER, "memdi.cluster.leaders").needs(Feature.PRIMARY),
           row(Scope.CLUSTER, "memdi.limits.value")
               .atLeast(new Minimum("1KiB", "16MiB", "bytes", Sizes::read)),
           row(Scope.CLUSTER, "memdi.limits.scan")

@@ -71,6 +71,15 @@ public record Settings(
     return warnings;
   }
 
+  /** Whether leaders should gather at the primary, if that many nodes share the replicas. */
+  public boolean gathersLeaders(long nodes) {
+    return switch (cluster.leaders()) {
+      case AUTO -> nodes <= cluster.replicas() && !node.resp().redirect();
+      case PRIMARY -> true;
+      case SPREAD -> false;
+    };
+  }
+
   /** Whether this node stores anything on disk. */
   public boolean storesOnDisk() {
     return node.holdsData() && cluster.areOnDisk();

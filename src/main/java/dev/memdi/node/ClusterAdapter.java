@@ -154,7 +154,10 @@ final class ClusterAdapter implements MembershipActions {
                 self,
                 new SplittableRandom(~self.incarnation()),
                 lost -> guardian.tell(new NodeGuardian.ConnectionLost(lost)),
-                dead -> downing.tell(new Downing.Dead(dead))),
+                dead -> {
+                  downing.tell(new Downing.Dead(dead));
+                  guardian.tell(new NodeGuardian.NodeCrashed(dead));
+                }),
             "memdi-lifelines",
             Props.empty());
     ActorRef<PeerLinks.Command> links =

@@ -12,6 +12,7 @@ import dev.memdi.api.Seats;
 import dev.memdi.catalog.CatalogWriter;
 import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.catalog.entry.CreatedKeyspaces;
+import dev.memdi.cluster.LeaderPreference;
 import dev.memdi.cluster.admission.AdmissionStatus;
 import dev.memdi.cluster.peer.PeerReceiver;
 import dev.memdi.cluster.peer.Peers;
@@ -25,6 +26,7 @@ import dev.memdi.node.parts.NodeParts;
 import dev.memdi.node.shard.CreatedShards;
 import dev.memdi.node.shard.LogsSettled;
 import dev.memdi.node.shard.ShardSpawner;
+import dev.memdi.placement.PrimaryMonitor;
 import dev.memdi.pubsub.Channels;
 import dev.memdi.pubsub.NodeChannels;
 import dev.memdi.raft.DirectReads;
@@ -67,6 +69,7 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
  *     ├─ session-0 … session-n  this node's requests (dev.memdi.routing)
  *     ├─ catalog, …             the cluster's nodes and operations (dev.memdi.catalog)
  *     ├─ balancer               where replicas belong (dev.memdi.placement)
+ *     ├─ primary                the node that clients should use (dev.memdi.placement)
  *     ├─ administrator          commands of operators (dev.memdi.admin)
  *     ├─ broadcaster            publish and subscribe (dev.memdi.pubsub)
  *     └─ bulk                   large messages from other nodes (dev.memdi.cluster)
@@ -85,6 +88,11 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
 
   /** The connection to a node closed. */
   public record ConnectionLost(NodeId node) implements Command {}
+
+  /** That process has certainly ended. */
+  public record NodeCrashed(NodeId node) implements Command {}
+
+  record PreferenceChanged(LeaderPreference preference) implements Command {}
 
   /** The node is stopping: transfer all leaderships, and do not become leader again. */
   public record StepAside() implements Command {}
@@ -160,6 +168,7 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
   private final WithoutDataCheck withoutData;
 
   private ClusterView view = ClusterView.EMPTY;
+  private LeaderPreference preference = LeaderPreference.SPREAD;
   private AssignmentsChanged assignments =
       new AssignmentsChanged(Map.of(), Collections.emptySortedSet());
   private SortedSet<NodeId> unwanted = Collections.unmodifiableSortedSet(new TreeSet<>());
@@ -214,6 +223,10 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
                     parts,
                     spawner,
                     client,
+                    new CatalogActors.ForPrimary(
+                        leaders.primary(),
+                        peers,
+                        changed -> context.getSelf().tell(new PreferenceChanged(changed))),
                     cached -> context.getSelf().tell(new QuotasChanged(cached.quotas()))))
             : Optional.empty();
     catalog.ifPresent(present ->
@@ -283,6 +296,12 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
         forwardView();
       }
       case ConnectionLost lost -> tellReplicas(new ShardReplica.ConnectionLost(lost.node()));
+      case NodeCrashed(NodeId node) ->
+          catalog.ifPresent(present -> present.monitor().tell(new PrimaryMonitor.Crashed(node)));
+      case PreferenceChanged changed -> {
+        preference = changed.preference();
+        forwardView();
+      }
       case StepAside aside -> {
         catalog.ifPresent(present -> present.shard().stepAside());
         tellReplicas(new ShardReplica.StepAside());
@@ -296,6 +315,7 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
       case AssignmentsChanged changed -> {
         if (!changed.equals(assignments)) {
           assignments = changed;
+          ofKeyspaces().forEach(this::tellAssignment);
           forwardView();
         }
       }
@@ -339,6 +359,7 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
   private void follow(CreatedKeyspaces changed) {
     if (created.follow(changed)) {
       tellSessions();
+      created.shards().forEach(this::tellAssignment);
       forwardView();
     }
     catalog.ifPresent(
@@ -351,18 +372,27 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
             shard
                 .replica()
                 .tell(
-                    new ShardReplica.ViewChanged(view, unwanted, assignments.of(shard.number()))));
+                    new ShardReplica.ViewChanged(
+                        view, unwanted, assignments.of(shard.number()), preference)));
     SortedSet<NodeId> everUnwanted = Collections.unmodifiableSortedSet(new TreeSet<>(removed));
     catalog.ifPresent(present ->
         present
             .shard()
             .viewChanged(
                 new ShardReplica.ViewChanged(
-                    view, everUnwanted, assignments.of(Keyspaces.SYSTEM_SHARD))));
+                    view,
+                    everUnwanted,
+                    assignments.of(Keyspaces.SYSTEM_SHARD),
+                    // a leader on another node can replace the primary without an election
+                    LeaderPreference.SPREAD)));
   }
 
   private void tellSessions() {
     ofKeyspaces().forEach(shard -> shard.session().tell(new ShardSession.ViewChanged(view)));
+  }
+
+  private void tellAssignment(ShardSpawner.ShardActors shard) {
+    shard.session().tell(new ShardSession.Assigned(assignments.of(shard.number()).nodes()));
   }
 
   private void tellReplicas(ShardReplica.Command command) {

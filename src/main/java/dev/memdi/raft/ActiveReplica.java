@@ -1,5 +1,6 @@
 package dev.memdi.raft;
 
+import dev.memdi.api.Keyspaces;
 import dev.memdi.api.NodeId;
 import dev.memdi.config.Settings;
 import dev.memdi.durable.BlockingWorker;
@@ -217,9 +218,15 @@ final class ActiveReplica extends AbstractBehavior<ShardReplica.Command> {
 
   /** Whether the shard is new, and this replica is the initial voter that should lead it. */
   private boolean isFirstCandidate(InitialState state) {
+    Settings settings = replica.environment.settings().get();
+    // the first voter becomes the first primary, since it leads the first shard
+    boolean gathers =
+        replica.shard < Keyspaces.SYSTEM_SHARD
+            && settings.gathersLeaders(settings.cluster().expect());
     return replica.environment.orderlyStart()
         && state.core().term() == 0
-        && MembershipPlan.firstCandidate(created.initialVoters().configuration(), replica.shard)
+        && MembershipPlan.firstCandidate(
+                created.initialVoters().configuration(), gathers ? 0 : replica.shard)
             .equals(created.self());
   }
 

@@ -7,6 +7,7 @@ import dev.memdi.api.ClusterView;
 import dev.memdi.api.Key;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.Seats;
+import dev.memdi.cluster.LeaderPreference;
 import dev.memdi.durable.DamagedLog;
 import dev.memdi.durable.DurableLog;
 import dev.memdi.raft.core.DurableState;
@@ -85,11 +86,13 @@ public final class ShardReplica {
    *
    * @param unwanted the incarnations that an operator wants to remove
    * @param assignment which of them should hold the shard's replicas
+   * @param preference which of them should lead
    */
-  public record ViewChanged(ClusterView view, SortedSet<NodeId> unwanted, Seats assignment)
+  public record ViewChanged(
+      ClusterView view, SortedSet<NodeId> unwanted, Seats assignment, LeaderPreference preference)
       implements AtAnyTime, Replicator.Forwarded {
     public ViewChanged(ClusterView view, SortedSet<NodeId> unwanted) {
-      this(view, unwanted, Seats.ANYWHERE);
+      this(view, unwanted, Seats.ANYWHERE, LeaderPreference.SPREAD);
     }
   }
 

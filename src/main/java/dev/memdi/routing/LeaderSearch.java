@@ -9,6 +9,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -25,6 +26,9 @@ final class LeaderSearch {
    */
   private static final long TRUSTS_ITS_REPLICA_NANOS = Duration.ofSeconds(1).toNanos();
 
+  /** Longer than a session waits for one node, so a search that pauses this long had ended. */
+  private static final long SEARCH_ENDS_NANOS = Duration.ofSeconds(4).toNanos();
+
   private final Peer self;
   private ClusterView view = ClusterView.EMPTY;
   private Optional<Peer> leader = Optional.empty();
@@ -33,6 +37,8 @@ final class LeaderSearch {
   private long term;
   private boolean hasReplica; // on this node
   private int nextToTry;
+  private Set<String> assigned = Set.of();
+  private int asked; // in this search, since a leader was last named
 
   LeaderSearch(Peer self) {
     this.self = self;
@@ -40,6 +46,11 @@ final class LeaderSearch {
 
   void viewChanged(ClusterView changed) {
     view = changed;
+  }
+
+  /** The names of the nodes that should hold the shard's replicas; empty if that is unknown. */
+  void assignedTo(Set<String> names) {
+    assigned = names;
   }
 
   Optional<Peer> leader() {
@@ -85,6 +96,7 @@ final class LeaderSearch {
     }
     boolean news = !named.equals(leader);
     leader = named;
+    asked = 0;
     return news;
   }
 
@@ -100,10 +112,29 @@ final class LeaderSearch {
     if (leaderOfReplica.isPresent()) {
       leader = leaderOfReplica; // the current one was named by a rejection, perhaps long ago
     } else if (!hasReplica || now - leaderlessSince > TRUSTS_ITS_REPLICA_NANOS) {
-      leader = Optional.of(someNode());
+      leader = Optional.of(nextToAsk(now));
       // wait before trying the next node, since each receives all pending requests
       leaderlessSince = now;
     }
+  }
+
+  /**
+   * The assigned nodes come first, since a node without a replica does not even reject a request.
+   * The others follow, since the replicas may not have moved yet.
+   */
+  private Peer nextToAsk(long now) {
+    if (now - leaderlessSince > SEARCH_ENDS_NANOS) {
+      asked = 0;
+    }
+    String silent = leader.map(Peer::address).orElse("");
+    List<ClusterView.Node> holders =
+        others(node ->
+            assigned.contains(node.id().name())
+                && view.reaches(node.id())
+                && !node.address().equals(silent));
+    return asked++ < holders.size()
+        ? peer(holders.get(Math.floorMod(nextToTry++, holders.size())))
+        : someNode();
   }
 
   /** Another reachable node at each call, or this node if it sees no other. */

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.Function;
+import java.util.function.Consumer;
 
 /**
  * The node that clients should use, as this node knows it. It is only advice: every node serves
@@ -23,15 +23,22 @@ public final class Primary {
     void changed(ClusterView.Node before, ClusterView.Node now);
   }
 
+  /** A request that {@code from} hands over, to the node {@code to} or else to any. */
+  public record HandOver(String from, Optional<String> to, Consumer<Boolean> whenDone) {
+    public boolean isDoneBy(String primary) {
+      return to.map(primary::equals).orElse(!primary.equals(from));
+    }
+  }
+
   private final List<Listener> listeners = new CopyOnWriteArrayList<>();
-  private volatile Function<String, CompletionStage<Boolean>> handOvers =
-      _ -> CompletableFuture.completedStage(false);
+  private volatile Consumer<HandOver> handOvers = request -> request.whenDone().accept(false);
   private volatile Optional<ClusterView.Node> current = Optional.empty();
   private ClusterView view = ClusterView.EMPTY;
   private Optional<String> ofCatalog = Optional.empty();
   private Optional<String> firstLeader = Optional.empty();
+  private boolean awaitsCatalog;
 
-  /** The primary, with its addresses. Empty only until this node has joined its cluster. */
+  /** The primary, with its addresses. Empty until this node has joined, and heard another one. */
   public Optional<ClusterView.Node> node() {
     return current;
   }
@@ -53,20 +60,34 @@ public final class Primary {
    *     take over, or none has within a few seconds. It never fails
    */
   public CompletionStage<Boolean> handOver(String from) {
-    return name().filter(name -> !name.equals(from)).isPresent()
-        ? CompletableFuture.completedStage(true)
-        : handOvers.apply(from);
+    return handOver(from, Optional.empty());
   }
 
-  /** Sets what executes {@link #handOver}. */
-  public void handOverBy(Function<String, CompletionStage<Boolean>> executor) {
+  /** Like {@link #handOver(String)}, with a certain successor unless {@code to} is empty. */
+  public CompletionStage<Boolean> handOver(String from, Optional<String> to) {
+    CompletableFuture<Boolean> done = new CompletableFuture<>();
+    HandOver request = new HandOver(from, to, done::complete);
+    if (name().filter(request::isDoneBy).isPresent()) {
+      done.complete(true);
+    } else {
+      handOvers.accept(request);
+    }
+    return done;
+  }
+
+  /** Follows the catalog from now on: nothing changes before the next {@link #catalogNames}. */
+  public synchronized void follow(Consumer<HandOver> executor) {
     handOvers = executor;
+    awaitsCatalog = true;
   }
 
   /** The node that the catalog names, if this node is to follow it. */
   public synchronized void catalogNames(Optional<String> name) {
-    ofCatalog = name;
-    update();
+    if (awaitsCatalog || !name.equals(ofCatalog)) {
+      awaitsCatalog = false;
+      ofCatalog = name;
+      update();
+    }
   }
 
   synchronized void viewChanged(ClusterView changed) {
@@ -80,6 +101,9 @@ public final class Primary {
   }
 
   private void update() {
+    if (awaitsCatalog) {
+      return;
+    }
     Optional<ClusterView.Node> before = current;
     Optional<ClusterView.Node> now =
         ofCatalog

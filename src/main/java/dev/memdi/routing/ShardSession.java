@@ -35,6 +35,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -95,6 +96,9 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
   public record LeaderChanged(LeaderChange change) implements Command {}
 
   public record ViewChanged(ClusterView view) implements Command {}
+
+  /** The names of the nodes that should hold the shard's replicas. */
+  public record Assigned(Set<String> nodes) implements Command {}
 
   /** The keyspace of that name was dropped, and this shard with it. */
   public record Dropped(String keyspace) implements Command {}
@@ -275,6 +279,7 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
       case Rejected rejected -> rejected(rejected.rejected());
       case LeaderChanged changed -> leaderChanged(changed.change());
       case ViewChanged changed -> viewChanged(changed.view());
+      case Assigned assigned -> search.assignedTo(assigned.nodes());
       case ReadOwnReplica read -> readOwnReplica(read);
       case Poll poll -> spawn(changesQuery(poll));
       case OpenSnapshot open ->

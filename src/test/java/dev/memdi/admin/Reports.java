@@ -46,6 +46,7 @@ public final class Reports {
         keyspaces,
         List.of(),
         Duration.ofSeconds(2),
+        ClusterSettings.Leaders.AUTO,
         new ClusterSettings.Link(true, 0, 16 << 20),
         new ClusterSettings.Discovery(List.of(), "", Optional.empty(), true, false, ""));
   }

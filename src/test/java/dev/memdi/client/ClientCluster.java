@@ -16,7 +16,7 @@ public record ClientCluster(MemdiTestKit nodes, List<Integer> ports, List<Relay>
     implements AutoCloseable {
   private static final String SETTINGS =
       """
-      memdi.cluster { shards = 4, rebalance-after = 10m }
+      memdi.cluster { shards = 4, leaders = spread, rebalance-after = 10m }
       memdi.node.resp { enabled = on, port = %d, advertise = "127.0.0.1:%d" }
       memdi.limits { key = 1KiB, value = 1MiB, session-pending-bytes = 4MiB }
       """;

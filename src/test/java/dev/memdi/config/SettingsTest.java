@@ -92,6 +92,7 @@ class SettingsTest {
                     Keyspaces.single(8, Durability.MEMORY),
                     List.of(),
                     Duration.ofSeconds(2),
+                    ClusterSettings.Leaders.AUTO,
                     new ClusterSettings.Link(true, 0, 16 << 20),
                     new ClusterSettings.Discovery(
                         List.of(), "", Optional.empty(), true, false, "")),

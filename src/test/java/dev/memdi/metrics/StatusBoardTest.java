@@ -71,6 +71,7 @@ class StatusBoardTest {
           Keyspaces.single(2, Durability.MEMORY),
           List.of(),
           Duration.ofSeconds(2),
+          ClusterSettings.Leaders.AUTO,
           new ClusterSettings.Link(true, 0, 16 << 20),
           new ClusterSettings.Discovery(List.of(), "", Optional.empty(), true, false, ""));
 

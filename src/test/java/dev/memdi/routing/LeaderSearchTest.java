@@ -7,8 +7,11 @@ import dev.memdi.api.NodeId;
 import dev.memdi.raft.LeaderChange;
 import dev.memdi.raft.core.log.Peer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class LeaderSearchTest {
@@ -60,6 +63,22 @@ class LeaderSearchTest {
 
     assertThat(search.rejected(Optional.of(B))).isTrue();
     assertThat(search.leader()).contains(B);
+  }
+
+  @Test
+  void assignedNodesAreAskedBeforeTheOthersAndTheSilentLeaderIsSkipped() {
+    sees(up(A), up(B), up(C), up(peer("d")));
+    search.assignedTo(Set.of("c", "d"));
+    search.rejected(Optional.of(C));
+    search.retarget(true, 0);
+    assertThat(search.leader()).contains(peer("d"));
+
+    List<Peer> later = new ArrayList<>();
+    for (int i = 0; i < 3; i++) {
+      search.retarget(true, 0);
+      later.add(search.leader().orElseThrow());
+    }
+    assertThat(later).as("the replicas may not have moved yet").contains(B);
   }
 
   @Test

@@ -101,6 +101,7 @@ final class Cluster {
   private final Watchers watchers;
   private final SimEngines engines;
   private final boolean hasCatalog;
+  private final SimLinks links;
   private final Optional<Directories> directories;
   private final TreeMap<NodeId, SimNode> machines = new TreeMap<>();
   private final TreeMap<String, Boolean> withoutData = new TreeMap<>(); // and whether others know
@@ -143,11 +144,20 @@ final class Cluster {
     this.incarnations = directories.map(Directories::firstIncarnation).orElse(0L);
     this.world = world;
     this.scenario = scenario;
-    this.config = others.withFallback(scenario.config(world.random()));
+    // leaders gather only with a catalog, and then in half of the seeds
+    String leaders = world.seed() % 4 < 2 ? "primary" : "spread";
+    this.config =
+        others
+            .withFallback(scenario.config(world.random()))
+            .withFallback(ConfigFactory.parseString("memdi.cluster.leaders = " + leaders));
     this.settings = SimConfig.read(config, Settings::from);
     this.watchers = watchers;
     this.engines = new SimEngines(world, scenario, watchers, settings.cluster().keyspaces());
     this.hasCatalog = hasCatalog;
+    this.links = new SimLinks(world);
+    if (hasCatalog) {
+      watchLinks();
+    }
     for (int i = 1; i <= scenario.nodes(); i++) {
       start(addMachine("n" + i));
     }
@@ -356,6 +366,9 @@ final class Cluster {
     for (Life other : lives.values()) {
       if (world.random().nextInt(3) > 0) { // a hint, and so it may be missing
         later(other, soon(20), new NodeGuardian.ConnectionLost(life.id()));
+        if (hasCatalog) {
+          later(other, soon(350).plusMillis(350), new NodeGuardian.NodeCrashed(life.id()));
+        }
       }
     }
   }
@@ -364,15 +377,28 @@ final class Cluster {
   private void spread() {
     ClusterView view = view();
     for (Life life : lives.values()) {
-      life.machine()
-          .schedule(
-              soon(500),
-              () -> {
-                if (directories.filter(all -> all.show(life.machine(), view)).isEmpty()) {
-                  life.guardian().tell(new NodeGuardian.ViewChanged(view));
-                }
-              });
+      life.machine().schedule(soon(500), () -> show(life, view));
     }
+  }
+
+  private void show(Life life, ClusterView members) {
+    ClusterView view = new ClusterView(members.nodes(), links.reachOf(life.id()));
+    if (directories.filter(all -> all.show(life.machine(), view)).isEmpty()) {
+      life.guardian().tell(new NodeGuardian.ViewChanged(view));
+    }
+  }
+
+  /** Unlike the membership, a node's own links report without a further delay. */
+  private void watchLinks() {
+    TreeMap<NodeId, SimNode> present = new TreeMap<>(machines);
+    present.keySet().retainAll(members.keySet());
+    List<NodeId> changed = links.check(present);
+    for (Life life : lives.values()) {
+      if (changed.contains(life.id())) {
+        life.machine().schedule(Duration.ZERO, () -> show(life, view()));
+      }
+    }
+    world.schedule(SimLinks.INTERVAL, this::watchLinks);
   }
 
   /** Resends the cluster's state periodically, because an older update may overtake a newer one. */

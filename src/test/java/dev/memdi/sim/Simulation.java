@@ -72,6 +72,7 @@ final class Simulation implements AutoCloseable {
   private final Cluster cluster;
   private final HistoryRecorder recorder;
   private final Nemesis nemesis;
+  private final Nemesis links;
   private final Optional<Directories> directories;
   private final DiskNemesis disks;
   private Optional<FieldWriters> fieldWriters = Optional.empty();
@@ -122,6 +123,7 @@ final class Simulation implements AutoCloseable {
         new Nemesis(world, cluster::start)
             .target(() -> cluster.leaderOf(world.random().nextInt(cluster.shards())))
             .mayCrash(cluster::mayDie);
+    this.links = new Nemesis(world, cluster::start).target(() -> cluster.leaderOf(0));
     this.disks =
         new DiskNemesis(world, cluster::start)
             .target(() -> cluster.leaderOf(world.random().nextInt(cluster.shards())))
@@ -194,6 +196,7 @@ final class Simulation implements AutoCloseable {
     mixUps.ifPresent(operator -> await(operator::isOver, RECOVERY_WITHIN, "disks stay mixed up"));
     await(balancers::isOver, RECOVERY_WITHIN, "no balancer dies");
     nemesis.heal();
+    links.heal();
     disks.heal();
     world.network().heal();
     await(
@@ -235,6 +238,13 @@ final class Simulation implements AutoCloseable {
             scenario.isOnDisk() ? plan.without(FaultKind.CLOCK_STEP) : plan,
             world.nodes().stream().map(SimNode::name).toList(),
             world.random().split()));
+    if (hasCatalog) { // only then do nodes find broken links
+      links.play(
+          FaultScript.draw(
+              FaultPlan.ofBrokenLinks(scenario.trouble()),
+              world.nodes().stream().map(SimNode::name).toList(),
+              world.random().split()));
+    }
     if (scenario.isOnDisk()) {
       disks.play(
           DiskFaultScript.draw(

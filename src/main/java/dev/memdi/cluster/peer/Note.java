@@ -11,7 +11,8 @@ public record Note(Topic topic, int kind, long number, Bytes name, Bytes body) {
     CHANNELS,
     CURSORS,
     CLIENTS,
-    TRACKING
+    TRACKING,
+    PRIMARY
   }
 
   /** The publishers of larger messages pause while a queue is full. */

@@ -14,6 +14,8 @@ import dev.memdi.catalog.entry.CatalogFile;
 import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.catalog.rebuild.Generations;
 import dev.memdi.catalog.rebuild.PersistedGeneration;
+import dev.memdi.cluster.LeaderPreference;
+import dev.memdi.cluster.peer.Peers;
 import dev.memdi.config.ClusterSettings;
 import dev.memdi.config.PlacementConfig;
 import dev.memdi.node.logging.LogLevels;
@@ -23,8 +25,10 @@ import dev.memdi.node.shard.ShardSpawner;
 import dev.memdi.node.storage.CatalogFiles;
 import dev.memdi.placement.Balancer;
 import dev.memdi.placement.NodeDescription;
+import dev.memdi.placement.PrimaryMonitor;
 import dev.memdi.placement.core.PlacementSettings;
 import dev.memdi.routing.Administration;
+import dev.memdi.routing.Primary;
 import dev.memdi.routing.Router;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,6 +47,7 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
  * @param removals starts the removal of nodes that operators remove
  * @param router the router of the catalog's keyspace
  * @param follower applies the cluster-wide settings
+ * @param monitor keeps {@code primary} current
  * @param cached this node's cached catalog
  */
 public record CatalogActors(
@@ -53,9 +58,14 @@ public record CatalogActors(
     ActorRef<SettingsFollower.Command> follower,
     Optional<ActorRef<Balancer.Command>> balancer,
     Optional<ActorRef<CatalogFileWriter.Command>> fileWriter,
+    ActorRef<PrimaryMonitor.Command> monitor,
+    Primary primary,
     Router router,
     CachedCatalog cached,
     NodeParts parts) {
+  /** The parts of the node that the {@link PrimaryMonitor} serves and uses. */
+  public record ForPrimary(Primary primary, Peers peers, Consumer<LeaderPreference> preferences) {}
+
   /**
    * Starts the actors.
    *
@@ -67,6 +77,7 @@ public record CatalogActors(
       NodeParts parts,
       ShardSpawner spawner,
       Administration administration,
+      ForPrimary forPrimary,
       Consumer<ClusterCatalog> restored) {
     ActorContext<?> context = events.actor();
     Optional<ClusterCatalog> stored =
@@ -125,6 +136,8 @@ public record CatalogActors(
         settings,
         balancer,
         fileWriter,
+        PrimaryMonitor.spawn(context, monitorParts(parts, forPrimary, router)),
+        forPrimary.primary(),
         router,
         new CachedCatalog(cached),
         parts);
@@ -168,11 +181,23 @@ public record CatalogActors(
   }
 
   private void changed(ClusterCatalog catalog) {
+    monitor.tell(new PrimaryMonitor.CatalogChanged(catalog));
     writer.tell(new CatalogWriter.CatalogChanged(catalog));
     removals.tell(new RemovalStarter.CatalogChanged(catalog));
     follower.tell(new SettingsFollower.CatalogChanged(catalog));
     fileWriter.ifPresent(disk -> disk.tell(new CatalogFileWriter.CatalogChanged(catalog)));
     balancer.ifPresent(present -> present.tell(new Balancer.CatalogChanged(catalog)));
+  }
+
+  private static PrimaryMonitor.Parts monitorParts(
+      NodeParts parts, ForPrimary node, Router router) {
+    return new PrimaryMonitor.Parts(
+        parts.clock(),
+        nodes -> parts.settings().gathersLeaders(nodes),
+        router,
+        node.peers(),
+        node.primary(),
+        node.preferences());
   }
 
   private static Balancer.Parts balancerParts(
@@ -204,6 +229,7 @@ public record CatalogActors(
   }
 
   public void viewChanged(ClusterView view) {
+    monitor.tell(new PrimaryMonitor.ViewChanged(view));
     generations.tell(new Generations.ViewChanged(view));
     writer.tell(new CatalogWriter.ViewChanged(view));
     removals.tell(new RemovalStarter.ViewChanged(view));
@@ -211,6 +237,7 @@ public record CatalogActors(
   }
 
   private void leaderChanged(boolean isThisNode) {
+    monitor.tell(new PrimaryMonitor.LeaderChanged(isThisNode));
     writer.tell(new CatalogWriter.LeaderChanged(isThisNode));
     removals.tell(new RemovalStarter.LeaderChanged(isThisNode));
     balancer.ifPresent(present -> present.tell(new Balancer.LeaderChanged(isThisNode)));

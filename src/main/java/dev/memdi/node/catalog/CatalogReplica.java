@@ -236,6 +236,7 @@ public final class CatalogReplica {
     view = Optional.of(changed);
     replica.ifPresent(actor -> actor.tell(changed));
     session.actor().tell(new ShardSession.ViewChanged(changed.view()));
+    session.actor().tell(new ShardSession.Assigned(changed.assignment().nodes()));
   }
 
   /** The node is stopping: it starts no further replica. */

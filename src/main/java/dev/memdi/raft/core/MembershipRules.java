@@ -25,4 +25,9 @@ public interface MembershipRules {
   default boolean mayAddAnyNode(boolean followsAssignment) {
     return !followsAssignment;
   }
+
+  /** A leader that can't reach a live node gives way to a voter that can. */
+  default boolean avoidsBrokenLinks() {
+    return true;
+  }
 }

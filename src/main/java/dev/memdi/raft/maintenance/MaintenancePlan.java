@@ -4,9 +4,11 @@ import dev.memdi.api.Burst;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.Durability;
 import dev.memdi.api.NodeId;
+import dev.memdi.api.Reach;
 import dev.memdi.api.Seats;
 import dev.memdi.api.codec.BurstEncoder;
 import dev.memdi.api.feature.Feature;
+import dev.memdi.cluster.LeaderPreference;
 import dev.memdi.config.ClusterSettings;
 import dev.memdi.raft.core.Input;
 import dev.memdi.raft.core.MembershipPlan;
@@ -33,6 +35,9 @@ import java.util.function.Supplier;
  * the sessions of dead edges. The core checks each proposal.
  */
 public final class MaintenancePlan {
+  /** For this long after a change of the preference, one transfer needs no pause. */
+  private static final long HURRY_NANOS = Duration.ofSeconds(5).toNanos();
+
   private final Supplier<ClusterSettings> settings;
   private final Durability durability;
   private final int shard;
@@ -48,6 +53,9 @@ public final class MaintenancePlan {
   private long chosenFor = RaftCore.NEVER;
   private long unevenSince = RaftCore.NEVER;
   private long unevenTerm = RaftCore.NEVER;
+  private LeaderPreference preference = LeaderPreference.SPREAD;
+  private Reach reach = Reach.WHOLE;
+  private long preferredAt = RaftCore.NEVER; // unless a transfer has followed that change
   private final RebalancePause pause = new RebalancePause();
   private final RemovalCheck removals = new RemovalCheck();
 
@@ -74,6 +82,15 @@ public final class MaintenancePlan {
   /** Whether the replicas belong where they did at the last change of the cluster's view. */
   public boolean isFor(Seats same) {
     return assignment.equals(same);
+  }
+
+  /** Returns whether the preference or the broken links have changed. */
+  public boolean prefer(LeaderPreference changed, Reach links, long now) {
+    boolean isNews = !changed.equals(preference) || !links.broken().equals(reach.broken());
+    preference = changed;
+    reach = links;
+    preferredAt = isNews ? now : preferredAt;
+    return isNews;
   }
 
   public void blankSeen(NodeId replica) {
@@ -190,20 +207,20 @@ public final class MaintenancePlan {
   }
 
   /**
-   * Transfers leadership to the preferred leader once it has been preferred for long enough. A
-   * leader that an operator chose stays, until an election that nobody requested ends that choice.
+   * Transfers leadership to the preferred leader once it has been preferred for long enough. A new
+   * primary and a broken link need no such pause. A leader that an operator chose stays, until an
+   * election that nobody requested ends that choice.
    */
   private Optional<Input> rebalance(RaftCore core, long now) {
-    if (core.term() == chosenFor) {
-      unevenSince = RaftCore.NEVER;
-      return Optional.empty();
-    }
-    ReplicaView replicas = replicas(core);
     Optional<NodeId> preferred =
-        MembershipPlan.preferredLeader(
-            core, now, replicas.view(), replicas.unwanted(), assignment.lead(), shard);
+        core.term() == chosenFor ? Optional.empty() : preferredLeader(core, now);
+    boolean isNews = preferredAt != RaftCore.NEVER && now - preferredAt < HURRY_NANOS;
     if (preferred.isEmpty()) {
       unevenSince = RaftCore.NEVER;
+    } else if (isNews && (preference.gathersAt(preferred.get()) || isAvoided(core, core.self()))) {
+      preferredAt = RaftCore.NEVER;
+      unevenSince = RaftCore.NEVER;
+      return Optional.of(new Input.Transfer(preferred.get()));
     } else if (unevenSince == RaftCore.NEVER || unevenTerm != core.term()) {
       unevenSince = now;
       unevenTerm = core.term();
@@ -215,6 +232,44 @@ public final class MaintenancePlan {
       return Optional.of(new Input.Transfer(preferred.get()));
     }
     return Optional.empty();
+  }
+
+  /**
+   * The other voter that should lead, and is ready for it. No end of a broken link should: a leader
+   * that reaches all nodes needs no relay, neither for requests nor for its followers.
+   */
+  private Optional<NodeId> preferredLeader(RaftCore core, long now) {
+    List<String> names = new ArrayList<>();
+    if (isAvoided(core, core.self())) {
+      core.log().configuration().voters().forEach(voter -> names.add(voter.id().name()));
+      Collections.rotate(names, shard); // so that not all shards choose the same one
+    }
+    usualLead(core).ifPresent(names::addFirst);
+    ReplicaView replicas = replicas(core);
+    for (String name : names) {
+      Optional<NodeId> ready =
+          MembershipPlan.preferredLeader(
+              core, now, replicas.view(), replicas.unwanted(), name, shard);
+      if (ready.filter(id -> !isAvoided(core, id)).isPresent()) {
+        return ready;
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** The name of the node that leads while all is well; that name is empty for each in turn. */
+  private Optional<String> usualLead(RaftCore core) {
+    if (preference.gathers() && preference.primary().isEmpty()) {
+      return Optional.empty();
+    }
+    boolean gathers =
+        core.log().configuration().members().stream()
+            .anyMatch(member -> preference.gathersAt(member.id()));
+    return Optional.of(gathers ? preference.primary() : assignment.lead());
+  }
+
+  private boolean isAvoided(RaftCore core, NodeId node) {
+    return reach.hasBrokenLink(node.name()) && core.rules().avoidsBrokenLinks();
   }
 
   /**
@@ -264,7 +319,9 @@ public final class MaintenancePlan {
   /** Transfers leadership to the best successor, if this replica leads. */
   public Optional<Input> transferLeadership(RaftCore core, long now) {
     return core.role() instanceof Role.Leader leader
-        ? MembershipPlan.successor(core, leader, now, replicas(core).view())
+        ? preferredLeader(core, now)
+            .filter(preference::gathersAt)
+            .or(() -> MembershipPlan.successor(core, leader, now, replicas(core).view()))
             .map(Input.Transfer::new)
         : Optional.empty();
   }

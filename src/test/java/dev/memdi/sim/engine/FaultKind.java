@@ -29,5 +29,7 @@ public enum FaultKind {
   /** Messages take long everywhere. Degree: up to how many seconds. */
   DELAY,
   /** Messages overtake each other everywhere, within some delay. Degree: up to how many seconds. */
-  REORDERING
+  REORDERING,
+  /** Two nodes do not reach each other, and both reach all others. */
+  BROKEN_LINK
 }

@@ -33,19 +33,27 @@ public record FaultPlan(
   }
 
   /**
-   * Returns a plan with all kinds, several faults a second, and clock drift of 1 %. Most faults
-   * last less than a second.
+   * Returns a plan with several faults a second, and clock drift of 1 %. Most faults last less than
+   * a second. It has all kinds but those of {@link #ofBrokenLinks}.
    */
   public static FaultPlan of(Duration length) {
     return new FaultPlan(
         length,
-        EnumSet.allOf(FaultKind.class),
+        EnumSet.complementOf(EnumSet.of(FaultKind.BROKEN_LINK)),
         Duration.ofMillis(50),
         Duration.ofMillis(1000),
         Duration.ofMillis(10),
         Duration.ofMillis(1500),
         0.4,
         0.01);
+  }
+
+  /** Returns a plan of broken links that last long enough for the nodes to act on them. */
+  public static FaultPlan ofBrokenLinks(Duration length) {
+    return of(length)
+        .only(FaultKind.BROKEN_LINK)
+        .gaps(Duration.ofSeconds(2), Duration.ofSeconds(14))
+        .lasting(Duration.ofSeconds(3), Duration.ofSeconds(10));
   }
 
   public FaultPlan only(FaultKind... some) {

@@ -51,7 +51,7 @@ public record FaultScript(Duration length, List<Fault> faults) {
       return switch (kind) {
         case LOSS, DUPLICATION, DELAY, REORDERING -> List.of();
         case SPLIT -> shuffled().subList(0, random.nextInt(1, Math.max(2, nodes.size())));
-        case ONE_WAY_CUT -> oneAndAnother();
+        case ONE_WAY_CUT, BROKEN_LINK -> oneAndAnother();
         default -> List.of(one());
       };
     }

@@ -83,6 +83,10 @@ public final class Nemesis {
           nodes.getFirst() == nodes.getLast()
               ? null
               : network.cutOneWay(nodes.getFirst(), nodes.getLast())::heal;
+      case BROKEN_LINK ->
+          nodes.getFirst() == nodes.getLast()
+              ? null
+              : network.cut(nodes.getFirst(), nodes.getLast())::heal;
       case DEAF -> network.deafen(nodes.getFirst())::heal;
       case MUTE -> network.mute(nodes.getFirst())::heal;
       case LOSS -> network.worsen(LinkProfile.PERFECT.withLoss(fault.degree()))::heal;

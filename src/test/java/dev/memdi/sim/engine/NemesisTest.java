@@ -39,7 +39,7 @@ class NemesisTest {
 
   @Test
   void everyKindOccursUnlessSwitchedOff() {
-    FaultPlan plan = FaultPlan.of(Duration.ofMinutes(5));
+    FaultPlan plan = FaultPlan.of(Duration.ofMinutes(5)).only(FaultKind.values());
 
     assertThat(kindsOf(plan)).isEqualTo(EnumSet.allOf(FaultKind.class));
     assertThat(kindsOf(plan.without(FaultKind.CRASH, FaultKind.CLOCK_RATE)))
@@ -63,7 +63,7 @@ class NemesisTest {
   @Test
   void allIsWellAgainWhenTheScriptIsOver() {
     nemesis.target(() -> Optional.of(all.getFirst().node()));
-    FaultPlan plan = FaultPlan.of(Duration.ofMinutes(2));
+    FaultPlan plan = FaultPlan.of(Duration.ofMinutes(2)).only(FaultKind.values());
     nemesis.play(FaultScript.draw(plan, NAMES, world.random()));
     streamFromEachToEach(plan.length());
     world.run(plan.length());

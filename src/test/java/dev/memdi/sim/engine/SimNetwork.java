@@ -89,6 +89,11 @@ public final class SimNetwork {
     return begin("worsen " + by, () -> links.restore(worsening));
   }
 
+  /** Whether the messages between two nodes are dropped, in either direction. */
+  public boolean isCut(SimNode a, SimNode b) {
+    return links.between(a, b).isCut() || links.between(b, a).isCut();
+  }
+
   /** Heals whatever is wrong. Profiles stay as they were set. */
   public void heal() {
     List.copyOf(disturbances).forEach(Disturbance::heal);

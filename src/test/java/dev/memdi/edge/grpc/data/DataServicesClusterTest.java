@@ -58,7 +58,7 @@ class DataServicesClusterTest {
   private static final String SETTINGS =
       """
       memdi.node.grpc { enabled = on, port = 0 }
-      memdi.cluster { shards = 1, rebalance-after = 10m }
+      memdi.cluster { shards = 1, leaders = spread, rebalance-after = 10m }
       memdi.requests.timeout = 1m
       memdi.keyspaces = [
         { name = default }

@@ -1,0 +1,75 @@
+package dev.memdi.placement;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Key;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Seats;
+import dev.memdi.catalog.entry.CatalogEntry;
+import dev.memdi.catalog.entry.ClusterCatalog;
+import dev.memdi.catalog.entry.NodeEntries;
+import dev.memdi.cluster.peer.Note;
+import dev.memdi.placement.core.PrimaryRecord;
+import java.util.Collection;
+import java.util.Locale;
+
+/**
+ * The catalog's entry for the primary. Earlier releases ignore it, like any unknown key.
+ *
+ * <pre>
+ *   primary   node=n2 leaders=primary why=crash
+ * </pre>
+ */
+final class PrimaryEntry {
+  private static final Key KEY = Key.utf8("primary");
+  private static final String GATHERED = "primary";
+
+  private PrimaryEntry() {}
+
+  static PrimaryRecord read(ClusterCatalog catalog) {
+    return read(catalog.entry(KEY), catalog.ageOf(KEY));
+  }
+
+  static PrimaryRecord read(Note note) {
+    return read(CatalogEntry.parse(note.body()), note.number());
+  }
+
+  private static PrimaryRecord read(CatalogEntry entry, long age) {
+    return new PrimaryRecord(
+        entry.field("node"),
+        entry.field("leaders").equals(GATHERED),
+        PrimaryRecord.Reason.named(entry.field("why")),
+        age);
+  }
+
+  /** A write that fails if the entry has changed since that catalog. */
+  static Operation.Write write(ClusterCatalog catalog, PrimaryRecord record) {
+    return catalog.setIfUnchanged(KEY, with(catalog.entry(KEY), record));
+  }
+
+  /** The message that passes a record on to another node. */
+  static Note note(PrimaryRecord record) {
+    Bytes entry = with(CatalogEntry.EMPTY, record).toBytes();
+    return new Note(Note.Topic.PRIMARY, 0, record.age(), Bytes.EMPTY, entry);
+  }
+
+  private static CatalogEntry with(CatalogEntry entry, PrimaryRecord record) {
+    return entry
+        .with("node", record.node())
+        .with("leaders", record.gathers() ? GATHERED : "spread")
+        .with("why", record.why().name().toLowerCase(Locale.ROOT));
+  }
+
+  /**
+   * The number of nodes that share the replicas. A node that is away counts while it has any, so a
+   * rolling restart does not change the number.
+   */
+  static long sharingNodes(ClusterCatalog catalog) {
+    Collection<Seats> assignments = catalog.assignments().values();
+    return catalog.holders().stream()
+        .filter(name -> !NodeEntries.isDraining(catalog.node(name)))
+        .filter(name ->
+            NodeEntries.isIn(catalog.node(name))
+                || assignments.stream().anyMatch(seats -> seats.nodes().contains(name)))
+        .count();
+  }
+}

@@ -1,0 +1,272 @@
+package dev.memdi.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.typesafe.config.ConfigFactory;
+import dev.memdi.api.Ack;
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Consistency;
+import dev.memdi.api.Key;
+import dev.memdi.api.Keyspaces;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Request;
+import dev.memdi.catalog.entry.CatalogEntry;
+import dev.memdi.catalog.entry.ClusterCatalog;
+import dev.memdi.raft.core.SafetyRules;
+import dev.memdi.routing.Primary;
+import dev.memdi.sim.engine.Disturbance;
+import dev.memdi.sim.engine.RunTrace;
+import dev.memdi.sim.engine.SimNode;
+import dev.memdi.sim.engine.World;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** The choice of the primary, and where the leaders go when a node or a link fails. */
+class PrimarySimulationTest {
+  private static final Scenario THREE = Scenario.threeNodes().ofShards(3).withoutClients();
+  private static final Scenario FIVE = Scenario.withSpares().ofShards(3).withoutClients();
+  private static final Duration AFTER_KILL = Duration.ofSeconds(3);
+  private static final Duration AFTER_CUT = Duration.ofSeconds(7);
+  private static final Duration AFTER_BROKEN_LINK = Duration.ofSeconds(6);
+  private static final Duration SETTLED = Duration.ofSeconds(6);
+
+  private static final Bug STAYS_AT_BROKEN_LINK =
+      Bug.of(
+          "a leader stays although it can't reach a live node",
+          new SafetyRules() {
+            @Override
+            public boolean avoidsBrokenLinks() {
+              return false;
+            }
+          });
+
+  static LongStream seeds() {
+    return Seeds.any(1, 20);
+  }
+
+  static Stream<Arguments> clusters() {
+    return seeds()
+        .boxed()
+        .flatMap(seed ->
+            Stream.of(
+                Arguments.of(seed, 3, "auto"),
+                Arguments.of(seed, 3, "spread"),
+                Arguments.of(seed, 5, seed % 2 == 0 ? "auto" : "primary")));
+  }
+
+  @ParameterizedTest(name = "seed {0}, {1} nodes, leaders = {2}")
+  @MethodSource("clusters")
+  void everyNodeServesSoonAfterALinkOfALeaderBreaks(long seed, int nodes, String leaders) {
+    try (Run run = new Run(seed, nodes == 3 ? THREE : FIVE, leaders)) {
+      run.breakLinkOfLeader(0);
+      run.breakLinkOfLeader(Keyspaces.SYSTEM_SHARD);
+    }
+  }
+
+  @Test
+  void itIsNoticedIfLeadersStayAtABrokenLink() {
+    try (Run run = new Run(1, THREE.with(STAYS_AT_BROKEN_LINK), "spread")) {
+      assertThatThrownBy(() -> run.breakLinkOfLeader(0)).hasMessageContaining("every node serves");
+    }
+  }
+
+  @ParameterizedTest(name = "seed {0}")
+  @MethodSource("seeds")
+  void leadersFollowThePrimaryWhichChangesOnlyForAReason(long seed) {
+    try (Run run = new Run(seed, THREE, "auto")) {
+      assertThat(run.areGathered()).as("gathered at the first start").isTrue();
+      assertThat(run.changes).isEmpty();
+
+      SimNode killed = run.primary();
+      killed.kill();
+      run.awaitSuccessor(killed, AFTER_KILL);
+      run.cluster.start(killed);
+      run.staysAfterReturn();
+
+      SimNode isolated = run.primary();
+      Disturbance cut = run.world.network().split(List.of(isolated));
+      run.awaitSuccessor(isolated, AFTER_CUT);
+      assertThat(run.at(isolated).name()).as("the node that is cut off").hasValue(isolated.name());
+      cut.heal();
+      run.staysAfterReturn();
+
+      SimNode asked = run.primary();
+      CompletableFuture<Boolean> done =
+          run.at(run.other(asked)).handOver(asked.name()).toCompletableFuture();
+      run.awaitSuccessor(asked, Duration.ofSeconds(1));
+      assertThat(done).isCompletedWithValue(true);
+    }
+  }
+
+  @ParameterizedTest(name = "seed {0}")
+  @MethodSource("seeds")
+  void aPausedFollowerMovesNeitherThePrimaryNorALeader(long seed) {
+    try (Run run = new Run(seed, THREE, "auto")) {
+      SimNode paused = run.cluster.leaderOf(Keyspaces.SYSTEM_SHARD).orElseThrow();
+      paused = paused == run.primary() ? run.other(paused) : paused;
+      paused.pause();
+      assertThat(run.world.runUntil(() -> !run.areGathered(), SETTLED)).isFalse();
+      paused.resume();
+      run.world.run(SETTLED);
+
+      assertThat(run.changes).isEmpty();
+      assertThat(run.areGathered()).isTrue();
+    }
+  }
+
+  private static final class Run implements AutoCloseable {
+    final World world;
+    final Cluster cluster;
+    final List<String> changes = new ArrayList<>();
+
+    Run(long seed, Scenario scenario, String leaders) {
+      world = new World(seed, RunTrace.ofHash());
+      cluster =
+          new Cluster(
+              world,
+              scenario,
+              new Watchers(world, new Coverage(), scenario.bug().lossRules()),
+              true,
+              ConfigFactory.parseString("memdi.cluster.leaders = " + leaders));
+      cluster.requireCatalog();
+      cluster.remind();
+      await("the cluster starts", () -> cluster.isWhole(3), Duration.ofSeconds(30));
+      IntStream.range(0, cluster.shards()).forEach(this::adopt);
+      adopt(Keyspaces.SYSTEM_SHARD);
+      world.run(SETTLED);
+      world.nodes().forEach(node -> at(node).listen((_, now) -> changes.add(now.id().name())));
+    }
+
+    /** Writes the assignment that the balancer would, which simulated nodes do not run. */
+    private void adopt(int shard) {
+      CatalogEntry entry =
+          CatalogEntry.EMPTY.with("seats", String.join(",", cluster.voters(shard)));
+      Operation write = Operation.Set.of(ClusterCatalog.keyOfShard(shard), entry.toBytes());
+      Cluster.Life life = cluster.lives().iterator().next();
+      life.catalog().orElseThrow().router().submit(ClusterCatalog.request(write), _ -> {});
+    }
+
+    Primary at(SimNode node) {
+      return cluster.life(node).orElseThrow().catalog().orElseThrow().primary();
+    }
+
+    SimNode primary() {
+      List<Optional<String>> named =
+          world.nodes().stream().map(node -> at(node).name()).distinct().toList();
+      assertThat(named).as("all nodes name one primary").hasSize(1);
+      return world.node(named.getFirst().orElseThrow());
+    }
+
+    SimNode other(SimNode than) {
+      List<SimNode> others = world.nodes().stream().filter(node -> node != than).toList();
+      return others.get(world.random().nextInt(others.size()));
+    }
+
+    boolean areGathered() {
+      return leadsAll(primary().name());
+    }
+
+    private boolean leadsAll(String node) {
+      return IntStream.range(0, cluster.shards())
+          .allMatch(shard -> cluster.leaderOf(shard).map(SimNode::name).equals(Optional.of(node)));
+    }
+
+    /** All other nodes name one successor, which leads all shards. */
+    void awaitSuccessor(SimNode former, Duration within) {
+      List<SimNode> others = world.nodes().stream().filter(node -> node != former).toList();
+      await(
+          "the leaders gather at a successor",
+          () ->
+              others.stream().map(node -> at(node).name()).distinct().count() == 1
+                  && at(others.getFirst())
+                      .name()
+                      .filter(name -> !name.equals(former.name()) && leadsAll(name))
+                      .isPresent(),
+          within);
+    }
+
+    void staysAfterReturn() {
+      SimNode successor = cluster.leaderOf(0).orElseThrow();
+      await("the node returns", () -> cluster.isWhole(3), Duration.ofSeconds(30));
+      world.run(SETTLED);
+      assertThat(primary()).isSameAs(successor);
+      assertThat(areGathered()).isTrue();
+    }
+
+    /** The link breaks while transactions are under way, so that keys are locked. */
+    void breakLinkOfLeader(int shard) {
+      SimNode one = cluster.leaderOf(shard).orElseThrow();
+      SimNode other = other(one);
+      submitEverywhere(AFTER_BROKEN_LINK.dividedBy(2));
+      world.run(Duration.ofMillis(world.random().nextInt(8)));
+      Disturbance cut = world.network().cut(one, other);
+      world.run(AFTER_BROKEN_LINK);
+      for (int round = 0; round < 3; round++) {
+        List<CompletableFuture<Outcome>> outcomes = submitEverywhere(Duration.ofSeconds(1));
+        world.run(Duration.ofMillis(1_200));
+        assertThat(outcomes.stream().map(outcome -> outcome.getNow(null)))
+            .as("every node serves in round %d, without the link %s - %s", round, one, other)
+            .allMatch(Outcome.Done.class::isInstance);
+      }
+      assertThat(primary()).isNotIn(one, other);
+      cut.heal();
+      world.run(SETTLED);
+    }
+
+    /** At each node: a transaction over all shards, a read of each key, and one of the catalog. */
+    private List<CompletableFuture<Outcome>> submitEverywhere(Duration timeout) {
+      List<Key> keys =
+          IntStream.range(0, cluster.shards())
+              .mapToObj(shard -> TransactionClients.keyIn("k", shard, cluster.shards()))
+              .toList();
+      List<Operation> operations = new ArrayList<>();
+      operations.add(
+          new Operation.Batch(
+              List.of(),
+              keys.stream().<Operation.Change>map(k -> Operation.Set.of(k, Bytes.EMPTY)).toList()));
+      keys.forEach(key -> operations.add(new Operation.Get(key)));
+      List<CompletableFuture<Outcome>> outcomes = new ArrayList<>();
+      for (Cluster.Life life : cluster.lives()) {
+        for (Operation operation : operations) {
+          outcomes.add(new CompletableFuture<>());
+          life.routers()
+              .byDefault()
+              .submit(request(operation, timeout), outcomes.getLast()::complete);
+        }
+        outcomes.add(new CompletableFuture<>());
+        life.catalog()
+            .orElseThrow()
+            .router()
+            .submit(request(operations.getLast(), timeout), outcomes.getLast()::complete);
+      }
+      return outcomes;
+    }
+
+    private static Request request(Operation operation, Duration timeout) {
+      return new Request(operation, Ack.QUORUM, Consistency.LINEARIZABLE, timeout);
+    }
+
+    private void await(String what, BooleanSupplier condition, Duration within) {
+      boolean holds = world.runUntil(condition, within);
+      assertThat(holds).as("%s%n%s", what, cluster.describe()).isTrue();
+    }
+
+    @Override
+    public void close() {
+      world.close();
+    }
+  }
+}
