@@ -1545,6 +1545,33 @@ paths:
         '409': {$ref: '#/components/responses/impossible'}
         '504': {$ref: '#/components/responses/unknown'}
 
+  /cluster/primary:
+    post:
+      operationId: changePrimary
+      tags: [cluster]
+      summary: Make a node the primary
+      parameters:
+        - name: node
+          in: query
+          required: true
+          description: The name of the new primary
+          schema: {type: string}
+        - $ref: '#/components/parameters/timeout'
+      responses:
+        '202':
+          description: The node is the primary
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [message]
+                properties:
+                  message: {type: string}
+        '400': {$ref: '#/components/responses/invalid'}
+        '404': {$ref: '#/components/responses/notFound'}
+        '409': {$ref: '#/components/responses/impossible'}
+        '504': {$ref: '#/components/responses/unknown'}
+
   /cluster/copy:
     get:
       operationId: copyOfKeyspace
@@ -2572,6 +2599,7 @@ components:
         shards:
           type: array
           items: {$ref: '#/components/schemas/Shard'}
+        primary: {type: string, description: The name of the primary; missing while the node knows none}
         warnings:
           type: array
           description: Ports of the answering node that everyone can use, if there are any
@@ -2813,6 +2841,7 @@ components:
           type: array
           description: The members that did not answer within a second
           items: {type: string}
+        primary: {type: string, description: The name of the primary; missing while the node knows none}
         warnings:
           type: array
           description: What an operator should know, although the cluster may be well. Missing if there are none

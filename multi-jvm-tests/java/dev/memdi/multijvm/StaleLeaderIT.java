@@ -51,6 +51,7 @@ class StaleLeaderIT {
           .on(new PlainDisks())
           .with("memdi.raft.snapshot.memory-log-bytes", "64MiB")
           .with("memdi.raft.snapshot.log-entries", 200_000)
+          .with("memdi.cluster.leaders", "spread")
           .with("memdi.cluster.rebalance-after", "10m")
           .with("memdi.raft.suspect-after.min", "5s")
           .with("memdi.raft.suspect-after.max", "6s");

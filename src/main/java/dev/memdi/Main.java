@@ -178,6 +178,7 @@ public final class Main implements Runnable {
             .addSubcommand(new MembershipCommands.Nodes())
             .addSubcommand(new ShardCommands.Shards())
             .addSubcommand(new ShardCommands.Lead())
+            .addSubcommand(new ShardCommands.ChangePrimary())
             .addSubcommand(new MembershipCommands.Stop())
             .addSubcommand(new ShardCommands.Moves())
             .addSubcommand(new ShardCommands.Move())

@@ -138,6 +138,7 @@ public final class Memdi implements Extension {
     parts
         .catalog()
         .ifPresent(catalog -> PlacementMeters.register(board::node, catalog::assignments, meters));
+    PlacementMeters.register(parts.leaders().primary(), board.node().id().name(), meters);
     Administration own = new AdministratorClient(parts.administrator());
     this.administration = parts.catalog().map(catalog -> catalog.addTo(own)).orElse(own);
     ReadinessMonitor.start(system, administration, board.findings(), meters);

@@ -105,6 +105,11 @@ public final class GuardedAdministration implements CommandExecutor {
   }
 
   @Override
+  public Optional<String> primary() {
+    return administration.primary();
+  }
+
+  @Override
   public String engineOf(Keyspace keyspace) {
     return administration.engineOf(keyspace);
   }

@@ -3,6 +3,7 @@ package dev.memdi.json;
 import dev.memdi.api.EngineUsage;
 import dev.memdi.json.RecordJson.OmitIfEmpty;
 import java.util.List;
+import java.util.Optional;
 
 /** The response of {@code GET /cluster/health}. */
 public record HealthJson(
@@ -11,5 +12,6 @@ public record HealthJson(
     List<String> problems,
     List<String> affectedKeyspaces,
     List<String> silentNodes,
+    @OmitIfEmpty Optional<String> primary,
     @OmitIfEmpty List<String> warnings,
     @OmitIfEmpty List<EngineUsage> engines) {}

@@ -80,12 +80,19 @@ public final class StatusJson {
 
   /** The response of {@code GET /cluster}. The warnings are those of the node that answers. */
   public record Cluster(
-      List<Member> nodes, List<Shard> shards, @OmitIfEmpty List<String> warnings) {
+      List<Member> nodes,
+      List<Shard> shards,
+      @OmitIfEmpty Optional<String> primary,
+      @OmitIfEmpty List<String> warnings) {
     public static Cluster of(
-        Status.Cluster cluster, IntFunction<String> keyspaceOf, List<String> warnings) {
+        Status.Cluster cluster,
+        IntFunction<String> keyspaceOf,
+        Optional<String> primary,
+        List<String> warnings) {
       return new Cluster(
           cluster.nodes().stream().map(Member::of).toList(),
           cluster.shards().stream().map(shard -> Shard.of(shard, keyspaceOf)).toList(),
+          primary,
           warnings);
     }
   }

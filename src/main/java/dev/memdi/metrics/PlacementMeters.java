@@ -2,6 +2,7 @@ package dev.memdi.metrics;
 
 import dev.memdi.api.Seats;
 import dev.memdi.api.Status;
+import dev.memdi.routing.Primary;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.Map;
@@ -24,6 +25,13 @@ public final class PlacementMeters {
       MeterRegistry registry) {
     Gauge.builder("memdi.placement.moves", () -> moves(node.get(), assignments.get()))
         .description("Moving replicas of the shards that this node leads")
+        .register(registry);
+  }
+
+  /** Registers whether the node {@code self} takes itself for the primary. */
+  public static void register(Primary primary, String self, MeterRegistry registry) {
+    Gauge.builder("memdi.primary", () -> primary.name().filter(self::equals).isPresent() ? 1 : 0)
+        .description("1 if this node is the primary")
         .register(registry);
   }
 

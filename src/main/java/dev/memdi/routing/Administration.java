@@ -35,6 +35,11 @@ public interface Administration {
 
   CompletionStage<Status.Cluster> cluster();
 
+  /** The name of the {@link Primary}, if this node knows one. */
+  default Optional<String> primary() {
+    return Optional.empty();
+  }
+
   /** The status of each node that answers in time. */
   default CompletionStage<List<Status.Node>> nodes() {
     return node().thenApply(List::of);

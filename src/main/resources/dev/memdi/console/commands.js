@@ -19,6 +19,15 @@ export const lead = (shard, node) =>
     path: `cluster/shards/${shard}/leader?node=${encode(node)}`,
   });
 
+export const promote = (node) =>
+  submit({
+    title: `Make ${node} the primary?`,
+    text: 'Sentinel clients reconnect to it. If leaders gather at the primary, they move too.',
+    action: 'Make primary',
+    method: 'POST',
+    path: `cluster/primary?node=${encode(node)}`,
+  });
+
 export const stop = (node) =>
   submit({
     title: `Stop ${node}?`,

@@ -1,7 +1,7 @@
 // The table of nodes, with their state and load.
 
 import { byId, element, list, say } from './dom.js';
-import { drain, remove, stop } from './commands.js';
+import { drain, promote, remove, stop } from './commands.js';
 import { may } from './rights.js';
 import { bytes, millis, short } from './units.js';
 
@@ -11,13 +11,14 @@ const show = list(byId('nodes'), ({ node }) => {
   const name = element('span', { class: 'name' }, node);
   const note = element('small');
   const state = element('span', { class: 'state' });
+  const role = element('small', { class: 'role' });
   const cells = {};
   const number = (key, size = '') =>
     (cells[key] = element('td', { class: `number ${size}` }));
   const root = element(
     'tr',
     {},
-    element('th', { scope: 'row' }, element('i', { class: 'swatch' }), name, note),
+    element('th', { scope: 'row' }, element('i', { class: 'swatch' }), name, note, role),
     element('td', {}, state),
     number('requests'),
     number('p99', 'roomy'),
@@ -29,12 +30,14 @@ const show = list(byId('nodes'), ({ node }) => {
   );
   return {
     root,
-    update({ colour, isOwn, address, reachable, state: word, drain: drainState, load, leads, holdsData = true }) {
+    update({ colour, isOwn, isPrimary, address, reachable, state: word, drain: drainState, load, leads, holdsData = true }) {
       root.style.setProperty('--own', `var(--node-${colour})`);
       root.className = reachable ? '' : 'away';
       say(note, isOwn ? 'this node' : address);
       note.classList.toggle('roomy', !isOwn);
       say(state, reachable ? (word === 'up' && drainState) || word : 'no answer');
+      say(role, isPrimary ? 'primary' : '');
+      root.querySelector('.promote')?.toggleAttribute('disabled', isPrimary || !reachable);
       root.querySelector('.drain')?.toggleAttribute('disabled', Boolean(drainState) || !holdsData);
       const rates = load?.seconds === undefined ? undefined : load;
       say(cells.requests, rates ? short(rates.requestsPerSecond) : NOTHING);
@@ -53,6 +56,7 @@ const show = list(byId('nodes'), ({ node }) => {
 
 const commands = (node) =>
   [
+    ['Promote', 'promote', promote],
     ['Drain', 'drain', drain],
     ['Stop', 'stop', stop],
     ['Remove', 'remove', remove],

@@ -54,6 +54,7 @@ async function refresh() {
     drain: drainOf(placement.nodes.find(({ node: name }) => name === member.node)),
     colour: i % COLOURS,
     isOwn: member.node === own,
+    isPrimary: member.node === cluster.primary,
     load: load.nodes.find(({ node: name }) => name === member.node),
     leads: cluster.shards.filter(({ leader }) => leader?.node === member.node).length,
   }));

@@ -140,6 +140,14 @@ class ConsoleClusterTest {
   }
 
   @Test
+  void anotherNodeBecomesThePrimary() {
+    browser.text("#nodes tr:first-child .role", "primary"::equals);
+    browser.click("#nodes button[aria-label='Promote node-1']");
+    assertThat(confirm()).isEqualTo("node-1 is the primary.");
+    browser.text("#nodes tr:nth-child(2) .role", "primary"::equals);
+  }
+
+  @Test
   void removingANodeRequiresTypingItsName() {
     String answer;
     do {

@@ -178,7 +178,9 @@ class RecordJsonTest {
   @Test
   void missingFieldsAreEmptyAndUnknownOnesAreIgnored() throws IOException {
     assertThat(read("{\"well\":true,\"later\":{\"a\":[1]}}", HealthJson.class))
-        .isEqualTo(new HealthJson(true, "", List.of(), List.of(), List.of(), List.of(), List.of()));
+        .isEqualTo(
+            new HealthJson(
+                true, "", List.of(), List.of(), List.of(), Optional.empty(), List.of(), List.of()));
     assertThat(read("{}", PlacementJson.Node.class).memory())
         .isEqualTo(ClusterPlacement.Space.UNKNOWN);
   }

@@ -18,6 +18,7 @@ public sealed interface AdminCommand {
   default String action() {
     return switch (this) {
       case TransferLeadership c -> "transfer-leadership";
+      case ChangePrimary c -> "change-primary";
       case DrainNode c -> "drain-node";
       case CancelDrain c -> "take-back-drain";
       case RemoveNode c -> "remove-node";
@@ -39,6 +40,7 @@ public sealed interface AdminCommand {
   default String target() {
     return switch (this) {
       case TransferLeadership c -> "shard " + c.shard() + " to " + c.node();
+      case ChangePrimary c -> c.node();
       case DrainNode c -> c.node();
       case CancelDrain c -> c.node();
       case RemoveNode c -> c.node();
@@ -58,6 +60,9 @@ public sealed interface AdminCommand {
 
   /** Asks a shard's leader to transfer its leadership to a node. */
   record TransferLeadership(int shard, String node) implements AdminCommand {}
+
+  /** Makes a node the primary, which Sentinel clients use and where leaders may gather. */
+  record ChangePrimary(String node) implements AdminCommand {}
 
   /**
    * Moves all replicas away from a node, which stays in the cluster. Runs in the background; the

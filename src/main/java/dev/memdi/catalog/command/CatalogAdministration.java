@@ -35,6 +35,7 @@ import dev.memdi.config.SettingTable;
 import dev.memdi.routing.Administration;
 import dev.memdi.routing.Administration.Verdict;
 import dev.memdi.routing.ClusterHealth;
+import dev.memdi.routing.Primary;
 import dev.memdi.routing.Probe;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.StoredData;
@@ -75,6 +76,7 @@ public final class CatalogAdministration implements CommandExecutor {
       ClusterSettings cluster,
       IntSupplier level,
       EngineSupport engines,
+      Primary primary,
       Clock clock) {}
 
   private final Administration administration;
@@ -106,6 +108,7 @@ public final class CatalogAdministration implements CommandExecutor {
   @Override
   public CompletionStage<Verdict> execute(AdminCommand command) {
     return switch (command) {
+      case AdminCommand.ChangePrimary(String node) -> changePrimary(node);
       case AdminCommand.DrainNode(String node) -> drains().drain(node);
       case AdminCommand.CancelDrain(String node) -> drains().cancel(node);
       case AdminCommand.RemoveNode(String node) ->
@@ -133,6 +136,34 @@ public final class CatalogAdministration implements CommandExecutor {
       case AdminCommand.TransferLeadership _, AdminCommand.StopNode _ ->
           administration.execute(command);
     };
+  }
+
+  @Override
+  public Optional<String> primary() {
+    return parts.primary().name();
+  }
+
+  private CompletionStage<Verdict> changePrimary(String node) {
+    if (!Feature.PRIMARY.isIn(parts.level().getAsInt())) {
+      return KeyspaceChanges.needsUpgrade(parts.level(), Feature.PRIMARY);
+    }
+    return known()
+        .thenCompose(catalog ->
+            catalog.nodes().containsKey(node)
+                ? parts
+                    .primary()
+                    .handOver(primary().orElse(""), Optional.of(node))
+                    .thenApply(isDone -> primaryVerdict(node, isDone))
+                : answer(new Verdict.NotFound("there is no node " + node)));
+  }
+
+  private static Verdict primaryVerdict(String node, boolean isDone) {
+    return isDone
+        ? new Verdict.Accepted(node + " is the primary")
+        : new Verdict.Impossible(
+            node
+                + " has not become the primary: it must reach all nodes, accept Redis clients and"
+                + " not be drained, and the catalog needs a leader. See memdi status");
   }
 
   /** A node that the cluster no longer knows may still be in the catalog. */

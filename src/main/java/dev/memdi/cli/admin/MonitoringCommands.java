@@ -43,6 +43,7 @@ public final class MonitoringCommands {
         if (health.problems().size() > 1) {
           health.problems().forEach(problem -> out().println("  " + problem));
         }
+        health.primary().ifPresent(name -> out().println("Primary: " + name));
         health.warnings().forEach(warning -> out().println("Warning: " + warning));
         if (!health.engines().isEmpty()) {
           printEngines(health.engines());

@@ -103,6 +103,26 @@ public final class ShardCommands {
   }
 
   @Command(
+      name = "primary",
+      description = {
+        "Makes a node the primary: Sentinel clients move to it, and so do gathered leaders.",
+        "",
+        "memdi status shows the primary.",
+        "",
+        "  memdi primary node-2",
+        ""
+      })
+  public static final class ChangePrimary extends ClusterCommand {
+    @Parameters(index = "0", paramLabel = "NODE", description = "The node that takes over.")
+    private String node = "";
+
+    @Override
+    protected void run(NodeClient cluster) throws IOException {
+      submit(cluster, "POST", "/cluster/primary?node=" + escape(node));
+    }
+  }
+
+  @Command(
       name = "move",
       description = {
         "Moves a replica of a shard from one node to another.",

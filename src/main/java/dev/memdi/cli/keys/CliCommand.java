@@ -139,6 +139,7 @@ public final class CliCommand implements Callable<Integer>, CommandEnvironment {
         new ShardCommands.Shards(),
         new MonitoringCommands.Top(),
         new ShardCommands.Lead(),
+        new ShardCommands.ChangePrimary(),
         new MembershipCommands.Stop(),
         new ShardCommands.Moves(),
         new ShardCommands.Move(),

@@ -261,6 +261,7 @@ public record CatalogActors(
             parts.settings().cluster(),
             parts.limits()::level,
             parts.engines(),
+            primary,
             parts.clock()));
   }
 }

@@ -27,6 +27,7 @@ import dev.memdi.catalog.rebuild.Generations;
 import dev.memdi.config.LiveSettings;
 import dev.memdi.config.Settings;
 import dev.memdi.routing.Administration;
+import dev.memdi.routing.Primary;
 import dev.memdi.testing.Await;
 import java.time.Duration;
 import java.util.List;
@@ -74,6 +75,7 @@ class CatalogAdministrationTest {
             Settings.from(ConfigFactory.empty()).cluster(),
             () -> level,
             new EngineSupport() {},
+            new Primary(),
             new MachineClock()));
   }
 

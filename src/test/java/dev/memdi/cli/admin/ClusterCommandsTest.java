@@ -133,13 +133,20 @@ class ClusterCommandsTest {
   }
 
   @Test
-  void statusIsASentence() {
-    assertThat(whenWell(Ended.with(ALICE, new MonitoringCommands.Health()), last))
-        .isEqualTo(
-            new Ended(
-                0,
-                "All is well: 4 nodes, 1 shard; every shard has a leader and 3 replicas.\n",
-                ""));
+  void statusIsASentenceAndNamesThePrimaryThatAnOperatorChose() {
+    for (String node : List.of("node-1", "node-2")) {
+      assertThat(run(Ended.with(ALICE, new ShardCommands.ChangePrimary()), last, node).out())
+          .contains(node + " is the primary");
+      assertThat(whenWell(Ended.with(ALICE, new MonitoringCommands.Health()), last))
+          .isEqualTo(
+              new Ended(
+                  0,
+                  "All is well: 4 nodes, 1 shard; every shard has a leader and 3 replicas.\n"
+                      + ("Primary: " + node + "\n"),
+                  ""));
+    }
+    assertThat(run(Ended.with(ALICE, new ShardCommands.ChangePrimary()), last, "nobody").err())
+        .isEqualTo("memdi: there is no node nobody\n");
   }
 
   @Test

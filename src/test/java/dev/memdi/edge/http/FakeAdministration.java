@@ -150,6 +150,8 @@ public final class FakeAdministration implements Administration {
     return switch (command) {
       case AdminCommand.TransferLeadership(int shard, String node) ->
           transferLeadership(shard, node);
+      case AdminCommand.ChangePrimary(String node) ->
+          done(new Verdict.Accepted(node + " is the primary"));
       case AdminCommand.DrainNode(String node) -> drainNode(node);
       case AdminCommand.CancelDrain(String node) -> takeBackDrain(node);
       case AdminCommand.RemoveNode(String node) -> removeNode(node);

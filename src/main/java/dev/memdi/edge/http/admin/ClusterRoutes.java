@@ -52,7 +52,7 @@ public final class ClusterRoutes {
             Need.STATUS,
             context ->
                 admin(context).health(context.backend().settings().get().cluster().replicas()),
-            (_, health) -> health(health)),
+            ClusterRoutes::health),
         query(
             "/cluster/losses",
             Need.STATUS,
@@ -97,6 +97,11 @@ public final class ClusterRoutes {
     String node = "/cluster/nodes/{name}";
     return Stream.of(
         command(POST, "/cluster/shards/{n}/leader", ClusterRoutes::transferLeadership, "node"),
+        command(
+            POST,
+            "/cluster/primary",
+            context -> new AdminCommand.ChangePrimary(node(context, "node", "that takes over")),
+            "node"),
         command(POST, "/cluster/moves", ClusterRoutes::move, "shard", "from", "to"),
         command(
             DELETE,
@@ -137,16 +142,18 @@ public final class ClusterRoutes {
   }
 
   private static StatusJson.Cluster cluster(RequestContext context, Status.Cluster cluster) {
-    return StatusJson.Cluster.of(cluster, keyspaceOf(context), context.backend().warnings().get());
+    return StatusJson.Cluster.of(
+        cluster, keyspaceOf(context), admin(context).primary(), context.backend().warnings().get());
   }
 
-  private static HealthJson health(ClusterHealth health) {
+  private static HealthJson health(RequestContext context, ClusterHealth health) {
     return new HealthJson(
         health.isWell(),
         health.summary(),
         health.problems(),
         health.affected(),
         health.silent(),
+        admin(context).primary(),
         health.warnings(),
         health.engines());
   }

@@ -99,6 +99,7 @@ class RouteNeedsTest extends HttpEdgeFixture {
           Map.entry("GET /cluster/shards", new Example("/cluster/shards?key=a")),
           Map.entry(
               "POST /cluster/shards/{n}/leader", new Example("/cluster/shards/0/leader?node=n1")),
+          Map.entry("POST /cluster/primary", new Example("/cluster/primary?node=n1")),
           Map.entry("GET /cluster/moves", new Example("/cluster/moves")),
           Map.entry(
               "POST /cluster/moves", new Example("/cluster/moves?shard=0&from=n1&to=n2:25521")),
