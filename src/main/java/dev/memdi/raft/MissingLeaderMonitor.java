@@ -2,7 +2,6 @@ package dev.memdi.raft;
 
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.NodeId;
-import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.core.campaign.LeaderWait;
 import dev.memdi.raft.core.log.Configuration;
 import dev.memdi.raft.environment.ReplicaEnvironment;
@@ -10,10 +9,7 @@ import java.time.Duration;
 import java.util.Optional;
 import org.slf4j.Logger;
 
-/**
- * Reports that a shard has had no leader for long, and when it has one again. A replica that is cut
- * off from the majority reports it sooner, since its node then sends its clients away.
- */
+/** Reports that a shard has had no leader for long, and when it has one again. */
 final class MissingLeaderMonitor {
   /** A failover usually ends within this many election timeouts. */
   private static final int ELECTIONS = 5;
@@ -23,8 +19,6 @@ final class MissingLeaderMonitor {
   private final int shard;
   private final Logger log;
   private final long usual;
-  private final long longestSilence;
-  private long unansweredSince;
   private LeaderWait wait = LeaderWait.NONE;
   private boolean reported;
 
@@ -34,20 +28,14 @@ final class MissingLeaderMonitor {
     this.shard = shard;
     this.log = log;
     this.usual = environment.raft().suspectAfter().max().multipliedBy(ELECTIONS).toNanos();
-    this.longestSilence = environment.raft().suspectAfter().min().multipliedBy(2).toNanos();
   }
 
   /** The replica asks for votes, for the first time or again. */
   void asking() {
     long now = environment.clock().nanos();
-    // counts from a request, and not from an answer, since failed elections are repeated slowly
-    if (wait.since() == RaftCore.NEVER || !wait.lacksMajoritySince(unansweredSince, self)) {
-      unansweredSince = now;
-    }
     wait = wait.asking(now);
-    boolean isCutOff = now - unansweredSince > longestSilence;
-    if (isCutOff || reported || wait.isLong(now, usual)) {
-      String reason = wait.reason(self, now, isCutOff ? longestSilence : usual);
+    if (wait.isLong(now, usual)) {
+      String reason = wait.reason(self, now, usual);
       if (!reported) {
         log.warn("shard {}: no leader for {} s: {}{}", shard, seconds(now), reason, advice());
       }

@@ -11,7 +11,7 @@ public sealed interface Probe {
    */
   record Serving(Optional<String> keyspace) implements Probe {}
 
-  /** Whether the node knows a leader in a keyspace, or has lost the last one only just now. */
+  /** As {@link Serving}, but a node that is being removed passes: it still executes requests. */
   record KnowsLeader(String keyspace) implements Probe {}
 
   /**

@@ -123,29 +123,6 @@ class ElectionCoordinatorTest {
         .isNotEmpty();
   }
 
-  @Test
-  void silentMajorityIsReportedSoonerThanAFailingElection() {
-    coordinator.tell(new ElectionCoordinator.Suspect());
-    replicator.expectMessageClass(Replicator.DescribeCandidate.class);
-    coordinator.tell(new ElectionCoordinator.Candidate(voteRequest(), true, BOTH));
-    coordinator.tell(
-        new ElectionCoordinator.Answer(
-            OTHER, SELF.id(), 7, voteRequest().term(), true, false, true, 4, OptionalLong.of(1)));
-    replicator.expectMessage(new Replicator.ShardTimeSeen(1));
-    replicator.expectMessage(new Replicator.TermSeen(4));
-    askAgainAfterThreeSeconds();
-    missing.expectNoMessage(); // the last request was answered
-
-    askAgainAfterThreeSeconds();
-    assertThat(missing.receiveMessage()).contains("no answer from b");
-  }
-
-  private void askAgainAfterThreeSeconds() {
-    NANOS.addAndGet(Duration.ofSeconds(3).toNanos());
-    ManualTime.get(KIT.system()).timePasses(Duration.ofSeconds(1));
-    replicator.expectMessageClass(Replicator.DescribeCandidate.class);
-  }
-
   private static VoteRequest voteRequest() {
     return new VoteRequest(SELF.id(), 5, 4, 10, false);
   }

@@ -43,11 +43,6 @@ public record LeaderWait(long since, Configuration voters, SortedMap<NodeId, Lon
     return new LeaderWait(since, voters, more);
   }
 
-  /** Whether so many voters have not answered since {@code time} that no majority is left. */
-  public boolean lacksMajoritySince(long time, NodeId self) {
-    return voters.meetsEveryMajority(id -> !id.equals(self) && isSilent(id, time, 0));
-  }
-
   /** Whether the wait is longer than {@code usual}. */
   public boolean isLong(long now, long usual) {
     return since != RaftCore.NEVER && now - since > usual;
