@@ -1824,6 +1824,11 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/Health'}
         '400': {$ref: '#/components/responses/invalid'}
+        '404':
+          description: The node is stopping, and still drains its connections (not-ready)
+          content:
+            application/problem+json:
+              schema: {$ref: '#/components/schemas/Problem'}
         '503': {$ref: '#/components/responses/unavailable'}
 
   /metrics:

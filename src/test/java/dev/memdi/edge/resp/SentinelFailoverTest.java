@@ -2,8 +2,16 @@ package dev.memdi.edge.resp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.typesafe.config.ConfigFactory;
+import dev.memdi.Memdi;
 import dev.memdi.Ports;
+import dev.memdi.access.FixedAccess;
+import dev.memdi.config.LiveSettings;
+import dev.memdi.edge.http.HttpEdge;
+import dev.memdi.link.LoopExecutor;
 import dev.memdi.testing.Await;
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -30,9 +38,7 @@ class SentinelFailoverTest {
   private RespNode start() {
     return RespNode.startAtPorts(
         3,
-        node ->
-            "memdi.node.http { enabled = on, port = 0 }, memdi.node.sentinel { enabled = on, port = %d }"
-                .formatted(sentinels.get(node)));
+        node -> "memdi.node.sentinel { enabled = on, port = %d }".formatted(sentinels.get(node)));
   }
 
   private String address(int node) {
@@ -80,7 +86,7 @@ class SentinelFailoverTest {
         ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
         HttpClient http = HttpClient.newHttpClient()) {
       int primary = agreedPrimary(nodes);
-      int httpPort = nodes.cluster().node(primary).serveHttp().orElseThrow().getPort();
+      int httpPort = serveHttp(nodes.cluster().node(primary));
       HttpRequest serving =
           HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + httpPort + "/health/serving"))
               .build();
@@ -107,6 +113,21 @@ class SentinelFailoverTest {
         assertThat((last - 1) % PIPELINE).as("the rest of a pipeline that was cut").isZero();
       }
     }
+  }
+
+  /** The test kit's nodes have no HTTP of their own. */
+  private static int serveHttp(Memdi node) {
+    return HttpEdge.serve(
+            node.system(),
+            LoopExecutor.ownThreads(node.system()),
+            LiveSettings.of(ConfigFactory.parseString("memdi.node.http.port = 0")),
+            node.routers(),
+            node.administration(),
+            FixedAccess.OPEN,
+            new PrometheusMeterRegistry(PrometheusConfig.DEFAULT))
+        .toCompletableFuture()
+        .join()
+        .getPort();
   }
 
   private static Void sendWithoutPause(RawRespClient client, Semaphore room)
