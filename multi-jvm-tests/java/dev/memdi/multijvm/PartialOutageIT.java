@@ -72,6 +72,7 @@ class PartialOutageIT {
     for (Node node : CLUSTER.nodes()) {
       awaitHealth(node, "All is well: 3 nodes");
     }
+    awaitEndOfOutage(cutOff);
     serveAllCommands(CLUSTER.nodes());
   }
 
@@ -134,6 +135,19 @@ class PartialOutageIT {
           return Optional.empty();
         });
     nodes.forEach(node -> awaitHealth(node, "All keys are still served"));
+    nodes.forEach(PartialOutageIT::awaitEndOfOutage);
+  }
+
+  /** A node that has shed its Redis clients takes new ones a moment after its health returns. */
+  private static void awaitEndOfOutage(Node node) {
+    var _ =
+        Await.success(
+            node + " to answer PING",
+            () -> {
+              try (Jedis redis = new Jedis("127.0.0.1", node.respPort(), TIMEOUT_MILLIS)) {
+                return redis.ping();
+              }
+            });
   }
 
   /** Each node takes commands of every feature, on all shards, and publishes to all the others. */

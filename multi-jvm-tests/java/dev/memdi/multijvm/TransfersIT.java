@@ -317,7 +317,9 @@ class TransfersIT {
             throttle.pause();
           }
         } catch (JedisDataException e) {
-          assertThat(e.getMessage()).containsAnyOf("UNKNOWN", "TRYAGAIN", "CLUSTERDOWN", "LOADING");
+          // Jedis hides the reply LOADING to a command of a transaction, and shows that of EXEC
+          assertThat(e.getMessage())
+              .containsAnyOf("UNKNOWN", "TRYAGAIN", "CLUSTERDOWN", "LOADING", "previous errors");
         } catch (JedisConnectionException | IOException e) {
           throttle.pause(); // the node is dead or silent
         }

@@ -39,6 +39,7 @@ class DocumentationTest {
           "JoinSeedNodes",
           "KeyValue",
           "LoggingCacheErrorHandler",
+          "MasterReplica",
           "RedisCache",
           "RocksDB",
           "RunCommand",
