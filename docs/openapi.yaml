@@ -1373,6 +1373,10 @@ paths:
           in: query
           description: Which keys it deletes when it is nearly full. A leaderless keyspace takes only noeviction
           schema: {type: string, enum: [noeviction, allkeys-lru, allkeys-lfu, allkeys-random, volatile-lru, volatile-lfu, volatile-random, volatile-ttl]}
+        - name: redeliver
+          in: query
+          description: Whether the popped elements of a node that dies go back. Only for a keyspace with leaders
+          schema: {type: string, enum: ["on", "off"]}
         - name: on-majority-loss
           in: query
           description: What a shard does if a majority of its voters may have lost writes
@@ -2664,6 +2668,7 @@ components:
               durability: {type: string, enum: [memory, async, sync]}
               engine: {type: string, description: The storage engine on this node; missing for memory}
               eviction: {type: string, description: "The eviction policy, such as allkeys-lru; missing for noeviction, unless that was set at run time"}
+              redeliver: {type: string, enum: ["on", "off"], description: "Missing for off, unless that was set at run time"}
               onMajorityLoss: {type: string, enum: [wait, continue]}
               ack: {type: string, enum: [one, leader, quorum, disk, all], description: The default for requests}
               read: {type: string, enum: [linearizable, local, one, quorum, all], description: The default for requests}

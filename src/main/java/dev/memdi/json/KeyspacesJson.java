@@ -39,13 +39,15 @@ public record KeyspacesJson(List<Entry> keyspaces, @OmitIfEmpty List<Unused> unu
       @OmitIfEmpty Optional<Long> bytes,
       @OmitIfEmpty Optional<Limits> quota,
       @OmitIfEmpty String engine,
-      @OmitIfEmpty String eviction) {
+      @OmitIfEmpty String eviction,
+      @OmitIfEmpty String redeliver) {
     public static Entry of(
         Keyspace keyspace,
         Optional<LeaderlessKeyspace> leaderless,
         Optional<KeyspaceSize> size,
         String engine,
-        String eviction) {
+        String eviction,
+        String redeliver) {
       var siblings = leaderless.map(LeaderlessKeyspace::siblings);
       return new Entry(
           keyspace.name(),
@@ -66,7 +68,8 @@ public record KeyspacesJson(List<Entry> keyspaces, @OmitIfEmpty List<Unused> unu
           size.map(KeyspaceSize::bytes),
           Optional.of(keyspace.quota()).filter(quota -> !quota.equals(Quota.NONE)).map(Limits::of),
           engine.equals(EngineNames.MEMORY) ? "" : engine,
-          eviction);
+          eviction,
+          redeliver);
     }
 
     public boolean isLeaderless() {

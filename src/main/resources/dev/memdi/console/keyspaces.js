@@ -13,13 +13,14 @@ const showRows = list(byId('keyspace-rows'), () => row('', '', 'roomy', 'roomy',
 /** @param shards the size of each shard, as far as it is known */
 export function showKeyspaces(keyspaces, shards) {
   const rows = keyspaces.map((one) => {
-    const { keyspace, mode, durability, engine = 'memory', eviction = 'noeviction', quota } = one;
+    const { keyspace, mode, durability, engine = 'memory', eviction = 'noeviction', redeliver, quota } = one;
     const parts = mode === 'leaderless' ? [one] : shards.filter((shard) => shard.keyspace === keyspace);
     const isKnown = parts.length > 0 && parts.every(({ keys }) => Number.isFinite(keys));
     const size = (field, write) =>
       (isKnown ? write(parts.reduce((sum, part) => sum + part[field], 0)) : '–') +
       (quota?.[field] ? ` of ${write(quota[field])}` : '');
-    return { texts: [keyspace, mode, durability, engine, eviction, size('keys', whole), size('bytes', bytes)] };
+    const kind = redeliver === 'on' ? `${mode}, redelivers` : mode;
+    return { texts: [keyspace, kind, durability, engine, eviction, size('keys', whole), size('bytes', bytes)] };
   });
   showRows(rows, ({ texts }) => texts[0]);
 }

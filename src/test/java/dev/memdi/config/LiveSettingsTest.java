@@ -15,6 +15,7 @@ import dev.memdi.api.Keyspace;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.OnMajorityLoss;
 import dev.memdi.api.Quota;
+import dev.memdi.api.feature.Feature;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -291,5 +292,10 @@ class LiveSettingsTest {
     settings.follow(new TreeMap<>(), List.of(), Map.of(keyspace.name(), quota));
 
     assertEquals(keyspace.with(quota), settings.keyspace(keyspace));
+  }
+
+  @Test
+  void redeliverOfAKeyspaceWaitsForAllNodesToKnowIt() {
+    assertEquals(Feature.REDELIVERY, SettingTable.featureOf(LiveSettings.redeliverKey("cache")));
   }
 }

@@ -162,7 +162,8 @@ class RecordJsonTest {
 
     assertThat(
             written(
-                KeyspacesJson.Entry.of(orders, Optional.empty(), Optional.empty(), "memory", "")))
+                KeyspacesJson.Entry.of(
+                    orders, Optional.empty(), Optional.empty(), "memory", "", "")))
         .isEqualTo(
             """
             {"keyspace":"orders","firstShard":8,"shards":4,"durability":"sync",\
@@ -170,7 +171,8 @@ class RecordJsonTest {
             """);
     var size = Optional.of(new KeyspaceSize(1, 2));
     assertThat(
-            written(KeyspacesJson.Entry.of(carts.view(), Optional.of(carts), size, "memory", "")))
+            written(
+                KeyspacesJson.Entry.of(carts.view(), Optional.of(carts), size, "memory", "", "")))
         .startsWith("{\"keyspace\":\"carts\",\"mode\":\"leaderless\",\"firstShard\":")
         .endsWith("\"read\":\"quorum\",\"copies\":2,\"merge\":\"last\",\"keys\":1,\"bytes\":2}");
   }

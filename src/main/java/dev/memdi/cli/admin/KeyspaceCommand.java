@@ -128,6 +128,11 @@ public final class KeyspaceCommand extends CommandGroup {
             "Which keys it deletes when it is nearly full: a policy of Redis, such as allkeys-lru.")
     private Optional<String> eviction = Optional.empty();
 
+    @Option(
+        names = "--redeliver",
+        description = "Return the popped jobs of a node that dies. A job may then run twice.")
+    private boolean redeliver;
+
     @Mixin private QuotaOptions quota = new QuotaOptions();
 
     @Override
@@ -141,6 +146,9 @@ public final class KeyspaceCommand extends CommandGroup {
       durability.ifPresent(value -> settings.put("durability", value));
       engine.ifPresent(value -> settings.put("engine", value));
       eviction.ifPresent(value -> settings.put("eviction", value));
+      if (redeliver) {
+        settings.put("redeliver", "on");
+      }
       ack.ifPresent(value -> settings.put("ack", value));
       read.ifPresent(value -> settings.put("read", value));
       onMajorityLoss.ifPresent(value -> settings.put("on-majority-loss", value));
@@ -178,6 +186,7 @@ public final class KeyspaceCommand extends CommandGroup {
               "MERGE",
               "QUOTA",
               "EVICTION",
+              "REDELIVER",
               "KEYS",
               "SIZE");
       for (KeyspacesJson.Entry keyspace : list.keyspaces()) {
@@ -195,6 +204,7 @@ public final class KeyspaceCommand extends CommandGroup {
             keyspace.merge(),
             keyspace.quota().map(ListAll::limits),
             keyspace.eviction(),
+            keyspace.redeliver(),
             keyspace.keys().or(() -> sum(own, PlacementJson.Shard::keys)),
             PlacementText.bytes(keyspace.bytes().or(() -> sum(own, PlacementJson.Shard::bytes))));
       }

@@ -41,6 +41,7 @@ public final class KeyspaceList {
     settings.put("durability", keyspace.durability());
     settings.put("engine", keyspace.engine());
     settings.put("eviction", keyspace.eviction());
+    settings.put("redeliver", keyspace.redeliver());
     settings.put("ack", keyspace.ack());
     settings.put("read", keyspace.read());
     if (keyspace.isLeaderless()) {

@@ -121,6 +121,11 @@ public final class LocalCommand implements Callable<Integer> {
   private Optional<String> engine = Optional.empty();
 
   @Option(
+      names = "--redeliver",
+      description = "Return the popped jobs of a node that dies. A job may then run twice.")
+  private boolean redeliver;
+
+  @Option(
       names = "--secure",
       description =
           "Encrypt all connections, and let clients in only if they sign in. The first start makes"
@@ -275,6 +280,9 @@ public final class LocalCommand implements Callable<Integer> {
       options.addAll(List.of("--data", data.resolve(name).toString()));
       durability.ifPresent(
           chosen -> options.addAll(List.of("--durability", NodeOptions.DurabilityWord.of(chosen))));
+    }
+    if (redeliver) {
+      options.add("--redeliver");
     }
     engine.ifPresent(chosen -> options.addAll(List.of("--engine", chosen)));
     if (secure) {

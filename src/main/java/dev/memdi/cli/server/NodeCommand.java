@@ -158,6 +158,12 @@ public final class NodeCommand implements Callable<Integer> {
   private Optional<String> engine = Optional.empty();
 
   @Option(
+      names = "--redeliver",
+      description =
+          "Return the popped jobs of a node that dies. A job may then run twice (memdi.cluster.redeliver).")
+  private boolean redeliver;
+
+  @Option(
       names = "--warm-up",
       paramLabel = "TIME",
       description =
@@ -256,6 +262,9 @@ public final class NodeCommand implements Callable<Integer> {
     durability.ifPresent(
         chosen -> flags.with(DURABILITY, NodeOptions.DurabilityWord.of(chosen), "--durability"));
     engine.ifPresent(name -> flags.with("memdi.cluster.engine", name, "--engine"));
+    if (redeliver) {
+      flags.with("memdi.cluster.redeliver", true, "--redeliver");
+    }
     warmUp.ifPresent(time -> flags.with("memdi.node.warm-up", time, "--warm-up"));
     settings.forEach(flags::set);
     Config whole = flags.read(file);

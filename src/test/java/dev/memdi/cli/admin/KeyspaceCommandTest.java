@@ -85,6 +85,20 @@ class KeyspaceCommandTest {
   }
 
   @Test
+  void keyspaceIsCreatedWithRedelivery() {
+    create("queues", "--shards", "1", "--redeliver");
+
+    Await.value(
+        "the cluster has the setting",
+        () ->
+            cluster.node(1).administration().settings().toCompletableFuture().join().stream()
+                .map(setting -> setting.key() + " " + setting.value())
+                .toList(),
+        settings -> settings.contains("memdi.keyspaces.queues.redeliver on"));
+    drop("queues");
+  }
+
+  @Test
   void keyspaceIsCreatedWithAnEvictionPolicy() {
     create("pages", "--shards", "1", "--eviction", "volatile-lfu");
     Await.value(
@@ -122,10 +136,10 @@ class KeyspaceCommandTest {
     assertThat(outputOf(new KeyspaceCommand.ListAll()))
         .isEqualTo(
             """
-            KEYSPACE  MODE        SHARDS  REPLICAS  DURABILITY  ENGINE  ACK     READ          MERGE  QUOTA    EVICTION  KEYS  SIZE
-            default   leader      1       -         memory      memory  quorum  linearizable  -      -        -         0     0 B
-            carts     leader      2       -         memory      memory  leader  local         -      1.0 MiB  -         0     0 B
-            presence  leaderless  -       -         memory      memory  quorum  one           last   -        -         1     6 B
+            KEYSPACE  MODE        SHARDS  REPLICAS  DURABILITY  ENGINE  ACK     READ          MERGE  QUOTA    EVICTION  REDELIVER  KEYS  SIZE
+            default   leader      1       -         memory      memory  quorum  linearizable  -      -        -         -          0     0 B
+            carts     leader      2       -         memory      memory  leader  local         -      1.0 MiB  -         -          0     0 B
+            presence  leaderless  -       -         memory      memory  quorum  one           last   -        -         -          1     6 B
             """);
 
     assertThat(
@@ -149,7 +163,7 @@ class KeyspaceCommandTest {
     create("notes", "--mode", "leaderless", "--copies", "2", "--merge", "siblings", "--ack", "one");
     assertThat(outputOf(new KeyspaceCommand.ListAll()))
         .containsPattern(
-            "notes +leaderless +- +2 +memory +memory +one +one +siblings +- +- +0 +0 B\n");
+            "notes +leaderless +- +2 +memory +memory +one +one +siblings +- +- +- +0 +0 B\n");
     assertThat(
             outputOf(
                 new KeyspaceCommand.Create(),

@@ -72,7 +72,7 @@ final class AdminRoute {
     };
   }
 
-  private static Set<String> withTimeout(String... parameters) {
+  static Set<String> withTimeout(String... parameters) {
     return Stream.concat(Stream.of(parameters), Stream.of("timeout")).collect(Collectors.toSet());
   }
 }

@@ -31,13 +31,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /** Routes that list, create, limit and drop keyspaces while the cluster runs. */
 public final class KeyspaceRoutes {
   private static final String TEMPLATE = "/cluster/keyspaces/{name}";
   private static final String ENGINE = "engine";
   private static final String EVICTION = "eviction";
+  private static final String REDELIVER = "redeliver";
   private static final String BYTES = "bytes";
   private static final String KEYS = "keys";
   private static final String WRITES = "writes-per-second";
@@ -55,11 +58,18 @@ public final class KeyspaceRoutes {
     LEADERLESS
   }
 
+  private enum Switch {
+    ON,
+    OFF
+  }
+
   private KeyspaceRoutes() {}
 
   public static List<Route> routes() {
     String[] settings =
-        Stream.concat(SETTINGS.stream(), Stream.of("mode", ENGINE, EVICTION, BYTES, KEYS, WRITES))
+        Stream.concat(
+                SETTINGS.stream(),
+                Stream.of("mode", ENGINE, EVICTION, REDELIVER, BYTES, KEYS, WRITES))
             .toArray(String[]::new);
     return List.of(
         query(
@@ -67,7 +77,12 @@ public final class KeyspaceRoutes {
             Need.STATUS,
             context -> context.node().administration().storedData(),
             (context, stored) -> list(context, StoredData.unusedAt(stored))),
-        command(PUT, TEMPLATE, KeyspaceRoutes::create, settings),
+        new Route(
+            PUT,
+            TEMPLATE,
+            Need.OPERATE,
+            AdminRoute.withTimeout(settings),
+            KeyspaceRoutes::createAndSet),
         command(PUT, TEMPLATE + "/engine", KeyspaceRoutes::changeEngine, ENGINE),
         command(PUT, TEMPLATE + "/quota", KeyspaceRoutes::limit, BYTES, KEYS, WRITES),
         command(
@@ -88,13 +103,35 @@ public final class KeyspaceRoutes {
               router.leaderless(),
               router.size(),
               engine,
-              listedEviction(context.backend().settings(), keyspace)));
+              listedEviction(context.backend().settings(), keyspace),
+              listedRedeliver(context.backend().settings(), keyspace)));
     }
     return new KeyspacesJson(
         keyspaces,
         unused.entrySet().stream()
             .map(entry -> new KeyspacesJson.Unused(entry.getKey(), entry.getValue()))
             .toList());
+  }
+
+  /** Each of the two steps may be repeated, so a client that repeats the request completes it. */
+  private static CompletionStage<HttpResponse> createAndSet(RequestContext context) {
+    Optional<AdminCommand> setting =
+        context
+            .text(REDELIVER)
+            .map(_ ->
+                new AdminCommand.ChangeSetting(
+                    LiveSettings.redeliverKey(context.path().text()),
+                    Optional.of(RequestContext.word(context.choice(REDELIVER, Switch.OFF)))));
+    CompletionStage<HttpResponse> created = AdminRoute.respond(context, KeyspaceRoutes::create);
+    return setting.isEmpty()
+        ? created
+        : created.thenCompose(
+            response -> AdminRoute.respond(context, _ -> setting.get()).thenApply(_ -> response));
+  }
+
+  private static String listedRedeliver(LiveSettings settings, Keyspace keyspace) {
+    boolean isSet = settings.ofCluster(LiveSettings.redeliverKey(keyspace.name())).isPresent();
+    return settings.redelivers(keyspace) ? "on" : isSet ? "off" : "";
   }
 
   private static AdminCommand create(RequestContext context) {
@@ -158,6 +195,7 @@ public final class KeyspaceRoutes {
     }
     Map<String, String> given = new TreeMap<>();
     context.text(EVICTION).ifPresent(policy -> given.put(EVICTION, policy));
+    context.text(REDELIVER).ifPresent(value -> given.put(REDELIVER, value));
     given.put("durability", RequestContext.word(durabilityOr(Durability.MEMORY, context)));
     for (String setting : SETTINGS) {
       context.text(setting).ifPresent(value -> given.put(setting, value));
