@@ -164,13 +164,6 @@ public record Popped(CommandCall push) {
     return push.key(1);
   }
 
-  /** Only its key and its ticket, which suffice for a confirmation. */
-  public Popped withoutElements() {
-    return new Popped(
-        new CommandCall(
-            push.words().subList(0, 2), List.of(1), push.database(), 0, ticket(), MARKED));
-  }
-
   /** The number of elements. */
   public int size() {
     int words = push.words().size();

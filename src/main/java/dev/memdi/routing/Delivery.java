@@ -6,6 +6,6 @@ public enum Delivery {
   SENT,
   /** The client has gone on after it. */
   RECEIVED,
-  /** It is certain that no client will get it, so its elements go back. */
+  /** Its elements go back. Without a ticket, it must be certain that no client has them. */
   FAILED
 }

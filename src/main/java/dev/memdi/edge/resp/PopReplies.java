@@ -20,13 +20,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Follows the replies of a connection that carry popped elements, and reports their {@link
- * Delivery}. The elements go back unless the socket has taken the whole reply. Runs on the
- * channel's thread.
+ * Delivery}. The elements go back unless the socket has taken the whole reply. Those with a ticket
+ * also go back if the connection ends while its output is stalled. Runs on the channel's thread.
  */
 final class PopReplies {
   /** The reply to a command that may be a pop. */
@@ -46,14 +47,20 @@ final class PopReplies {
     }
   }
 
+  /** TCP needs this long to notice that a client on a local network takes nothing. */
+  private static final int WATCH_MILLIS = 300;
+
   private final Client client;
   private final LiveSettings settings;
   private final ChannelHandlerContext context;
   private final Set<Taken> unsent = new LinkedHashSet<>(0);
-  private final List<Taken> sent = new ArrayList<>(); // with tickets, since the last request
+  private final List<Taken> sent = new ArrayList<>(); // with tickets, and not reported yet
   private Router router; // of the latest pop
   private boolean checked; // the socket, since that pop began
   private boolean probed;
+  private boolean watching;
+  private boolean fresh; // a reply was written since the last check
+  private boolean stalled; // the replies in sent, at the last check
 
   PopReplies(Client client, LiveSettings settings, ChannelHandlerContext context) {
     this.client = client;
@@ -106,17 +113,44 @@ final class PopReplies {
 
   private void written(Taken taken) {
     if (unsent.remove(taken) && taken.popped.ticket() != Popped.NO_TICKET) {
-      Taken ticket = new Taken(taken.router, taken.popped.withoutElements());
-      sent.add(ticket);
-      report(List.of(ticket), Delivery.SENT);
+      sent.add(taken);
+      fresh = true;
+      watchSocket();
     }
+  }
+
+  private void watchSocket() {
+    if (!watching) {
+      watching = true;
+      var _ = context.executor().schedule(this::checkSocket, WATCH_MILLIS, TimeUnit.MILLISECONDS);
+    }
+  }
+
+  /** A ticket stays open while the client's machine has not acknowledged the reply. */
+  private void checkSocket() {
+    watching = false;
+    if (!sent.isEmpty() && context.channel().isActive()) {
+      ConnectionActivity.Transfer transfer = client.stats().connection().transfer();
+      stalled = transfer == ConnectionActivity.Transfer.STALLED;
+      if (transfer == ConnectionActivity.Transfer.COMPLETE && !fresh) {
+        settleSent(Delivery.SENT);
+      } else {
+        watchSocket();
+      }
+    }
+    fresh = false;
   }
 
   /** More requests have arrived. */
   void clientGoesOn() {
+    settleSent(Delivery.RECEIVED);
+  }
+
+  private void settleSent(Delivery delivery) {
     if (!sent.isEmpty()) {
-      report(sent, Delivery.RECEIVED);
+      report(sent, delivery);
       sent.clear();
+      stalled = false;
     }
   }
 
@@ -129,6 +163,11 @@ final class PopReplies {
   void fail(List<Supplier<Reply>> replies) {
     List<Taken> failed = new ArrayList<>();
     if (!context.channel().isActive()) {
+      if (stalled) {
+        failed.addAll(sent);
+        sent.clear();
+      }
+      settleSent(Delivery.RECEIVED);
       failed.addAll(unsent);
       unsent.clear();
     }

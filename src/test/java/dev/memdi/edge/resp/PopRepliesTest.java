@@ -1,9 +1,13 @@
 package dev.memdi.edge.resp;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.memdi.Memdi;
 import dev.memdi.access.FixedAccess;
+import dev.memdi.api.Ack;
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Consistency;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Request;
 import dev.memdi.command.Popped;
@@ -12,13 +16,21 @@ import dev.memdi.routing.Delivery;
 import dev.memdi.routing.ForwardingRouter;
 import dev.memdi.routing.PacedCallback;
 import dev.memdi.routing.Router;
+import dev.memdi.routing.command.CommandSubmission;
 import dev.memdi.testing.Await;
 import dev.memdi.testing.SharedClusters;
 import dev.memdi.testing.SharesClusters;
+import io.netty.channel.epoll.Epoll;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -161,11 +173,11 @@ class PopRepliesTest {
       assertThat(client.read()).contains("a");
     }
 
-    Await.value("the report", () -> router.reports, List.of("SENT ticket")::equals);
+    assertOneDelivery();
   }
 
   @Test
-  void nextRequestConfirmsAPopButNotOneInATransaction() throws InterruptedException {
+  void popHasATicketUnlessItIsInATransaction() throws InterruptedException {
     try (RawRespClient client = new RawRespClient(redelivering)) {
       assertThat(client.call("CONFIG", "GET", "redeliver")).contains("yes");
       client.send("BLPOP", KEY, "0");
@@ -179,6 +191,53 @@ class PopRepliesTest {
       client.call("PING");
     }
 
-    assertThat(router.reports).containsExactly("SENT ticket", "RECEIVED ticket");
+    assertOneDelivery();
+  }
+
+  private static void assertOneDelivery() {
+    Await.that("a report", () -> !router.reports.isEmpty());
+    assertThat(router.reports).singleElement().isIn("SENT ticket", "RECEIVED ticket");
+  }
+
+  @Test
+  void ticketStaysOpenWhileTheReplyIsStuckInTheSocket() throws Exception {
+    assumeTrue(Epoll.isAvailable(), "only epoll tells what is acknowledged");
+    other.call("LPUSH", KEY, "x".repeat(20_000));
+    String before = contents();
+    try (Socket deaf = new Socket()) {
+      deaf.setReceiveBufferSize(1024);
+      deaf.connect(new InetSocketAddress("127.0.0.1", redelivering));
+      deaf.getOutputStream().write(("LPOP " + KEY + "\r\n").getBytes(StandardCharsets.UTF_8));
+      router.outcomes.take().run();
+      other.call("XREAD", "BLOCK", "1200", "STREAMS", "pops:none", "$"); // TCP's own timers
+      assertThat(router.reports).isEmpty();
+    }
+
+    Await.value("the list", PopRepliesTest::contents, before::equals);
+  }
+
+  /** HTTP and gRPC go this way. */
+  @Test
+  void elementOfACallerThatIsGoneGoesBack() throws InterruptedException {
+    String before = contents();
+    AtomicBoolean gone = new AtomicBoolean();
+    CompletableFuture<Outcome> answer = new CompletableFuture<>();
+    var _ =
+        CommandSubmission.submit(
+            router,
+            List.of(Bytes.utf8("RPOP"), Bytes.utf8(KEY)),
+            1,
+            1,
+            pop -> new Request(pop, Ack.QUORUM, Consistency.LINEARIZABLE, Duration.ofMinutes(1)),
+            1,
+            new CommandSubmission.Recipient(true, gone::get),
+            answer::complete);
+    Runnable outcome = router.outcomes.take();
+
+    gone.set(true);
+    outcome.run();
+
+    assertThat(answer.join()).isEqualTo(new Outcome.Refused(BlockingCall.CANCELLED));
+    Await.value("the list", PopRepliesTest::contents, before::equals);
   }
 }
