@@ -212,6 +212,7 @@ final class BatchPreparation {
     for (BatchShard shard : lacking) {
       shard.load(
           readsAhead,
+          context.messenger().stretch(CoordinatorLimits.LOCK_TIMEOUT),
           context
               .messenger()
               .unlessCancelled(answered -> {

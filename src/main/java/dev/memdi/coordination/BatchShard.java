@@ -12,6 +12,7 @@ import dev.memdi.table.MemoryTable;
 import dev.memdi.table.StoredValue;
 import dev.memdi.table.Table;
 import dev.memdi.table.layered.FetchedRows;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -130,7 +131,7 @@ final class BatchShard {
   }
 
   /** Gets the data that were lacking, and tells whether the shard has answered. */
-  void load(boolean readsAhead, Consumer<Boolean> whenDone) {
+  void load(boolean readsAhead, Duration timeout, Consumer<Boolean> whenDone) {
     FetchedRows rows = fetched;
     if (rows == null) {
       lacksView = false;
@@ -141,7 +142,7 @@ final class BatchShard {
     host.submit(
         number,
         new Operation.Fetch(rows.takeQuery(readsAhead ? rowsAhead() : 0)),
-        CoordinatorLimits.LOCK_TIMEOUT,
+        timeout,
         outcome -> {
           Optional<Bytes> answer = ShardMessenger.payload(outcome);
           answer.ifPresent(rows::add);

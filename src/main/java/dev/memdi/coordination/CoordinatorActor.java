@@ -23,10 +23,12 @@ import dev.memdi.store.StoreListener;
 import dev.memdi.store.transaction.CommitRules;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -71,6 +73,8 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
 
   private record CheckLock() implements Command {}
 
+  private record ReportProgress() implements Command {}
+
   /** This node's access to one shard of the keyspace. */
   public record ShardAccess(ActorRef<ShardSession.Command> session, DirectReads reads) {}
 
@@ -99,6 +103,8 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
   private final Queue<Command> postponed = new ArrayDeque<>();
   private @Nullable Runnable longWork; // that the present message has asked for
   private boolean lent; // only the other thread may use the coordinator
+  private final Set<ActorRef<Answers>> edges = new LinkedHashSet<>(); // since it was idle
+  private volatile boolean committed; // a batch, since the last report
   private boolean used;
   private boolean proceeding;
 
@@ -166,8 +172,13 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
     if (command instanceof Returned returned) {
       lent = false;
       Optional.ofNullable(returned.failure).ifPresent(this::failed);
+    } else if (command instanceof ReportProgress) {
+      reportProgress();
     } else {
       postponed.add(command);
+    }
+    if (command instanceof Arrived arrived && edges.add(arrived.replyTo) && edges.size() == 1) {
+      reportLater();
     }
     while (!lent && !postponed.isEmpty()) {
       try {
@@ -178,6 +189,27 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
       lendIfAsked();
     }
     return this;
+  }
+
+  /**
+   * Sends empty answers while it works. Only it knows whether a request waits behind those of other
+   * nodes, or for a long script.
+   */
+  private void reportProgress() {
+    if (!lent && (coordinator == null || !coordinator.isBusy())) {
+      edges.clear();
+      return;
+    }
+    if (lent || committed) {
+      var nothing = new Answers(setup.firstShard + home, List.of());
+      edges.forEach(edge -> setup.delivery.deliver(edge, nothing, 0));
+    }
+    committed = false;
+    reportLater();
+  }
+
+  private void reportLater() {
+    timers.startSingleTimer(new ReportProgress(), setup.limits.patience().dividedBy(4));
   }
 
   private void lendIfAsked() {
@@ -220,7 +252,7 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
       case Task(Runnable task) -> task.run();
       case CheckLock _ -> Optional.ofNullable(present).ifPresent(TransactionCoordinator::checkLock);
       case Arrived _ -> {} // the edge repeats its requests at the next leader
-      case Returned _, Stop _ -> {} // never postponed
+      case Returned _, Stop _, ReportProgress _ -> {} // never postponed
     }
   }
 
@@ -284,6 +316,9 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
 
     @Override
     public void count(CoordinatorEvent event, int times) {
+      if (event == CoordinatorEvent.BATCH) {
+        committed = true;
+      }
       setup.listener.coordinated(setup.firstShard + home, event, times);
     }
 

@@ -11,13 +11,23 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 
-/** The requests of a coordinator that have no answer yet, in the order of their arrival. */
+/**
+ * The requests of a coordinator that have no answer yet, in the order of their arrival.
+ *
+ * <p>The home rejects a whole batch if an edge has given up one of its requests. So a request that
+ * may time out before its commit is refused, in a batch that has no other work to lose.
+ */
 final class ExecQueue {
   private final CoordinatorLimits limits;
   private final Map<WaitingExec.Id, WaitingExec> waiting = new LinkedHashMap<>();
   private long bytes;
+  private OptionalLong batchBegun = OptionalLong.empty(); // of one that executes requests
+  private long lastBatchMillis;
+  private long usualBatchMillis; // the shorter of the last two: a failover slows only one
+  private boolean refusing; // the last batch had only late requests
 
   ExecQueue(CoordinatorLimits limits) {
     this.limits = limits;
@@ -53,11 +63,43 @@ final class ExecQueue {
     return answered;
   }
 
-  /**
-   * The requests for the next batch. All changes of a batch in one shard get one revision. So a
-   * request that tells revisions comes last, and no later one of the batch writes its keys.
-   */
+  /** The requests for the next batch. Late ones and the others take turns. */
   List<WaitingExec> next(Set<Integer> silentShards, long nowMillis) {
+    batchBegun.ifPresent(begun -> {
+      usualBatchMillis = Math.min(lastBatchMillis, nowMillis - begun);
+      lastBatchMillis = nowMillis - begun;
+    });
+    List<WaitingExec> late = refuseLate(silentShards, nowMillis);
+    List<WaitingExec> timely = late.isEmpty() || refusing ? timely(silentShards) : List.of();
+    refusing = timely.isEmpty() && !late.isEmpty();
+    batchBegun = timely.isEmpty() ? OptionalLong.empty() : OptionalLong.of(nowMillis);
+    return refusing ? late : timely;
+  }
+
+  private List<WaitingExec> refuseLate(Set<Integer> silentShards, long nowMillis) {
+    long patience = limits.patience().toMillis();
+    long inTime = Math.max(patience / 4, patience - 2 * usualBatchMillis);
+    List<WaitingExec> late = new ArrayList<>();
+    for (WaitingExec request : waiting.values()) {
+      long waited = nowMillis - request.arrivedMillis;
+      Optional<Integer> silent = request.awaited.filter(silentShards::contains);
+      if (waited <= inTime || late.size() == CoordinatorLimits.MOST_REQUESTS) {
+        break;
+      }
+      if (request.late || silent.isEmpty() || waited > patience) {
+        request.late = true;
+        request.refusal = request.refusal.or(() -> Optional.of(tooLate(silent)));
+        late.add(request);
+      }
+    }
+    return late;
+  }
+
+  /**
+   * All changes of a batch in one shard get one revision. So a request that tells revisions comes
+   * last, and no later one of the batch writes its keys.
+   */
+  private List<WaitingExec> timely(Set<Integer> silentShards) {
     List<WaitingExec> batch = new ArrayList<>();
     List<WaitingExec> last = new ArrayList<>();
     Set<Key> keysOfLast = new HashSet<>();
@@ -66,11 +108,9 @@ final class ExecQueue {
       if (batch.size() + last.size() == CoordinatorLimits.MOST_REQUESTS) {
         break;
       }
-      if (request.refusal.isEmpty()
-          && nowMillis - request.arrivedMillis > limits.patience().toMillis()) {
-        request.refusal = Optional.of(tooLate(request));
-      }
-      if (request.refusal.isEmpty() && request.awaited.filter(silentShards::contains).isPresent()) {
+      if (request.late
+          || (request.refusal.isEmpty()
+              && request.awaited.filter(silentShards::contains).isPresent())) {
         continue;
       }
       if (request.refusal.isPresent() || !request.exec.needsRevisions()) {
@@ -111,9 +151,8 @@ final class ExecQueue {
         .noneMatch(step -> step instanceof Step.Script || step instanceof Step.Call);
   }
 
-  private static Refusal tooLate(WaitingExec request) {
-    return request
-        .awaited
+  private static Refusal tooLate(Optional<Integer> silentShard) {
+    return silentShard
         .<Refusal>map(shard ->
             new Refusal.Unavailable("shard %d of the keyspace does not answer".formatted(shard)))
         .orElse(Refusal.Busy.TRANSACTIONS);

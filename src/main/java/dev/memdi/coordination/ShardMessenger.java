@@ -28,6 +28,7 @@ final class ShardMessenger {
   private final Set<Integer> silent = new HashSet<>();
   private final Map<Integer, BatchId> aborting = new HashMap<>();
   private long generation;
+  private long slowestMillis; // of the recent replies
 
   ShardMessenger(CoordinatorHost host) {
     this.host = host;
@@ -60,18 +61,33 @@ final class ShardMessenger {
     host.schedule(delay, () -> guarded.accept(task));
   }
 
-  /** The reply is empty if there was none in time. The message may then still be applied. */
+  /**
+   * The reply is empty if there was none in time. The message may then still be applied. The
+   * timeout grows while replies are slow, or an overloaded cluster would abort every batch.
+   */
   void sendOnce(
       int shard,
       Operation.Coordination message,
       Duration timeout,
       Consumer<Optional<CommitReply>> reply) {
+    long sentAt = host.millis();
     host.submit(
         shard,
         message,
-        timeout,
-        unlessCancelled(
-            outcome -> reply.accept(payload(outcome).map(TransactionCodec::readReply))));
+        stretch(timeout),
+        unlessCancelled(outcome -> {
+          Optional<CommitReply> got = payload(outcome).map(TransactionCodec::readReply);
+          if (got.isPresent()) {
+            slowestMillis = Math.max(host.millis() - sentAt, slowestMillis * 15 / 16);
+          }
+          reply.accept(got);
+        }));
+  }
+
+  /** The time to wait in place of the {@code usual} one. */
+  Duration stretch(Duration usual) {
+    long slow = Math.min(3 * slowestMillis, TIMEOUT.toMillis());
+    return Duration.ofMillis(Math.max(usual.toMillis(), slow));
   }
 
   /** Sends a message until the shard has finished it. */

@@ -36,6 +36,9 @@ final class WaitingExec {
   /** Its answer, if it must not run any more. */
   Optional<Refusal> refusal = Optional.empty();
 
+  /** Its edge may give up before a batch could commit it. */
+  boolean late;
+
   /** A shard that it needs, and that did not answer. */
   Optional<Integer> awaited = Optional.empty();
 

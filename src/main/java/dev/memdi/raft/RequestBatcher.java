@@ -20,6 +20,7 @@ import dev.memdi.raft.environment.RequestCounter;
 import dev.memdi.raft.maintenance.MaintenancePlan;
 import dev.memdi.raft.request.AskedFollowers;
 import dev.memdi.raft.storage.LogWriter;
+import dev.memdi.store.PublishedTable;
 import dev.memdi.store.Store;
 import dev.memdi.store.capacity.ShardPressure;
 import dev.memdi.store.capacity.ShardPressure.Admission;
@@ -51,6 +52,7 @@ final class RequestBatcher {
   private final ReplicaEnvironment environment;
   private final int shard;
   private final ActorRef<Store.Command> store;
+  private final PublishedTable table;
   private final WriteQueue writes;
   private final ReadQueue reads;
   private final Optional<LogWriter> log;
@@ -63,6 +65,8 @@ final class RequestBatcher {
   private long proposedAt = RaftCore.NEVER;
   private boolean deferring; // its timer runs
   private long delayedBytes;
+  private long appliedAtRejection = -1;
+  private long movedAt; // when a rejection first saw that index
   private boolean readmitting;
   private boolean evicted; // whether the policy did so at the last heartbeat
   private boolean flushing;
@@ -80,6 +84,7 @@ final class RequestBatcher {
     this.environment = environment;
     this.shard = shard;
     this.store = actors.store();
+    this.table = actors.publishedTable();
     this.writes = writes;
     this.reads = reads;
     this.log = log;
@@ -87,7 +92,7 @@ final class RequestBatcher {
     this.pressure = driver.pressure();
     this.requests = new RequestCounter(actors.reads()::served);
     this.eviction = new ShardPressure(shard, environment.memory(), environment.use());
-    actors.publishedTable().evictOn(eviction);
+    table.evictOn(eviction);
     environment.listener().counting(shard, requests);
     environment.listener().limitedBy(shard, environment.use());
   }
@@ -167,11 +172,24 @@ final class RequestBatcher {
             isRoomLimited() ? null : followers.of(write.burst(), core()),
             pendingBytes() + pressure.entries.bytes(),
             environment.clock().nanos())) {
-      write.rejectTo().tell(new RejectedBurst(shard, write.number(), new Reason.Busy()));
+      rejectAsBusy(write);
     } else {
       requests.add(write.burst().count());
       flushLater();
     }
+  }
+
+  /** Empty answers tell the edge that the queue moves, though it may hold only others' writes. */
+  private void rejectAsBusy(Replicator.Write write) {
+    long now = environment.clock().nanos();
+    if (table.appliedIndex() != appliedAtRejection) {
+      appliedAtRejection = table.appliedIndex();
+      movedAt = now;
+    }
+    if (now - movedAt < environment.raft().suspectAfter().min().toNanos()) {
+      environment.sender().send(write.replyTo(), new Answers(shard, List.of()), 0);
+    }
+    write.rejectTo().tell(new RejectedBurst(shard, write.number(), new Reason.Busy()));
   }
 
   /**

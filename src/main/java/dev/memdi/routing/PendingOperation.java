@@ -20,6 +20,7 @@ final class PendingOperation {
   final List<Step> steps; // also after it is withdrawn
   Request request;
   long sequence;
+  final long arrivedAt;
   long deadline;
   private final long session;
   private final Consumer<Outcome> whenDone;
@@ -42,6 +43,7 @@ final class PendingOperation {
     this.steps = Popped.stepsOf(request.operation());
     this.whenDone = whenDone;
     this.deadline = deadline;
+    this.arrivedAt = deadline - request.timeout().toNanos();
     this.session = request.number().isPresent() ? request.number().get().session() : OWN;
     this.bytes = bytes;
   }

@@ -43,7 +43,7 @@ import java.util.function.Predicate;
 final class PendingRequests {
   /**
    * Time before an operation is first repeated. It doubles with each repetition, except after a
-   * rejection.
+   * rejection. It is longer while answers are slow, since repetitions would add to the overload.
    */
   private static final long RETRY_NANOS = 400_000_000L;
 
@@ -76,8 +76,9 @@ final class PendingRequests {
   private long lastBurst;
   private long bytes;
   private long coordinatorBytes; // a part of these
-  private long answeredBurst; // of the write that was answered last
-  private long answeredAt;
+  private final QueueProgress ofWrites = new QueueProgress();
+  private final QueueProgress ofReads = new QueueProgress();
+  private final QueueProgress reported = new QueueProgress();
 
   /** {@code whenGranted} runs on any thread, and must lead to a call of {@link #granted}. */
   PendingRequests(
@@ -286,7 +287,11 @@ final class PendingRequests {
     all().forEach(PendingOperation::releaseRoom);
   }
 
+  /** With an empty list, a leader or its coordinator reports that its queue moves. */
   void answered(Answers answers, long now) {
+    if (answers.answers().isEmpty()) {
+      reported.answered(now, now);
+    }
     for (Answers.Answer answer : answers.answers()) {
       PendingOperation write = writes.get(answer.sequence());
       PendingOperation pending =
@@ -294,9 +299,8 @@ final class PendingRequests {
       if (pending == null) {
         continue;
       }
-      if (write != null) {
-        answeredBurst = write.burst;
-        answeredAt = now;
+      if (!(answer.outcome() instanceof Outcome.Refused(Refusal.Busy _))) {
+        progressOf(pending).answered(pending.arrivedAt, now);
       }
       Refusal.TooLarge excess = Allowance.excess(answer.outcome());
       if (excess != null && !pending.isDivisible()) {
@@ -304,12 +308,34 @@ final class PendingRequests {
         continue;
       }
       (write == null ? reads : writes).remove(pending.sequence);
-      latencies.add(now - pending.deadline + pending.request.timeout().toNanos());
+      latencies.add(now - pending.arrivedAt);
       conclude(pending, answer.outcome());
       if (write != null && write.room != null && write.session() == PendingOperation.OWN) {
         var _ = add(write.request.of(NO_STEPS), now, _ -> {}); // its floor frees the large outcome
       }
     }
+  }
+
+  private QueueProgress progressOf(PendingOperation pending) {
+    return pending.request.operation() instanceof Operation.Write ? ofWrites : ofReads;
+  }
+
+  /** Whether the shard or its coordinator has done any work within that time. */
+  boolean hasMovedWithin(long nanos, long now) {
+    return ofWrites.movedAheadOf(now, nanos, now)
+        || ofReads.movedAheadOf(now, nanos, now)
+        || reported.movedAheadOf(now, nanos, now);
+  }
+
+  /** Whether an operation's timeout has passed, and it does not just wait for its turn. */
+  private boolean isOverdue(PendingOperation pending, long now) {
+    if (now - pending.deadline < 0 || !pending.request.patient()) {
+      return now - pending.deadline >= 0;
+    }
+    long timeout = pending.request.timeout().toNanos();
+    return !progressOf(pending).movedAheadOf(pending.arrivedAt, timeout, now)
+        && !(pending.request.operation() instanceof Operation.Exec
+            && reported.movedAheadOf(now, timeout, now));
   }
 
   private void awaitRoom(PendingOperation pending, Refusal.TooLarge excess) {
@@ -365,12 +391,15 @@ final class PendingRequests {
   /** Repeats what has been unanswered for too long; returns whether there was any. */
   boolean sendOverdueAgain(long now) {
     boolean any = false;
-    boolean queueMoves = bytes > MANY_BYTES && answeredBurst > 0 && now - answeredAt < RETRY_NANOS;
+    long longest = RETRY_NANOS << MOST_DOUBLINGS;
     for (PendingOperation pending : all()) {
       // each repetition of a large read would bring another copy of its answer
       int doublings = pending.room == null ? pending.unresolved - 1 : MOST_DOUBLINGS;
-      long retryAfter = RETRY_NANOS << Math.clamp(doublings, 0, MOST_DOUBLINGS);
-      boolean queued = queueMoves && pending.burst > answeredBurst; // and so not lost
+      QueueProgress queue = progressOf(pending);
+      long first = Math.clamp(2 * queue.latencyWithin(longest, now), RETRY_NANOS, longest);
+      long retryAfter = Math.min(longest, first << Math.clamp(doublings, 0, MOST_DOUBLINGS));
+      boolean queued = // and so not lost
+          bytes > MANY_BYTES && queue.movedAheadOf(pending.arrivedAt, first, now);
       if (!pending.waiting && !queued && now - pending.sentAt > retryAfter) {
         pending.waiting = true;
         any = true;
@@ -399,10 +428,10 @@ final class PendingRequests {
   void expire(long now) {
     List<PendingOperation> expired = new ArrayList<>();
     writes.replaceAll((_, write) -> {
-      boolean mayHavePopped = now - write.deadline >= 0 && write.mayHavePopped();
+      boolean mayHavePopped = isOverdue(write, now) && write.mayHavePopped();
       return mayHavePopped && expired.add(write) ? inquiry(write, now) : write;
     });
-    expired.addAll(remove(each -> now - each.deadline >= 0 && !each.needsRoom));
+    expired.addAll(remove(each -> isOverdue(each, now) && !each.needsRoom));
     if (expired.stream().anyMatch(each -> each.room != null)) {
       expired.addAll(remove(each -> now - each.deadline >= 0));
     }

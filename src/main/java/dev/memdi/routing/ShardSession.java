@@ -158,6 +158,7 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
   private final ReplicaRefs refs;
   private final MessageSender sender;
   private final PendingRequests pending;
+  private final Backlog backlog;
   private final LeaderSearch search;
   private final ActorRef<Answers> answersTo;
   private final ActorRef<RejectedBurst> rejectionsTo;
@@ -202,6 +203,7 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
             latencies,
             ClientMemory.of(context.getSystem(), settings),
             sequence -> session.tell(new Granted(sequence)));
+    this.backlog = new Backlog(pending, clock);
     this.answersTo = context.messageAdapter(Answers.class, Answered::new);
     this.rejectionsTo = context.messageAdapter(RejectedBurst.class, Rejected::new);
     this.changesTo = context.messageAdapter(Changes.class, KeysChanged::new);
@@ -271,7 +273,12 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
         flushing = false;
         sendWaiting();
       }
-      case Answered answered -> pending.answered(answered.answers(), clock.nanos());
+      case Answered answered -> {
+        pending.answered(answered.answers(), clock.nanos());
+        if (backlog.admit()) {
+          flushSoon();
+        }
+      }
       case Granted(long sequence) -> {
         pending.granted(sequence, clock.nanos());
         flushSoon();
@@ -298,10 +305,14 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
   }
 
   private void submit(Submit submit) {
-    Optional<Refusal> refusal = pending.add(submit.request(), clock.nanos(), submit.whenDone());
-    if (refusal.isPresent()) {
-      submit.whenDone().accept(new Outcome.Refused(refusal.get()));
-      return;
+    if (submit.request().patient()) {
+      backlog.add(submit.request(), submit.whenDone());
+    } else {
+      Optional<Refusal> refusal = pending.add(submit.request(), clock.nanos(), submit.whenDone());
+      if (refusal.isPresent()) {
+        submit.whenDone().accept(new Outcome.Refused(refusal.get()));
+        return;
+      }
     }
     flushSoon();
     calls.follow(submit.request().operation());
@@ -527,7 +538,8 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
   private void tick() {
     long now = clock.nanos();
     pending.expire(now);
-    if (pending.isEmpty()) {
+    var _ = backlog.admit();
+    if (pending.isEmpty() && backlog.isEmpty()) {
       ticking = false;
       timers.cancel(Tick.class);
       return;
@@ -555,6 +567,7 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
   private Behavior<Command> dropped(Refusal refusal) {
     calls.endAll(refusal);
     pending.dropped(refusal);
+    backlog.refuseAll(refusal);
     timers.cancelAll();
     return refusing(shard, refusal);
   }

@@ -368,12 +368,14 @@ final class WaitingCalls {
 
   /** Whether a refused attempt leaves the call without an outcome. */
   private boolean waitsOn(Waiter waiter, Refusal refusal) {
-    if (waiter.blocked == null || refusal.equals(BlockingCall.CANCELLED)) {
-      return refusal.equals(BlockingCall.CANCELLED);
-    }
-    if (refusal instanceof Refusal.Busy busy && !busy.isLackOfRoom()) {
+    if (refusal instanceof Refusal.Busy busy
+        && !busy.isLackOfRoom()
+        && (waiter.blocked != null || !busy.equals(Refusal.Busy.RATE))) {
       pause(waiter);
       return true;
+    }
+    if (waiter.blocked == null || refusal.equals(BlockingCall.CANCELLED)) {
+      return refusal.equals(BlockingCall.CANCELLED);
     }
     // as in Redis, a key of another type wakes nobody, but it fails a call that another key wakes
     List<Queue> wrong =
@@ -395,7 +397,7 @@ final class WaitingCalls {
         () -> {
           waiter.busy = false;
           waiter.queues.keySet().forEach(this::touch);
-          if (waiter.stalled) {
+          if (waiter.stalled || waiter.blocked == null) {
             attempt(waiter);
           }
         });

@@ -64,6 +64,17 @@ class ArrangedCommitsTest {
   private long sessions = 100;
 
   @Test
+  void aBatchCommitsOnSlowNodesWhereEachLockTakesMoreThanASecond() {
+    Stepped coordinator = new Stepped(0);
+    coordinator.latencyMillis = 1500;
+
+    coordinator.add(1, sets(A, B));
+    coordinator.run();
+
+    assertThat(coordinator.answers).singleElement().isInstanceOf(Outcome.Done.class);
+  }
+
+  @Test
   void aDeposedCoordinatorTellsNoRevisionThatAShardHasForgotten() {
     Stepped deposed = new Stepped(0);
     deposed.add(1, sets(A, B));
@@ -368,6 +379,7 @@ class ArrangedCommitsTest {
     Consumer<Duration> passTime = _ -> fail("nothing has timed out");
     int fetches;
     long millis;
+    long latencyMillis;
 
     Stepped(int home) {
       this(home, StoreRules.SOUND);
@@ -416,7 +428,14 @@ class ArrangedCommitsTest {
     public void submit(
         int shard, Operation operation, Duration timeout, Consumer<Outcome> whenDone) {
       fetches += operation instanceof Operation.Fetch ? 1 : 0;
-      underWay.add(new Sent(shard, operation, whenDone));
+      long answeredAt = millis + latencyMillis;
+      Consumer<Outcome> reply =
+          outcome -> {
+            millis = Math.max(millis, answeredAt);
+            boolean late = latencyMillis > timeout.toMillis();
+            whenDone.accept(late ? new Outcome.Unknown("timed out") : outcome);
+          };
+      underWay.add(new Sent(shard, operation, reply));
     }
 
     @Override

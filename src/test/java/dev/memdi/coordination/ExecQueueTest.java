@@ -82,6 +82,28 @@ class ExecQueueTest {
   }
 
   @Test
+  void lateRequestsAndOthersTakeTurns() {
+    WaitingExec late = add(false, 0, set("a"));
+    WaitingExec timely = add(false, 2000, set("b"));
+
+    assertThat(queue.next(Set.of(), 3001)).containsExactly(late);
+    assertThat(late.refusal).contains(Refusal.Busy.TRANSACTIONS);
+    assertThat(queue.next(Set.of(), 3002)).containsExactly(timely);
+    assertThat(queue.next(Set.of(), 3003)).containsExactly(late);
+  }
+
+  @Test
+  void slowBatchesMakeARequestLateEarlierButOneSlowBatchDoesNot() {
+    WaitingExec request = add(false, 0, set("a"));
+    assertThat(queue.next(Set.of(), 0)).containsExactly(request);
+    assertThat(queue.next(Set.of(), 1100)).containsExactly(request);
+    assertThat(request.refusal).isEmpty();
+
+    assertThat(queue.next(Set.of(), 1800)).containsExactly(request);
+    assertThat(request.refusal).contains(Refusal.Busy.TRANSACTIONS);
+  }
+
+  @Test
   void aRepetitionOnlyChangesTheEdgeToAnswer() {
     WaitingExec first = add(false, 0, set("a"));
     sequence--;

@@ -283,8 +283,8 @@ class PendingRequestsTest {
     Outcome done = new Outcome.Unknown("any outcome");
     pending.answered(new Answers(0, List.of(new Answers.Answer(1, done))), 300 * MILLI);
 
-    assertThat(pending.sendOverdueAgain(699 * MILLI)).isFalse();
-    assertThat(pending.sendOverdueAgain(700 * MILLI)).isTrue();
+    assertThat(pending.sendOverdueAgain(899 * MILLI)).isFalse();
+    assertThat(pending.sendOverdueAgain(900 * MILLI)).isTrue();
   }
 
   @Test

@@ -59,6 +59,11 @@ public final class CommandBatch {
     public Consistency consistencyOf(int shard) {
       return locally.test(shard) ? Consistency.LOCAL : consistency;
     }
+
+    /** A request of the client. As in Redis, it waits for its turn under overload. */
+    public Request request(Operation operation, Consistency read) {
+      return new Request(operation, ack, read, timeout).patiently();
+    }
   }
 
   /** The steps that go to one shard or to a coordinator as one operation, by their numbers. */
@@ -433,15 +438,15 @@ public final class CommandBatch {
             ? Ack.QUORUM
             : options.ack();
     if (group.shard == COORDINATOR) {
-      router.submit(
-          new Request(atomic(group), ack, Consistency.LINEARIZABLE, options.timeout()), callback);
+      Request request =
+          new Request(atomic(group), ack, Consistency.LINEARIZABLE, options.timeout());
+      router.submit(request.patiently(), callback);
       return;
     }
     Operation operation = group.reads ? read(group.steps()) : write(group.steps());
+    Consistency read = options.consistencyOf(group.shard);
     router.submit(
-        group.shard,
-        new Request(operation, ack, options.consistencyOf(group.shard), options.timeout()),
-        callback);
+        group.shard, new Request(operation, ack, read, options.timeout()).patiently(), callback);
   }
 
   private Operation atomic(ShardSteps group) {

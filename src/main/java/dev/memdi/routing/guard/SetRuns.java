@@ -224,7 +224,7 @@ public final class SetRuns {
     void submit(SetRun run, Duration timeout, Runnable whenAnswered) {
       group.router.submit(
           shard,
-          new Request(run, group.ack, Consistency.LINEARIZABLE, timeout),
+          new Request(run, group.ack, Consistency.LINEARIZABLE, timeout).patiently(),
           ofAll ->
               loop.execute(() -> {
                 end(run, ofAll);

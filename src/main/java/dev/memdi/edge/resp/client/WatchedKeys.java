@@ -126,7 +126,7 @@ public final class WatchedKeys {
       Consistency consistency,
       Client client,
       Function<Revision, Plan> rest) {
-    Request request = new Request(read, client.ack(), consistency, client.options().timeout());
+    Request request = client.options().request(read, consistency);
     return Plan.<Outcome>after(
         whenDone -> client.router().submit(request, whenDone),
         outcome ->

@@ -234,13 +234,8 @@ public final class TransactionRun {
     Operation.Steps all = new Operation.Steps(checks, steps);
     boolean coordinated =
         client.router().has(Feature.TRANSACTIONS) && ExecRouting.isNeededFor(all, client.router());
-    CommandBatch.Options options = client.options();
-    Request request =
-        new Request(
-            coordinated ? new Operation.Exec(all, false) : all,
-            options.ack(),
-            Consistency.LINEARIZABLE,
-            options.timeout());
+    Operation operation = coordinated ? new Operation.Exec(all, false) : all;
+    Request request = client.options().request(operation, Consistency.LINEARIZABLE);
     return Plan.<Outcome>after(
         whenDone -> client.router().submit(request, PacedCallback.of(whenDone)), this::written);
   }

@@ -8,7 +8,6 @@ import dev.memdi.api.Database;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.ReplyValue;
-import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
 import dev.memdi.api.feature.Feature;
@@ -136,10 +135,9 @@ final class ConnectionPages implements KeyPages {
 
   /** Passes the result of a read to {@code next}, or replies with the error. */
   void read(Operation read, Consumer<Result> next) {
-    CommandBatch.Options options = call.client().options();
     call.router()
         .submit(
-            new Request(read, options.ack(), consistency, options.timeout()),
+            call.client().options().request(read, consistency),
             outcome -> {
               StepAnswers answer = new StepAnswers(outcome);
               ifDone(answer, () -> next.accept(answer.result(0)));
