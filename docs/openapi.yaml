@@ -1229,6 +1229,75 @@ paths:
         '409': {$ref: '#/components/responses/impossible'}
         '504': {$ref: '#/components/responses/unknown'}
 
+  /cluster/users:
+    get:
+      operationId: users
+      tags: [cluster]
+      summary: List the users of the cluster and of the node's file, without their hashes
+      responses:
+        '200':
+          description: The users, by name
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Users'}
+
+  /cluster/users/{name}:
+    post:
+      operationId: changeUser
+      tags: [cluster]
+      summary: Add or change a user of the cluster
+      parameters:
+        - {name: name, in: path, required: true, description: The name of the user, schema: {type: string}}
+        - $ref: '#/components/parameters/timeout'
+        - {name: expect, in: query, description: Whether there must be such a user, schema: {type: string, enum: [any, new, existing], default: any}}
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [rules]
+              properties:
+                rules:
+                  type: array
+                  description: Rules as in ACL SETUSER. They apply in order, after the user's present ones
+                  items: {type: string, examples: [role=writer]}
+      responses:
+        '202':
+          description: All reachable nodes know the user
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [message]
+                properties:
+                  message: {type: string}
+        '400': {$ref: '#/components/responses/invalid'}
+        '404': {$ref: '#/components/responses/notFound'}
+        '409': {$ref: '#/components/responses/impossible'}
+        '504': {$ref: '#/components/responses/unknown'}
+    delete:
+      operationId: removeUser
+      tags: [cluster]
+      summary: Remove a user of the cluster, and close its connections
+      parameters:
+        - {name: name, in: path, required: true, description: The name of the user, schema: {type: string}}
+        - $ref: '#/components/parameters/timeout'
+      responses:
+        '202':
+          description: No reachable node has the user any more
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [message]
+                properties:
+                  message: {type: string}
+        '400': {$ref: '#/components/responses/invalid'}
+        '404': {$ref: '#/components/responses/notFound'}
+        '409': {$ref: '#/components/responses/impossible'}
+        '504': {$ref: '#/components/responses/unknown'}
+
   /cluster/settings:
     get:
       operationId: settings
@@ -2727,6 +2796,21 @@ components:
           type: array
           description: The nodes that did not answer
           items: {type: string}
+    Users:
+      type: object
+      required: [open, users]
+      properties:
+        open: {type: boolean, description: Whether clients that have not signed in have any right at this node}
+        users:
+          type: array
+          items:
+            type: object
+            required: [name, source, flags, rules]
+            properties:
+              name: {type: string}
+              source: {type: string, enum: [cluster, file]}
+              flags: {type: array, items: {type: string, enum: ['on', 'off', nopass]}}
+              rules: {type: array, description: 'For keys, channels and commands', items: {type: string}}
     Settings:
       type: object
       required: [settings]

@@ -50,6 +50,7 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.net.InetSocketAddress;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -102,7 +103,7 @@ public final class Memdi implements Extension {
     this.id = role.id();
     Settings.warnings(system.settings().config())
         .forEach(LoggerFactory.getLogger(Memdi.class)::warn);
-    this.access = NodeAccess.open(system, settings, new SystemClock(), meters);
+    this.access = NodeAccess.open(system, live, new SystemClock(), meters);
     DataMemory memory = new DataMemory(settings.limits().memory());
     this.board =
         new StatusBoard(id, version(), settings.cluster(), memory, new SystemClock(), meters);
@@ -139,6 +140,9 @@ public final class Memdi implements Extension {
         .catalog()
         .ifPresent(catalog -> PlacementMeters.register(board::node, catalog::assignments, meters));
     PlacementMeters.register(parts.leaders().primary(), board.node().id().name(), meters);
+    if (parts.catalog().isEmpty()) {
+      live.users().begin(new TreeMap<>());
+    }
     Administration own = new AdministratorClient(parts.administrator());
     this.administration = parts.catalog().map(catalog -> catalog.addTo(own)).orElse(own);
     ReadinessMonitor.start(system, administration, board.findings(), meters);

@@ -3,6 +3,7 @@ package dev.memdi.access;
 import dev.memdi.api.Bytes;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -24,11 +25,51 @@ public interface Access {
    */
   Caller callerOf(Origin origin, Optional<String> certifiedUser);
 
-  /** All users, by name. Without users, clients need not sign in. */
+  /** All users of the file and of the cluster, by name. */
   List<User> users();
 
   /** Reads the users again. Returns what is wrong with them; they stay as they were then. */
   Optional<String> reload();
 
   AuditLog audit();
+
+  /** Whether the node's file has users, or {@code default} has a password or is disabled. */
+  default boolean expectsSignIn() {
+    return !users().isEmpty();
+  }
+
+  /** Whether this node has yet to read the cluster's users. */
+  default boolean isWaiting() {
+    return false;
+  }
+
+  /** Completes when the node no longer {@link #isWaiting}, or after a request's timeout. */
+  default CompletionStage<Void> afterWaiting() {
+    return CompletableFuture.completedFuture(null);
+  }
+
+  /** Calls {@code listener} after each change of the users, on any thread. */
+  default void listen(Runnable listener) {}
+
+  /** The rules of a user of the cluster; empty if there is none, or the file has that name. */
+  default Optional<UserRules> rules(String name) {
+    return Optional.empty();
+  }
+
+  /**
+   * The user that these further rules would make, as far as this node knows it.
+   *
+   * @throws IllegalArgumentException if a rule is wrong, or the file has that name
+   */
+  default UserRules check(String name, List<String> rules) {
+    return UserRules.initial(name).with(rules, _ -> true);
+  }
+
+  /**
+   * Sets or deletes a user at this node alone, as long as other nodes can't store users. Returns
+   * whether there was such a user.
+   */
+  default boolean setOnNode(String name, Optional<UserRules> rules) {
+    return false;
+  }
 }

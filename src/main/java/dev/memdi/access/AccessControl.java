@@ -6,17 +6,20 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Clock;
 import dev.memdi.config.AccessSettings;
 import dev.memdi.config.InvalidConfigException;
+import dev.memdi.config.UserFeed;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * The users of a node, from the file in {@code memdi.access.file}.
+ * The users of a node, from the file in {@code memdi.access.file} and from the catalog.
  *
  * <pre>
  *   secret ──┬─ generated ──► UserList
@@ -34,7 +37,27 @@ public final class AccessControl implements Access, AutoCloseable {
   private static final SignIn FULL =
       new SignIn.Busy("too many passwords are being checked: try again in some seconds");
 
-  private final UserSource users;
+  private static final SignIn NOT_YET = new SignIn.Busy(User.NOT_KNOWN_YET.message());
+  private static final int POLL_MILLIS = 20;
+
+  /**
+   * A node's link to the users of its cluster.
+   *
+   * @param commands is asked only if a user has rules for commands
+   * @param patience how long a request waits for the users
+   */
+  public record Cluster(UserFeed feed, Supplier<List<RuledCommand>> commands, Duration patience) {
+    /** For a process that is in no cluster. */
+    public static Cluster none() {
+      UserFeed feed = new UserFeed();
+      feed.follow(new TreeMap<>());
+      return new Cluster(feed, List::of, Duration.ZERO);
+    }
+  }
+
+  private final Cluster cluster;
+  private final UserSource file;
+  private final JoinedUsers users;
   private final AuditTrail audit;
   private final AddressLimits limits;
 
@@ -53,7 +76,12 @@ public final class AccessControl implements Access, AutoCloseable {
    * @throws InvalidConfigException lists all problems of the file
    */
   public AccessControl(AccessSettings settings, String node, Clock clock, MeterRegistry meters) {
-    this(settings, node, clock, meters, Secrets::pbkdf2, AddressLimits.Timer.REAL);
+    this(settings, node, clock, meters, Cluster.none());
+  }
+
+  public AccessControl(
+      AccessSettings settings, String node, Clock clock, MeterRegistry meters, Cluster cluster) {
+    this(settings, node, clock, meters, cluster, Secrets::pbkdf2, AddressLimits.Timer.REAL);
   }
 
   AccessControl(
@@ -61,9 +89,14 @@ public final class AccessControl implements Access, AutoCloseable {
       String node,
       Clock clock,
       MeterRegistry meters,
+      Cluster cluster,
       UserList.Hashing hashing,
       AddressLimits.Timer timer) {
-    this.users = UserSource.open(settings);
+    this.cluster = cluster;
+    this.file = UserSource.open(settings);
+    this.users = new JoinedUsers(file::current, cluster.feed()::users, cluster.commands());
+    cluster.feed().listen(users::join);
+    cluster.feed().fileChanged(file.current().digest());
     this.passwords = new PasswordChecker(hashing);
     this.limits = new AddressLimits(clock, timer);
     this.limitsOfOthers = new AddressLimits(clock, timer);
@@ -85,7 +118,9 @@ public final class AccessControl implements Access, AutoCloseable {
    * thread that may wait for a disk.
    */
   public void tick() {
-    users.reloadIfChanged();
+    if (file.reloadIfChanged()) {
+      cluster.feed().fileChanged(file.current().digest());
+    }
     audit.flush();
   }
 
@@ -97,8 +132,15 @@ public final class AccessControl implements Access, AutoCloseable {
   @Override
   public CompletionStage<SignIn> signIn(Origin origin, String user, Bytes secret) {
     UserList list = users.current();
+    if (isWaiting() && list.account(user).isEmpty()) {
+      return whenKnown(() -> signIn(origin, user, secret));
+    }
     if (list.isEmpty()) {
       return CompletableFuture.completedFuture(NO_USERS);
+    }
+    Optional<Match> asInRedis = list.withRedisPassword(user, secret);
+    if (asInRedis.isPresent()) {
+      return now(origin, user, asInRedis);
     }
     if (Secrets.isGenerated(secret)) {
       return now(
@@ -119,6 +161,9 @@ public final class AccessControl implements Access, AutoCloseable {
   @Override
   public CompletionStage<SignIn> signIn(Origin origin, Bytes secret) {
     UserList list = users.current();
+    if (isWaiting() && list.withGenerated(secret).isEmpty()) {
+      return whenKnown(() -> signIn(origin, secret));
+    }
     return list.isEmpty()
         ? CompletableFuture.completedFuture(NO_USERS)
         : now(
@@ -127,10 +172,19 @@ public final class AccessControl implements Access, AutoCloseable {
             Secrets.isGenerated(secret) ? list.withGenerated(secret) : Optional.empty());
   }
 
-  /** Answers at once. A right secret also counts while its address has to wait. */
+  private CompletionStage<SignIn> whenKnown(Supplier<CompletionStage<SignIn>> attempt) {
+    return afterWaiting()
+        .thenCompose(_ -> isWaiting() ? CompletableFuture.completedFuture(NOT_YET) : attempt.get());
+  }
+
+  /**
+   * Answers at once. A right secret also counts while its address has to wait. Without a file, each
+   * wrong one gets the same answer, as in Redis.
+   */
   private CompletionStage<SignIn> now(Origin origin, String user, Optional<Match> match) {
     boolean mustWait =
-        limits.mustWait(origin.address()) || limitsOfOthers.mustWait(origin.address());
+        !file.current().isEmpty()
+            && (limits.mustWait(origin.address()) || limitsOfOthers.mustWait(origin.address()));
     return CompletableFuture.completedFuture(
         match.isEmpty() && mustWait ? refuse(PAUSE) : answer(origin, user, match, limitsOfOthers));
   }
@@ -173,12 +227,7 @@ public final class AccessControl implements Access, AutoCloseable {
   private SignIn answer(Origin origin, String name, Optional<Match> match, AddressLimits ifWrong) {
     Optional<Caller> caller =
         match
-            .map(found ->
-                new SignedIn(
-                    users,
-                    found.account().user().name(),
-                    Optional.of(found.secret()),
-                    _ -> User.NOBODY))
+            .map(found -> new SignedIn(users, found.account().user().name(), Optional.of(found)))
             .map(user -> new Caller(origin, user))
             .filter(found -> !found.user().isAnonymous()); // the file may have changed meanwhile
     if (caller.isPresent()) {
@@ -196,47 +245,55 @@ public final class AccessControl implements Access, AutoCloseable {
   @Override
   public Caller callerOf(Origin origin, Optional<String> certifiedUser) {
     return certifiedUser
-        .map(name ->
-            new Caller(origin, new SignedIn(users, name, Optional.empty(), UserList::anonymous)))
+        .map(name -> new Caller(origin, new SignedIn(users, name, Optional.empty())))
         .orElseGet(() -> anonymous(origin));
   }
 
   /**
-   * The present state of a user that has signed in: {@code otherwise} as soon as the user, or the
-   * secret that it signed in with, is gone.
+   * The present state of a user that has signed in. A user of the file loses its rights with its
+   * secret. As in Redis, one of the cluster stays signed in when its password changes.
    */
   private static final class SignedIn implements Supplier<User> {
-    private final UserSource users;
+    private final JoinedUsers users;
     private final String name;
-    private final Optional<StoredSecret> secret;
-    private final Function<UserList, User> otherwise;
+    private final Optional<Match> match; // empty with a certificate
     private volatile Known known;
 
     private record Known(UserList list, User user) {}
 
-    SignedIn(
-        UserSource users,
-        String name,
-        Optional<StoredSecret> secret,
-        Function<UserList, User> otherwise) {
+    SignedIn(JoinedUsers users, String name, Optional<Match> match) {
       this.users = users;
       this.name = name;
-      this.secret = secret;
-      this.otherwise = otherwise;
+      this.match = match;
       this.known = in(users.current());
     }
 
     private Known in(UserList list) {
+      Optional<Account> account = list.account(name).filter(Account::isEnabled);
+      if (match.isEmpty()) {
+        return new Known(list, account.map(Account::user).orElseGet(list::anonymous));
+      }
+      Optional<String> id = match.get().account().id();
       return new Known(
           list,
-          list.account(name)
-              .filter(account -> secret.map(account.secrets()::contains).orElse(true))
+          account
+              .filter(now -> now.id().equals(id))
+              .filter(now -> id.isPresent() || now.secrets().contains(match.get().secret()))
               .map(Account::user)
-              .orElseGet(() -> otherwise.apply(list)));
+              .orElse(id.isPresent() && !isOpenDefault(list) ? User.REMOVED : fallback(list, id)));
+    }
+
+    /** {@code default} is no account of its own once it has lost its password. */
+    private boolean isOpenDefault(UserList list) {
+      return name.equals(UserRules.DEFAULT) && list.account(name).isEmpty();
+    }
+
+    private static User fallback(UserList list, Optional<String> id) {
+      return id.isPresent() ? list.anonymous() : User.NOBODY;
     }
 
     @Override
-    @SuppressWarnings("ReferenceEquality") // each state of the file has one list
+    @SuppressWarnings("ReferenceEquality") // each state of the users has one list
     public User get() {
       UserList list = users.current();
       Known last = known;
@@ -255,7 +312,62 @@ public final class AccessControl implements Access, AutoCloseable {
 
   @Override
   public Optional<String> reload() {
-    return users.reload();
+    Optional<String> problem = file.reload();
+    cluster.feed().fileChanged(file.current().digest());
+    return problem;
+  }
+
+  @Override
+  public boolean expectsSignIn() {
+    return !file.current().isEmpty() || users.current().account(UserRules.DEFAULT).isPresent();
+  }
+
+  @Override
+  public boolean isWaiting() {
+    return users.isWaiting();
+  }
+
+  @Override
+  public CompletionStage<Void> afterWaiting() {
+    CompletableFuture<Void> over = new CompletableFuture<>();
+    poll(over, cluster.patience().toMillis() / POLL_MILLIS);
+    return over;
+  }
+
+  /** A listener for each request would stay for as long as the node waits. */
+  private void poll(CompletableFuture<Void> over, long left) {
+    if (isWaiting() && left > 0) {
+      CompletableFuture.delayedExecutor(POLL_MILLIS, TimeUnit.MILLISECONDS)
+          .execute(() -> poll(over, left - 1));
+    } else {
+      over.complete(null);
+    }
+  }
+
+  @Override
+  public void listen(Runnable listener) {
+    users.listen(listener);
+  }
+
+  @Override
+  public Optional<UserRules> rules(String name) {
+    return users.rules(name).filter(_ -> file.current().account(name).isEmpty());
+  }
+
+  @Override
+  public UserRules check(String name, List<String> rules) {
+    if (file.current().account(name).isPresent()) {
+      throw new IllegalArgumentException(
+          "the user is in this node's file (memdi.access.file), which wins: change it there");
+    }
+    return rules(name)
+        .orElseGet(() -> UserRules.initial(name))
+        .with(rules, target -> CommandRules.exists(target, cluster.commands().get()));
+  }
+
+  @Override
+  public boolean setOnNode(String name, Optional<UserRules> rules) {
+    return users.setOnNode(name, rules);
   }
 
   @Override

@@ -3,7 +3,7 @@ package dev.memdi.access;
 import java.util.Collection;
 
 /**
- * The commands of Redis that a user of {@code ACL SETUSER} may run. It is one short text, because
+ * The commands of Redis that a user with {@link UserRules} may run. It is one short text, because
  * it travels with each script.
  *
  * @param text {@code "+ get set "} for only these, and {@code "- config|set "} for all others

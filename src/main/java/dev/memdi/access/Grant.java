@@ -3,6 +3,7 @@ package dev.memdi.access;
 import dev.memdi.access.Verb.Target;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Keyspace;
+import dev.memdi.command.scan.Glob;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.Optional;
@@ -14,10 +15,22 @@ import java.util.stream.Collectors;
  * subscribe news.} for channels, and {@code read} for all keys of all keyspaces.
  *
  * @param keyspace empty for all keyspaces, for channels, and for the cluster
+ * @param isPattern whether {@code prefix} is a glob for whole names, from {@link UserRules}
  */
-public record Grant(Set<Verb> verbs, Optional<String> keyspace, Bytes prefix) {
+public record Grant(Set<Verb> verbs, Optional<String> keyspace, Bytes prefix, boolean isPattern) {
   public Grant {
     verbs = Collections.unmodifiableSet(EnumSet.copyOf(verbs));
+  }
+
+  public Grant(Set<Verb> verbs, Optional<String> keyspace, Bytes prefix) {
+    this(verbs, keyspace, prefix, false);
+  }
+
+  /** A glob of Redis. The usual one, a prefix and a star, is checked faster as a prefix. */
+  static Grant matching(Set<Verb> verbs, Bytes pattern) {
+    Bytes prefix = Glob.of(pattern).prefix();
+    boolean isPrefix = pattern.from(prefix.length()).utf8().matches("\\*+");
+    return new Grant(verbs, Optional.empty(), isPrefix ? prefix : pattern, !isPrefix);
   }
 
   /**
@@ -79,10 +92,11 @@ public record Grant(Set<Verb> verbs, Optional<String> keyspace, Bytes prefix) {
     return verbs.stream().map(Verb::word).collect(Collectors.joining(separator));
   }
 
-  /** The text that {@link #parse} reads. */
+  /** The text that {@link #parse} reads, unless this is a pattern. */
   @Override
   public String toString() {
-    String target = keyspace.map(name -> name + "/").orElse("") + prefix.utf8();
+    String target =
+        keyspace.map(name -> name + "/").orElse(isPattern ? "names like " : "") + prefix.utf8();
     return target.isEmpty() ? words(verbs, ",") : words(verbs, ",") + " " + target;
   }
 }

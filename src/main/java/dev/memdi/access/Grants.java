@@ -1,9 +1,11 @@
 package dev.memdi.access;
 
 import dev.memdi.api.Bytes;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -50,28 +52,32 @@ public final class Grants {
 
   /** The keys of a keyspace on which the verb is allowed. */
   public Prefixes keys(Verb verb, String keyspace) {
-    return new Prefixes(
-        all.stream()
-            .filter(grant -> grant.verbs().contains(verb))
-            .filter(grant -> grant.keyspace().map(keyspace::equals).orElse(true))
-            .map(Grant::prefix)
-            .toList());
+    return names(verb, grant -> grant.keyspace().map(keyspace::equals).orElse(true));
   }
 
   /** The channels on which the verb is allowed; all of them if it is allowed everywhere. */
   public Prefixes channels(Verb verb) {
-    return new Prefixes(
-        all.stream()
-            .filter(grant -> grant.verbs().contains(verb) && grant.keyspace().isEmpty())
-            .map(Grant::prefix)
-            .toList());
+    return names(verb, grant -> grant.keyspace().isEmpty());
+  }
+
+  private Prefixes names(Verb verb, Predicate<Grant> applies) {
+    List<Bytes> prefixes = new ArrayList<>();
+    List<Bytes> patterns = new ArrayList<>();
+    for (Grant grant : all) {
+      if (grant.verbs().contains(verb) && applies.test(grant)) {
+        (grant.isPattern() ? patterns : prefixes).add(grant.prefix());
+      }
+    }
+    return new Prefixes(prefixes, patterns);
   }
 
   /** Names what the verb is allowed on, for a person who was refused. */
   String describe(Verb verb) {
     return all.stream()
         .filter(grant -> grant.verbs().contains(verb))
-        .map(grant -> new Grant(EnumSet.of(verb), grant.keyspace(), grant.prefix()).toString())
+        .map(grant ->
+            new Grant(EnumSet.of(verb), grant.keyspace(), grant.prefix(), grant.isPattern())
+                .toString())
         .collect(Collectors.joining(", "));
   }
 

@@ -67,6 +67,17 @@ public final class HeaderSignIn<T> {
     }
   }
 
+  /** Like {@link #nodeFor(Optional)}. A request that needs the cluster's users waits for them. */
+  public CompletionStage<T> nodeFor(Optional<String> header, Need need) {
+    if (access.isWaiting()) {
+      User anybody = access.anonymous(origin).user();
+      if (anybody.isWaiting() && !need.isMetBy(anybody)) {
+        return access.afterWaiting().thenComposeAsync(_ -> nodeFor(header), executor);
+      }
+    }
+    return nodeFor(header);
+  }
+
   /** The node for the request's caller. Throws the edge's error, or fails with it. */
   public CompletionStage<T> nodeFor(Optional<String> header) {
     if (header.isEmpty()) {
@@ -83,7 +94,8 @@ public final class HeaderSignIn<T> {
    * Without users, the header is meant for another party, such as a proxy in front of this node.
    */
   private boolean nobodySignsIn() {
-    return access.users().isEmpty() && access.anonymous(origin).user().grants().isUnlimited();
+    User anybody = access.anonymous(origin).user();
+    return access.users().isEmpty() && (anybody.grants().isUnlimited() || anybody.isWaiting());
   }
 
   /** The node for requests without a secret. */

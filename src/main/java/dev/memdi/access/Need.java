@@ -42,11 +42,19 @@ public enum Need {
    * user is anonymous: many clients send their secret only when they are asked to.
    */
   public Refusal deny(Caller caller, User user, String request, AuditLog audit) {
+    if (user.isWaiting()) {
+      return User.NOT_KNOWN_YET;
+    }
     if (!user.isAnonymous()) {
       audit.record(caller, "request", request, AuditLog.Outcome.DENIED);
     }
     return verb.map(needed -> user.denied(needed, ""))
         .orElseGet(() -> Refusal.Invalid.denied("this is for users"));
+  }
+
+  /** Whether it concerns the cluster, and neither keys nor channels. */
+  public boolean isOfCluster() {
+    return verb.filter(needed -> needed.target() == Verb.Target.CLUSTER).isPresent();
   }
 
   public boolean isMetBy(User user) {

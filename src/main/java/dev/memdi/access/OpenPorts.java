@@ -61,7 +61,7 @@ public record OpenPorts(List<String> settings) {
    */
   public List<String> warnings(Access access) {
     boolean isOpen =
-        access.users().isEmpty() && !access.anonymous(ANYWHERE).user().grants().list().isEmpty();
+        !access.expectsSignIn() && !access.anonymous(ANYWHERE).user().grants().list().isEmpty();
     return isOpen ? settings.stream().map(OpenPorts::warning).toList() : List.of();
   }
 

@@ -14,12 +14,14 @@ public final class PrefixMatcher {
   private static final VarHandle EIGHT =
       MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
+  private final Prefixes set;
   private final Bytes[] prefixes;
   private final long[] heads; // the first eight bytes, or fewer and then zeros
   private final long[] masks; // which bits of a head belong to the prefix
   private int recent; // the last match, tried first; threads may overwrite each other's
 
   public PrefixMatcher(Prefixes set) {
+    this.set = set;
     List<Bytes> inOrder = set.inOrder();
     prefixes = inOrder.toArray(Bytes[]::new);
     heads = inOrder.stream().mapToLong(prefix -> head(prefix.array())).toArray();
@@ -53,7 +55,7 @@ public final class PrefixMatcher {
         return true;
       }
     }
-    return false;
+    return set.matchesPattern(name);
   }
 
   private boolean matches(int at, long head, Bytes name) {

@@ -5,11 +5,13 @@ import dev.memdi.api.Step;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The terms of a script besides its keys, as the text {@link Step.Script.Allowed#commands}. The
  * others follow the commands, as in {@code "- keys @events 6e657773: "}. Release 0.2.0 takes these
- * words for names of commands and ignores them, so they need no feature level.
+ * words for names of commands and ignores them, so they need no feature level. Patterns come last,
+ * as in {@code "read~613f "}.
  */
 public record ScriptTerms(CommandRights commands, Prefixes subscribe, ScriptAudit.Scope audit) {
   private static final String EVENTS = "@events ";
@@ -35,10 +37,25 @@ public record ScriptTerms(CommandRights commands, Prefixes subscribe, ScriptAudi
     CommandRights commands = new CommandRights(text.substring(0, mark));
     return new ScriptTerms(
         commands.allowAll() ? CommandRights.UNSTATED : commands,
-        new Prefixes(subscribe),
+        names(allowed, Verb.SUBSCRIBE, subscribe),
         text.startsWith(EVENTS, mark)
             ? ScriptAudit.Scope.EVENTS
             : text.startsWith(WRITES, mark) ? ScriptAudit.Scope.WRITES : ScriptAudit.Scope.NOTHING);
+  }
+
+  /** The keys or channels on which a script may use a verb: these prefixes, and its patterns. */
+  public static Prefixes names(Step.Script.Allowed allowed, Verb verb, List<Bytes> prefixes) {
+    String text = allowed.commands();
+    if (text.indexOf('~') < 0) {
+      return new Prefixes(prefixes);
+    }
+    String start = verb.word() + "~";
+    return new Prefixes(
+        prefixes,
+        Stream.of(text.split(" "))
+            .filter(word -> word.startsWith(start))
+            .map(word -> Bytes.wrap(HexFormat.of().parseHex(word, start.length(), word.length())))
+            .toList());
   }
 
   /** The same rights, for a script whose reply must come without a {@link ScriptAudit}. */
@@ -48,12 +65,20 @@ public record ScriptTerms(CommandRights commands, Prefixes subscribe, ScriptAudi
   }
 
   /** The terms of a user's script. */
-  public static String text(Grants grants, boolean auditsWrites) {
+  public static String text(Grants grants, String keyspace, boolean auditsWrites) {
     StringBuilder text =
         new StringBuilder(grants.commands().areStated() ? grants.commands().text() : "- ");
     text.append(auditsWrites ? WRITES : EVENTS);
     for (Bytes prefix : grants.channels(Verb.SUBSCRIBE).inOrder()) {
       text.append(HexFormat.of().formatHex(prefix.array())).append(END_OF_PREFIX);
+    }
+    for (Verb verb : List.of(Verb.READ, Verb.WRITE, Verb.PUBLISH, Verb.SUBSCRIBE)) {
+      for (Bytes pattern : grants.keys(verb, keyspace).patterns()) {
+        text.append(verb.word())
+            .append('~')
+            .append(HexFormat.of().formatHex(pattern.array()))
+            .append(' ');
+      }
     }
     return text.toString();
   }

@@ -1,18 +1,40 @@
 package dev.memdi.access;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.config.UserFeed;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** The users of one state of the file. */
+/** The users of a node at one time: those of its file, and perhaps those of the cluster. */
 final class UserList {
-  /** A user with everything that it may sign in with. */
-  record Account(User user, List<StoredSecret> secrets) {
+  /** How the cluster has stored a user. */
+  record Ruled(UserFeed.Stored stored, UserRules rules) {}
+
+  /**
+   * A user with everything that it may sign in with.
+   *
+   * @param ruled empty for a user of the file
+   */
+  record Account(User user, List<StoredSecret> secrets, Optional<Ruled> ruled) {
     Account {
       secrets = List.copyOf(secrets);
+    }
+
+    Account(User user, List<StoredSecret> secrets) {
+      this(user, secrets, Optional.empty());
+    }
+
+    boolean isEnabled() {
+      return ruled.map(it -> it.rules().isEnabled()).orElse(true);
+    }
+
+    /** Empty for a user of the file. */
+    Optional<String> id() {
+      return ruled.map(it -> it.stored().id());
     }
 
     /** The number of rounds to check a password of this user. */
@@ -32,12 +54,13 @@ final class UserList {
   private final int mostRounds;
   private final KnownPasswords passwords = new KnownPasswords();
 
+  /** If two users have the same secret, it alone signs in the first. */
   UserList(List<Account> all, User anonymous) {
     for (Account account : all) {
       accounts.put(account.user().name(), account);
       for (StoredSecret secret : account.secrets()) {
         if (secret instanceof StoredSecret.Generated(Bytes hash)) {
-          generated.put(hash, new Match(account, secret));
+          generated.putIfAbsent(hash, new Match(account, secret));
         }
       }
     }
@@ -91,6 +114,30 @@ final class UserList {
         .filter(match ->
             match.secret() instanceof StoredSecret.Generated(Bytes stored)
                 && StoredSecret.areEqual(stored, hash));
+  }
+
+  /** The cluster's user with this name, if it has the secret as Redis stores it, or needs none. */
+  Optional<Match> withRedisPassword(String name, Bytes secret) {
+    StoredSecret given = new StoredSecret.Generated(Secrets.sha256(secret));
+    return account(name)
+        .filter(account ->
+            account
+                .ruled()
+                .filter(it -> it.rules().isOpen() || account.secrets().contains(given))
+                .isPresent())
+        .map(account -> new Match(account, given));
+  }
+
+  /** Equal for lists with the same users, rights and secrets; empty if there are no users. */
+  String digest() {
+    StringBuilder all = new StringBuilder();
+    for (Account account : accounts.values()) {
+      all.append(account.user().name())
+          .append(account.user().grants().list().stream().map(Grant::toString).sorted().toList())
+          .append(account.secrets().stream().map(StoredSecret::text).sorted().toList());
+    }
+    byte[] hash = Secrets.sha256(Bytes.utf8(all.toString())).array();
+    return isEmpty() ? "" : HexFormat.of().formatHex(hash, 0, Integer.BYTES);
   }
 
   /** Computes the hash of a password, which takes a time in proportion to the rounds. */

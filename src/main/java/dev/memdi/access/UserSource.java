@@ -94,14 +94,15 @@ final class UserSource {
     return UserFile.read(content.text(), settings.file(), settings.anonymous());
   }
 
-  /** Reads the file again if it has changed. */
-  synchronized void reloadIfChanged() {
+  /** Reads the file again if it has changed. Returns whether there are other users now. */
+  synchronized boolean reloadIfChanged() {
     if (!settings.file().isEmpty()) {
       Content now = content(settings);
       if (!now.equals(content)) {
-        var _ = use(now);
+        return use(now).isEmpty();
       }
     }
+    return false;
   }
 
   /** Reads the file again. Returns what is wrong with it. */
@@ -123,7 +124,6 @@ final class UserSource {
       return keep(
           settings.file() + ": there are no users any more, so everyone could do everything");
     }
-    users.takeOver(current);
     current = users;
     LOG.info("the users in {} have changed", settings.file());
     return Optional.empty();

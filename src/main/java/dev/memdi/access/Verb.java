@@ -17,7 +17,7 @@ public enum Verb {
   STATUS(Target.CLUSTER),
   /** Move leaders, remove nodes, disconnect clients, change settings, and make backups. */
   OPERATE(Target.CLUSTER),
-  /** See and reload the users. */
+  /** See, change and reload the users. */
   MANAGE(Target.CLUSTER);
 
   /** The kind of object that a verb applies to. */

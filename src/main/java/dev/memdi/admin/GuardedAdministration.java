@@ -79,8 +79,10 @@ public final class GuardedAdministration implements CommandExecutor {
   @Override
   public CompletionStage<Verdict> execute(AdminCommand command) {
     Caller operator = caller.asOfNow();
+    boolean isOfUsers =
+        command instanceof AdminCommand.ChangeUser || command instanceof AdminCommand.RemoveUser;
     return guarded(
-        Verb.OPERATE,
+        isOfUsers ? Verb.MANAGE : Verb.OPERATE,
         command.action(),
         command.target(),
         () ->

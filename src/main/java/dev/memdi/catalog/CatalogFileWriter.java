@@ -11,6 +11,7 @@ import dev.memdi.catalog.entry.CatalogEntry;
 import dev.memdi.catalog.entry.CatalogFile;
 import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.catalog.entry.SettingEntries;
+import dev.memdi.catalog.entry.UserEntries;
 import dev.memdi.routing.Router;
 import java.io.IOException;
 import java.time.Duration;
@@ -48,7 +49,7 @@ public final class CatalogFileWriter extends AbstractBehavior<CatalogFileWriter.
   static final Duration PAUSE = Duration.ofSeconds(1);
 
   /** A node that restarts uses these entries before it reaches the catalog. */
-  private static final List<String> URGENT = List.of(SettingEntries.SETTING);
+  private static final List<String> URGENT = List.of(SettingEntries.SETTING, UserEntries.USER);
 
   private static final Logger LOG = LoggerFactory.getLogger(CatalogFileWriter.class);
 

@@ -65,6 +65,8 @@ public final class SettingsFollower extends AbstractBehavior<SettingsFollower.Co
     this.router = router;
     this.node = node;
     this.own = SettingEntries.keyOfNode(node.name());
+    var self = context.getSelf();
+    settings.users().listen(() -> self.tell(new TryAgain()));
   }
 
   /**
@@ -118,6 +120,9 @@ public final class SettingsFollower extends AbstractBehavior<SettingsFollower.Co
   private void tellOwn() {
     SortedMap<String, String> differing = new TreeMap<>(settings.differing());
     differing.keySet().retainAll(SettingEntries.values(catalog).keySet());
+    if (!settings.users().fileDigest().isEmpty()) {
+      differing.put(SettingEntries.FILE_OF_USERS, settings.users().fileDigest());
+    }
     if (catalog.isKnown() && !catalog.entry(own).fields().equals(differing)) {
       isWriting = true;
       var self = getContext().getSelf();

@@ -28,6 +28,7 @@ import java.util.stream.Stream;
  */
 public final class LiveSettings implements Supplier<Settings> {
   private final Optional<Config> own;
+  private final UserFeed users = new UserFeed();
   private volatile InForce inForce;
   private volatile boolean caughtUp;
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
@@ -202,6 +203,11 @@ public final class LiveSettings implements Supplier<Settings> {
   /** The node follows a catalog that was written after its start. */
   public void caughtUp() {
     caughtUp = own.isPresent();
+  }
+
+  /** The users of the cluster, which the catalog has too. */
+  public UserFeed users() {
+    return users;
   }
 
   /** Whether {@link #caughtUp} has happened. */

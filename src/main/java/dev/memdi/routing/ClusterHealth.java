@@ -3,6 +3,7 @@ package dev.memdi.routing;
 import dev.memdi.api.EngineUsage;
 import dev.memdi.api.Status;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The health of a cluster, in sentences for people. If it is well, a write and a read would succeed
@@ -45,5 +46,10 @@ public record ClusterHealth(
    */
   public static ClusterHealth of(Status.Cluster cluster, int replicas) {
     return new ClusterDiagnosis(cluster, ClusterDiagnosis.Evidence.NONE, replicas).health();
+  }
+
+  public ClusterHealth withWarning(String warning) {
+    List<String> all = Stream.concat(warnings.stream(), Stream.of(warning)).toList();
+    return new ClusterHealth(summary, problems, all, affected, silent, engines);
   }
 }

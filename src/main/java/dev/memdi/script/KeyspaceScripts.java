@@ -148,7 +148,8 @@ public final class KeyspaceScripts implements Scripts {
   /** A user who may write nothing gets no memory for good, and nobody does while it is full. */
   private ReplyValue load(Step.Script step, ScriptKeys keys) {
     CompiledScript script = lua.compile(step.words().get(2));
-    if (step.allowed().write().isEmpty() || !scripts.load(keys, script, step.epochMillis())) {
+    if (ScriptRights.of(step).write().isEmpty()
+        || !scripts.load(keys, script, step.epochMillis())) {
       scripts.used(keys, script, 0, step.epochMillis());
     }
     return ReplyValue.text(script.sha());

@@ -202,7 +202,7 @@ final class ScriptCommands {
       if (command.action() instanceof ScanCommands.OfKeys) {
         return command.has(DataCommand.Trait.WRITE)
             ? needsAny(Verb.WRITE, rights.changeable())
-            : needsAny(Verb.READ, rights.read().inOrder());
+            : needsAny(Verb.READ, rights.read().ranges(Bytes.EMPTY));
       }
       if (command.action() instanceof ScanCommands.OfElements) {
         return needsEach(rights, Verb.READ, command.keys().of(words).stream());
@@ -218,7 +218,7 @@ final class ScriptCommands {
       case "pubsub|numsub", "pubsub|shardnumsub" ->
           needsEach(rights, Verb.SUBSCRIBE, words.stream().skip(2));
       case "pubsub|channels", "pubsub|shardchannels" ->
-          needsAny(Verb.SUBSCRIBE, rights.terms().subscribe().inOrder());
+          needsAny(Verb.SUBSCRIBE, rights.terms().subscribe().ranges(Bytes.EMPTY));
       default -> Optional.empty();
     };
   }

@@ -1,5 +1,6 @@
 package dev.memdi.script;
 
+import dev.memdi.access.Prefixes;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Database;
 import dev.memdi.api.Key;
@@ -102,7 +103,8 @@ final class ScriptPages implements KeyPages {
   private long walk(
       int database, Bytes within, Optional<Key> after, long most, Consumer<Key> visitor) {
     long count = 0;
-    for (Bytes name : run.request.rights().read().within(within).inOrder()) {
+    Prefixes readable = run.request.rights().read();
+    for (Bytes name : readable.ranges(within)) {
       Bytes prefix = Database.key(database, name).bytes();
       Optional<Key> last = after;
       while (count < most) {
@@ -112,7 +114,7 @@ final class ScriptPages implements KeyPages {
         for (Key key : page) {
           run.lua.allocateString(key.bytes().length());
           run.lua.step(20);
-          if (Database.of(key) == database) {
+          if (Database.of(key) == database && readable.contains(Database.name(key))) {
             count++;
             visitor.accept(key);
           }

@@ -32,9 +32,9 @@ public record ScriptRights(
     return allowed.isAll() && !script.lacksReplicas()
         ? ALL
         : new ScriptRights(
-            new Prefixes(allowed.read()),
-            new Prefixes(allowed.write()),
-            new Prefixes(allowed.publish()),
+            ScriptTerms.names(allowed, Verb.READ, allowed.read()),
+            ScriptTerms.names(allowed, Verb.WRITE, allowed.write()),
+            ScriptTerms.names(allowed, Verb.PUBLISH, allowed.publish()),
             ScriptTerms.of(allowed),
             script.lacksReplicas());
   }
@@ -54,7 +54,10 @@ public record ScriptRights(
 
   private @Nullable Denial denial(Key key, KeyUses.Use use) {
     Verb verb = use == KeyUses.Use.WRITE ? Verb.WRITE : Verb.READ;
-    return refuse(verb, Database.name(key)).orElse(null);
+    Bytes name = Database.name(key);
+    return use.isPrefix() && !read.covers(name)
+        ? new Denial(verb, name)
+        : refuse(verb, name).orElse(null);
   }
 
   Optional<Denial> refuse(Verb verb, Bytes name) {
@@ -71,6 +74,6 @@ public record ScriptRights(
 
   /** The keys that {@code FLUSHDB} deletes. */
   List<Bytes> changeable() {
-    return read.inOrder().stream().flatMap(name -> write.within(name).inOrder().stream()).toList();
+    return read.flushable(write).inOrder();
   }
 }

@@ -6,6 +6,7 @@ import { closeKeys, linkTo, openKeys } from './keys.js';
 import { startOverview } from './overview.js';
 import { may, readRights, readable, rights } from './rights.js';
 import { openTerminal } from './terminal.js';
+import { openUsers } from './users.js';
 
 async function start() {
   for (;;) {
@@ -21,6 +22,7 @@ async function start() {
   say(byId('user'), rights.user ?? '');
   byId('sign-in').hidden = rights.user !== null || may('operate');
   byId('to-cluster').hidden = !may('status');
+  byId('to-users').hidden = !may('manage');
   byId('new-keyspace').hidden = !may('operate');
   showChoices();
   byId('keyspace').addEventListener('change', ({ target }) => {
@@ -49,6 +51,9 @@ function showChoices() {
 }
 
 function pageOf(hash) {
+  if (hash === '#users' && may('manage')) {
+    return 'users';
+  }
   if (readable().length > 0 && hash !== '#commands' && (hash.startsWith('#keys') || !may('status'))) {
     return 'keys';
   }
@@ -59,12 +64,15 @@ function show() {
   const [, keyspace, folder = '', key = ''] = location.hash.slice(1).split('/');
   const page = pageOf(location.hash);
   byId('notice').hidden = true;
-  for (const name of ['cluster', 'keys', 'terminal']) {
+  for (const name of ['cluster', 'keys', 'terminal', 'users']) {
     byId(name).hidden = name !== page;
     byId(`to-${name}`).setAttribute('aria-current', name === page ? 'page' : 'false');
   }
   if (page === 'terminal') {
     openTerminal();
+  }
+  if (page === 'users') {
+    openUsers();
   }
   if (page === 'keys') {
     const known = readable().includes(keyspace) ? keyspace : readable()[0];

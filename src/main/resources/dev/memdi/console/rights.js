@@ -9,7 +9,7 @@ export async function readRights() {
   rights = await json('access/me');
 }
 
-/** Whether the user may do this to the cluster: `status` or `operate`. */
+/** Whether the user may do this to the cluster: `status`, `operate` or `manage`. */
 export const may = (verb) => rights.cluster.includes(verb);
 
 const of = (keyspace) => rights.keyspaces.find((one) => one.keyspace === keyspace);

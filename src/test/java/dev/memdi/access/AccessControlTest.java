@@ -76,7 +76,9 @@ class AccessControlTest {
   }
 
   private AccessControl open(AccessSettings settings, UserList.Hashing hashing) {
-    AccessControl access = new AccessControl(settings, "a", clock, meters, hashing, this::pass);
+    AccessControl access =
+        new AccessControl(
+            settings, "a", clock, meters, AccessControl.Cluster.none(), hashing, this::pass);
     opened.add(access);
     return access;
   }
@@ -207,6 +209,7 @@ class AccessControlTest {
             "a",
             clock,
             meters,
+            AccessControl.Cluster.none(),
             Secrets::pbkdf2,
             (pause, task) -> {
               pauses.add(pause);

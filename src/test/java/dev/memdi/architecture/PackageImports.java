@@ -27,7 +27,7 @@ record PackageImports(String name, List<String> mayImport) {
           row("command", "api", "rdb"),
           row("json", "api"),
           row("config", "api"),
-          row("access", "api", "config"),
+          row("access", "api", "command", "config"),
           row("cluster", "api", "config"),
           row("tls", "api", "config"),
           row("link", "api", "config", "cluster", "tls"),
@@ -126,7 +126,7 @@ record PackageImports(String name, List<String> mayImport) {
           row("client", "api", "client.protocol"),
           row("client.protocol", "api"),
           row("jcache", ROOT, "api"),
-          row("catalog", "admin", "api", "cluster", "config", "routing"),
+          row("catalog", "access", "admin", "api", "cluster", "config", "routing"),
           row("placement", "api", "catalog", "cluster", "placement.core", "routing"),
           row(
               "metrics",

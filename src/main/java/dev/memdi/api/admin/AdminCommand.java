@@ -5,11 +5,12 @@ import dev.memdi.api.EvictionPolicy;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.LeaderlessKeyspace;
 import dev.memdi.api.Quota;
+import java.util.List;
 import java.util.Optional;
 
 /**
- * An operator's command that changes the cluster. Each needs the right {@code operate}. Later
- * releases may add commands.
+ * An operator's command that changes the cluster. Each needs the right {@code operate}, or {@code
+ * manage} for users. Later releases may add commands.
  */
 public sealed interface AdminCommand {
   /**
@@ -33,6 +34,8 @@ public sealed interface AdminCommand {
       case ChangeEngine c -> "change-engine";
       case DropKeyspace c -> "drop-keyspace";
       case RebuildCatalog c -> "rebuild-catalog";
+      case ChangeUser c -> "change-user";
+      case RemoveUser c -> "remove-user";
     };
   }
 
@@ -55,6 +58,8 @@ public sealed interface AdminCommand {
       case ChangeEngine c -> c.name() + " to " + c.engine();
       case DropKeyspace c -> c.name();
       case RebuildCatalog c -> "";
+      case ChangeUser c -> c.name();
+      case RemoveUser c -> c.name();
     };
   }
 
@@ -156,4 +161,31 @@ public sealed interface AdminCommand {
    * stays as it is.
    */
   record RebuildCatalog() implements AdminCommand {}
+
+  /**
+   * Adds or changes a user of the cluster, and waits until all reachable nodes know it.
+   *
+   * @param rules as in {@code ACL SETUSER}. A rule for a command that does not exist has no effect.
+   */
+  record ChangeUser(String name, List<String> rules, Expected expected) implements AdminCommand {
+    /** Whether there must be such a user. */
+    public enum Expected {
+      ANY,
+      NEW,
+      EXISTING
+    }
+
+    public ChangeUser {
+      rules = List.copyOf(rules);
+    }
+
+    /** Leaves out the rules, which may have secrets. */
+    @Override
+    public String toString() {
+      return "ChangeUser[" + name + "]";
+    }
+  }
+
+  /** Removes a user of the cluster. Its connections close at all nodes. */
+  record RemoveUser(String name) implements AdminCommand {}
 }

@@ -40,6 +40,7 @@ import dev.memdi.routing.Probe;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.StoredData;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -49,6 +50,7 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
+import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
@@ -132,6 +134,11 @@ public final class CatalogAdministration implements CommandExecutor {
           keyspaces().changeEngine(name, engine);
       case AdminCommand.LimitKeyspace(String name, Quota quota) -> keyspaces().limit(name, quota);
       case AdminCommand.DropKeyspace(String name) -> keyspaces().drop(name);
+      case AdminCommand.ChangeUser change ->
+          Feature.CATALOG_USERS.isIn(parts.level().getAsInt())
+              ? users().change(change)
+              : KeyspaceChanges.needsUpgrade(parts.level(), Feature.CATALOG_USERS);
+      case AdminCommand.RemoveUser(String name) -> users().remove(name);
       case AdminCommand.RebuildCatalog() -> askGenerations(Generations.Rebuild::new);
       case AdminCommand.TransferLeadership _, AdminCommand.StopNode _ ->
           administration.execute(command);
@@ -255,6 +262,11 @@ public final class CatalogAdministration implements CommandExecutor {
         parts.engines());
   }
 
+  private UserChanges users() {
+    CatalogClient client = begin();
+    return new UserChanges(client, new CatalogSpread(this::catalogState, client), clock);
+  }
+
   private NodeDrains drains() {
     return new NodeDrains(administration::cluster, begin(), clock, repeats);
   }
@@ -349,7 +361,19 @@ public final class CatalogAdministration implements CommandExecutor {
 
   @Override
   public CompletionStage<ClusterHealth> health(int replicas) {
-    return administration.health(replicas);
+    return administration.health(replicas).thenApply(this::withFilesOfUsers);
+  }
+
+  private ClusterHealth withFilesOfUsers(ClusterHealth health) {
+    Collection<List<String>> groups = SettingEntries.byFileOfUsers(parts.cache().get());
+    return groups.size() < 2
+        ? health
+        : health.withWarning(
+            "The files of users differ between the nodes %s. Copy one file to all nodes."
+                .formatted(
+                    groups.stream()
+                        .map(names -> String.join(", ", names))
+                        .collect(Collectors.joining(" and "))));
   }
 
   @Override

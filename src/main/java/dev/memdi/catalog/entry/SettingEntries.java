@@ -3,6 +3,8 @@ package dev.memdi.catalog.entry;
 import dev.memdi.api.ClusterSetting;
 import dev.memdi.api.Key;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -18,6 +20,10 @@ import java.util.TreeMap;
  */
 public final class SettingEntries {
   public static final String SETTING = "setting/";
+
+  /** In the entry of a node: the digest of its file of users. */
+  public static final String FILE_OF_USERS = "users-digest";
+
   private static final String OF_NODE = "own-settings/";
   private static final String VALUE = "value";
 
@@ -57,5 +63,18 @@ public final class SettingEntries {
       settings.add(new ClusterSetting(setting.getKey(), setting.getValue(), differing));
     }
     return settings;
+  }
+
+  /** The nodes with a file of users. Those with equal files are in one list. */
+  public static Collection<List<String>> byFileOfUsers(ClusterCatalog catalog) {
+    Map<String, List<String>> groups = new LinkedHashMap<>();
+    catalog
+        .named(OF_NODE)
+        .forEach((node, entry) -> {
+          if (!entry.field(FILE_OF_USERS).isEmpty() && NodeEntries.isIn(catalog.node(node))) {
+            groups.computeIfAbsent(entry.field(FILE_OF_USERS), _ -> new ArrayList<>()).add(node);
+          }
+        });
+    return groups.values();
   }
 }

@@ -11,6 +11,7 @@ import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.catalog.entry.CreatedKeyspace;
 import dev.memdi.cluster.transport.ActorLocator;
 import dev.memdi.cluster.transport.MessageSender;
+import dev.memdi.config.UserFeed;
 import dev.memdi.routing.Administration.Verdict;
 import dev.memdi.routing.Router;
 import java.time.Duration;
@@ -40,6 +41,7 @@ public final class Generations extends AbstractBehavior<Generations.Command> {
   public static final String NAME = "catalog-generation";
 
   private static final String PATH = "/system/memdi/" + NAME;
+  private static final Duration USERS_PAUSE = Duration.ofSeconds(3);
   private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
   private static final Duration LONGEST_PAUSE = Duration.ofMinutes(1);
 
@@ -49,6 +51,7 @@ public final class Generations extends AbstractBehavior<Generations.Command> {
           CatalogChanged,
           Started,
           GetState,
+          FindUsers,
           Rebuild,
           Answered,
           AskAgain,
@@ -64,6 +67,9 @@ public final class Generations extends AbstractBehavior<Generations.Command> {
 
   /** See {@code Administration.catalogState}; {@code whenDone} runs on an actor's thread. */
   public record GetState(Consumer<CatalogState> whenDone) implements Command {}
+
+  /** Asks the other nodes for the users, for as long as the catalog has not given them. */
+  public record FindUsers(UserFeed feed) implements Command {}
 
   /** See {@code Administration.rebuildCatalog}. */
   public record Rebuild(Consumer<Verdict> whenDone) implements Command {}
@@ -172,6 +178,7 @@ public final class Generations extends AbstractBehavior<Generations.Command> {
         askOthers();
       }
       case Recheck _ -> takePart();
+      case FindUsers find -> findUsers(find);
       case Started started -> started(started);
       case GetState(Consumer<CatalogState> whenDone) ->
           getContext()
@@ -182,6 +189,15 @@ public final class Generations extends AbstractBehavior<Generations.Command> {
       case RebuildOver _ -> rebuild = Optional.empty();
     }
     return this;
+  }
+
+  private void findUsers(FindUsers find) {
+    if (find.feed().users().isEmpty()) {
+      if (queryContext().reached().size() > 1) {
+        getContext().spawnAnonymous(BorrowedUsers.create(queryContext(), find.feed()));
+      }
+      timers.startSingleTimer(FindUsers.class, find, USERS_PAUSE);
+    }
   }
 
   private void answer(GenerationMessage.Question question) {

@@ -4,31 +4,46 @@ import dev.memdi.access.Grant;
 import dev.memdi.access.Secrets;
 import dev.memdi.access.UserFileEditor;
 import dev.memdi.access.UserFileException;
+import dev.memdi.access.UserRules;
+import dev.memdi.api.Bytes;
+import dev.memdi.api.admin.AdminCommand.ChangeUser.Expected;
 import dev.memdi.cli.client.CommandGroup;
+import dev.memdi.cli.client.NodeUrl;
+import dev.memdi.cli.client.NodesOption;
+import dev.memdi.cli.terminal.TerminalText;
+import dev.memdi.json.UsersJson;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
+import java.net.ConnectException;
+import java.net.UnknownHostException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.TypeConversionException;
 
-/** {@code memdi user}: changes the file of users. */
+/** {@code memdi user}: changes the users of a cluster, or a file of users. */
 @Command(
     name = "user",
     description = {
-      "Adds, lists and removes the users that may sign in at nodes.",
+      "Adds, lists, changes and removes the users that may sign in at nodes.",
       "",
-      "Changes a file on this machine. Nodes with this file in memdi.access.file read it again"
-          + " within two seconds. Comments in the file stay."
+      "A change holds at all reachable nodes when the command ends.",
+      "",
+      "With --file, it changes a file on this machine instead. Nodes with this file in"
+          + " memdi.access.file read it again within two seconds. Comments in the file stay."
     })
 public final class UserCommand extends CommandGroup {
   /** Changes or reads the file. */
@@ -36,11 +51,19 @@ public final class UserCommand extends CommandGroup {
     void run(UserFileEditor editor) throws IOException;
   }
 
+  /** Changes or reads the cluster's users. */
+  private interface ClusterWork {
+    void run(ClusterUsers users) throws IOException;
+  }
+
   @Option(
       names = "--file",
       paramLabel = "FILE",
       scope = ScopeType.INHERIT,
-      description = "The file of users (default: users.conf in this directory).")
+      description =
+          "A file of users (default: users.conf, if this directory has it and --at is not given).")
+  private Optional<Path> givenFile = Optional.empty();
+
   private Path file = Path.of("users.conf");
 
   @Command(
@@ -75,7 +98,21 @@ public final class UserCommand extends CommandGroup {
               description =
                   "Ask for a password in place of a generated secret, or read it from standard"
                       + " input.")
-          boolean password) {
+          boolean password,
+      @Option(
+              names = "--rule",
+              paramLabel = "RULE",
+              description =
+                  "A rule of ACL SETUSER, as in --rule=-@dangerous. Can be repeated. Not for a file.")
+          List<String> rules,
+      @Mixin NodesOption at) {
+    if (rules != null || isOfCluster(at)) {
+      List<String> all = new ArrayList<>(List.of("reset", "on"));
+      Stream.ofNullable(roles).flatMap(List::stream).forEach(role -> all.add("role=" + role));
+      Stream.ofNullable(grants).flatMap(List::stream).forEach(grant -> all.add("grant=" + grant));
+      Stream.ofNullable(rules).forEach(all::addAll);
+      return inCluster(at, users -> addToCluster(users, name, all, password));
+    }
     return change(editor -> {
       editor.requireNew(name); // before it asks for a password
       boolean isNew = !Files.exists(file);
@@ -85,6 +122,41 @@ public final class UserCommand extends CommandGroup {
       newSecret(password, stored -> editor.add(name, all, own, stored));
       explain(name, all.isEmpty() && own.isEmpty(), isNew);
     });
+  }
+
+  private void addToCluster(ClusterUsers users, String name, List<String> rules, boolean password)
+      throws IOException {
+    boolean staysOpen = users.list().open() && !name.equals(UserRules.DEFAULT);
+    newSecret(
+        password,
+        stored -> {
+          rules.add("#" + stored);
+          report(users.change(name, rules, Expected.NEW));
+        });
+    if (staysOpen) {
+      report(
+          "Clients that do not sign in keep their rights. To end that: memdi user set default off");
+    }
+  }
+
+  @Command(
+      name = "set",
+      description = {
+        "Applies rules of ACL SETUSER to a user of the cluster. The user default stands for clients"
+            + " that do not sign in.",
+        "",
+        "  memdi user set default off",
+        "  memdi user set shop -- -@dangerous '+config|set'",
+        ""
+      },
+      mixinStandardHelpOptions = true)
+  int set(
+      @Parameters(paramLabel = "NAME", description = "The name of the user.") String name,
+      @Parameters(paramLabel = "RULE", arity = "1..*", description = "Later rules win.")
+          List<String> rules,
+      @Mixin NodesOption at) {
+    List<String> hashed = rules.stream().map(Bytes::utf8).map(UserRules::withoutPassword).toList();
+    return inCluster(at, users -> report(users.change(name, hashed, Expected.EXISTING)));
   }
 
   /** Reads the value of {@code --grant}. */
@@ -110,7 +182,7 @@ public final class UserCommand extends CommandGroup {
     }
   }
 
-  /** Stores a secret in the file. */
+  /** Stores the hash of a secret. */
   private interface Storing {
     void store(String secret) throws IOException;
   }
@@ -148,7 +220,10 @@ public final class UserCommand extends CommandGroup {
       name = "list",
       description = "Lists the users with their roles.",
       mixinStandardHelpOptions = true)
-  int list() {
+  int list(@Mixin NodesOption at) {
+    if (isOfCluster(at)) {
+      return inCluster(at, this::listOfCluster);
+    }
     return change(editor -> {
       if (!Files.exists(file)) {
         throw new IOException("there is no file " + file + ": name it with --file");
@@ -162,6 +237,23 @@ public final class UserCommand extends CommandGroup {
             secrets(user.generated(), user.passwords()));
       }
     });
+  }
+
+  private void listOfCluster(ClusterUsers users) throws IOException {
+    UsersJson all = users.list();
+    PrintWriter out = TerminalText.guarded(spec.commandLine().getOut());
+    for (UsersJson.Entry user : all.users()) {
+      out.printf(
+          "%-20s %-8s %-10s %s%n",
+          user.name(),
+          user.source(),
+          String.join(",", user.flags()),
+          String.join(" ", user.rules()));
+    }
+    out.flush();
+    if (all.open()) {
+      report("Clients need not sign in.");
+    }
   }
 
   private static String secrets(long generated, long passwords) {
@@ -194,11 +286,26 @@ public final class UserCommand extends CommandGroup {
       @Option(
               names = "--keep-newest",
               description = "Add none. Remove all secrets but the one that was added last.")
-          boolean keepNewest) {
+          boolean keepNewest,
+      @Mixin NodesOption at) {
     if (keepNewest && (stdin || password)) {
       throw new ParameterException(
           spec.subcommands().get("secret"),
           "--keep-newest adds no secret: add it first, in a command of its own");
+    }
+    if (isOfCluster(at)) {
+      return inCluster(
+          at,
+          users -> {
+            Storing rule = text -> report(users.change(name, List.of(text), Expected.EXISTING));
+            if (keepNewest) {
+              rule.store("keepnewest");
+            } else if (stdin) {
+              rule.store("#" + Secrets.stored(NewPassword.given()));
+            } else {
+              newSecret(password, stored -> rule.store("#" + stored));
+            }
+          });
     }
     return change(editor -> {
       editor.requireUser(name);
@@ -221,7 +328,12 @@ public final class UserCommand extends CommandGroup {
       name = "remove",
       description = "Removes a user. Its connections lose their rights at once.",
       mixinStandardHelpOptions = true)
-  int remove(@Parameters(paramLabel = "NAME", description = "The name of the user.") String name) {
+  int remove(
+      @Parameters(paramLabel = "NAME", description = "The name of the user.") String name,
+      @Mixin NodesOption at) {
+    if (isOfCluster(at)) {
+      return inCluster(at, users -> report(users.remove(name)));
+    }
     return change(editor -> {
       editor.remove(name);
       PrintWriter err = spec.commandLine().getErr();
@@ -232,7 +344,39 @@ public final class UserCommand extends CommandGroup {
     });
   }
 
+  /** Earlier releases took the file in this directory if none was named. */
+  private boolean isOfCluster(NodesOption at) {
+    return at.given().isPresent() || (givenFile.isEmpty() && !Files.exists(file));
+  }
+
+  private int inCluster(NodesOption at, ClusterWork work) {
+    if (givenFile.isPresent()) {
+      throw new ParameterException(
+          spec.commandLine(), "--at and rules are for the users of a cluster: leave out --file");
+    }
+    NodesOption.Nodes nodes = at.nodes();
+    try {
+      work.run(new ClusterUsers(nodes.client()));
+      return ExitCode.OK;
+    } catch (ConnectException | UnknownHostException e) {
+      report(
+          "memdi: %s: %s; name a running node with --at URL, or a file with --file users.conf"
+              .formatted(nodes, NodeUrl.reason(e)));
+    } catch (IOException e) {
+      report("memdi: " + NodeUrl.reason(e));
+    }
+    return ExitCode.SOFTWARE;
+  }
+
+  /** Standard output has a secret alone, for scripts. */
+  private void report(String line) {
+    PrintWriter err = TerminalText.guarded(spec.commandLine().getErr());
+    err.println(line);
+    err.flush();
+  }
+
   private int change(Work work) {
+    file = givenFile.orElse(file);
     PrintWriter err = spec.commandLine().getErr();
     try {
       work.run(new UserFileEditor(file));

@@ -19,6 +19,7 @@ import dev.memdi.edge.http.admin.LoadHistory;
 import dev.memdi.edge.http.admin.ProbeRoutes;
 import dev.memdi.edge.http.admin.RegistryRoutes;
 import dev.memdi.edge.http.admin.SettingRoutes;
+import dev.memdi.edge.http.admin.UserRoutes;
 import dev.memdi.edge.http.data.BackupRoutes;
 import dev.memdi.edge.http.data.BatchRoutes;
 import dev.memdi.edge.http.data.CollectionRoutes;
@@ -164,6 +165,7 @@ public final class HttpEdge {
         new HttpBackend(
             system,
             live,
+            node.access(),
             new UploadBudget(uploads(settings)),
             ending,
             new NodeRegistry(() -> ClusterNodes.of(system)),
@@ -219,6 +221,7 @@ public final class HttpEdge {
     routes.addAll(ClusterRoutes.routes());
     routes.add(history.route());
     routes.addAll(SettingRoutes.routes());
+    routes.addAll(UserRoutes.routes());
     routes.addAll(KeyspaceRoutes.routes());
     routes.addAll(RegistryRoutes.routes());
     routes.addAll(BackupRoutes.routes());

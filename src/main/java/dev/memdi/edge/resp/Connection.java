@@ -60,6 +60,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   private boolean pausing; // as a publisher
   private @Nullable HeldOutput held;
   private @Nullable Client client;
+  private boolean hasWaitedForUsers;
   private @Nullable CommandPipeline pipeline;
   private @Nullable GracefulClose gracefulClose;
 
@@ -178,6 +179,25 @@ final class Connection extends ChannelInboundHandlerAdapter {
         address instanceof InetSocketAddress inet
             ? inet.getAddress().getHostAddress()
             : String.valueOf(address));
+  }
+
+  void closeIfUserRemoved() {
+    if (client != null && client.node().user().isRemoved()) {
+      gracefulClose().afterAnswers();
+    }
+  }
+
+  /** Whether the next command needs a right that depends on users which the node has not read. */
+  private boolean needsUsers() {
+    return backend.access().isWaiting()
+        && !hasWaitedForUsers
+        && client().node().user().isWaiting()
+        && inbox.hasRequest()
+        && backend
+            .commands()
+            .find(inbox.first().words())
+            .filter(command -> !client().node().meets(command.needs()))
+            .isPresent();
   }
 
   private boolean isUnauthenticated() {
@@ -369,6 +389,17 @@ final class Connection extends ChannelInboundHandlerAdapter {
             advance(context);
           };
       var _ = new ChannelLoop(context.executor()).schedule(resume, PUBLISHER_PAUSE);
+      return;
+    }
+    if (needsUsers()) {
+      pausing = true;
+      Runnable resume =
+          () -> {
+            pausing = false;
+            hasWaitedForUsers = true;
+            advance(context);
+          };
+      var _ = backend.access().afterWaiting().thenRun(() -> onThread(context, resume));
       return;
     }
     if (pipeline().startPlainSets()) {

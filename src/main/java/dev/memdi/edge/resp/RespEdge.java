@@ -28,7 +28,6 @@ import dev.memdi.edge.resp.cluster.Topology;
 import dev.memdi.edge.resp.command.server.ClusterClients;
 import dev.memdi.edge.resp.command.server.InfoSections;
 import dev.memdi.edge.resp.command.server.SentinelPort;
-import dev.memdi.edge.resp.dispatch.AclUsers;
 import dev.memdi.edge.resp.dispatch.CommandStatistics;
 import dev.memdi.edge.resp.dispatch.DenialLog;
 import dev.memdi.edge.resp.dispatch.Monitors;
@@ -169,7 +168,6 @@ public final class RespEdge {
             version,
             live,
             access,
-            new AclUsers(),
             new DenialLog(access.audit()),
             topology,
             new MinReplicas(topology::followers),
@@ -302,6 +300,10 @@ public final class RespEdge {
     backend.statistics().sample(0, backend.clock().nanos());
     Runnable apply = () -> backend.parameters().apply(backend, () -> {});
     backend.live().listen(apply);
+    backend
+        .access()
+        .listen(() ->
+            connections.forEach(channel -> onHandler(channel, Connection::closeIfUserRemoved)));
     apply.run();
     backend.subscriptions().join(channels);
     ClusterClients.serve(backend);

@@ -4,6 +4,7 @@ import dev.memdi.api.ClusterView;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.Seats;
+import dev.memdi.api.feature.Feature;
 import dev.memdi.catalog.CatalogFileWriter;
 import dev.memdi.catalog.CatalogWriter;
 import dev.memdi.catalog.RemovalStarter;
@@ -12,6 +13,7 @@ import dev.memdi.catalog.command.CatalogAdministration;
 import dev.memdi.catalog.entry.CachedCatalog;
 import dev.memdi.catalog.entry.CatalogFile;
 import dev.memdi.catalog.entry.ClusterCatalog;
+import dev.memdi.catalog.entry.UserEntries;
 import dev.memdi.catalog.rebuild.Generations;
 import dev.memdi.catalog.rebuild.PersistedGeneration;
 import dev.memdi.cluster.LeaderPreference;
@@ -34,6 +36,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -115,8 +118,10 @@ public record CatalogActors(
     // not the assignments: replicas may have moved since, and would be moved back
     stored.ifPresent(catalog -> {
       settings.tell(new SettingsFollower.CatalogChanged(catalog));
+      parts.live().users().follow(UserEntries.all(catalog));
       restored.accept(catalog);
     });
+    generations.tell(new Generations.FindUsers(parts.live().users()));
     Optional<ActorRef<Balancer.Command>> balancer =
         parts
             .description()
@@ -173,7 +178,7 @@ public record CatalogActors(
     }
   }
 
-  /** Runs {@code next} when the settings so far are in force and on the disk. */
+  /** Runs {@code next} when the settings and users so far are in force and on the disk. */
   private void afterwards(Runnable next) {
     Runnable applied = () -> follower.tell(new SettingsFollower.Afterwards(next));
     fileWriter.ifPresentOrElse(
@@ -181,6 +186,7 @@ public record CatalogActors(
   }
 
   private void changed(ClusterCatalog catalog) {
+    parts.live().users().follow(UserEntries.all(catalog));
     monitor.tell(new PrimaryMonitor.CatalogChanged(catalog));
     writer.tell(new CatalogWriter.CatalogChanged(catalog));
     removals.tell(new RemovalStarter.CatalogChanged(catalog));
@@ -229,6 +235,9 @@ public record CatalogActors(
   }
 
   public void viewChanged(ClusterView view) {
+    if (!Feature.COLLECTIONS.isOnAll(view)) { // that release has no catalog, and so no users in it
+      parts.live().users().begin(new TreeMap<>());
+    }
     monitor.tell(new PrimaryMonitor.ViewChanged(view));
     generations.tell(new Generations.ViewChanged(view));
     writer.tell(new CatalogWriter.ViewChanged(view));

@@ -4,13 +4,17 @@ import dev.memdi.CannotStartException;
 import dev.memdi.access.Access;
 import dev.memdi.access.AccessControl;
 import dev.memdi.access.OpenPorts;
+import dev.memdi.access.RuledCommand;
 import dev.memdi.api.Clock;
+import dev.memdi.config.LiveSettings;
 import dev.memdi.config.Settings;
+import dev.memdi.edge.resp.StandardCommands;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.dispatch.ExecutionContexts;
 import org.slf4j.Logger;
@@ -26,11 +30,42 @@ public final class NodeAccess {
   /** Throws an {@link dev.memdi.config.InvalidConfigException} if the file of users is wrong. */
   public static Access open(
       ActorSystem<?> system, Settings settings, Clock clock, MeterRegistry meters) {
+    return open(system, settings, clock, meters, AccessControl.Cluster.none());
+  }
+
+  /** Opens the access control of a node, which also has the users of its cluster. */
+  public static Access open(
+      ActorSystem<?> system, LiveSettings live, Clock clock, MeterRegistry meters) {
+    var cluster =
+        new AccessControl.Cluster(
+            live.users(), NodeAccess::commands, live.get().requests().timeout());
+    return open(system, live.get(), clock, meters, cluster);
+  }
+
+  private static List<RuledCommand> commands() {
+    return StandardCommands.table().ruled();
+  }
+
+  private static Access open(
+      ActorSystem<?> system,
+      Settings settings,
+      Clock clock,
+      MeterRegistry meters,
+      AccessControl.Cluster cluster) {
     AccessControl access =
-        new AccessControl(settings.access(), settings.node().name(), clock, meters);
-    if (settings.access().isLimited()) {
-      tick(system, access);
-    }
+        new AccessControl(settings.access(), settings.node().name(), clock, meters, cluster);
+    AtomicBoolean ticks = new AtomicBoolean();
+    Runnable tickOnceLimited =
+        () -> {
+          boolean hasUsers =
+              cluster.feed().users().filter(all -> !all.isEmpty()).isPresent()
+                  || settings.access().isLimited();
+          if (hasUsers && !ticks.getAndSet(true)) {
+            tick(system, access);
+          }
+        };
+    access.listen(tickOnceLimited);
+    tickOnceLimited.run();
     var _ = system.getWhenTerminated().thenRun(access::close);
     return access;
   }

@@ -2,6 +2,8 @@ package dev.memdi.routing.guard;
 
 import dev.memdi.access.AuditLog;
 import dev.memdi.access.Caller;
+import dev.memdi.access.CommandRights;
+import dev.memdi.access.Grants;
 import dev.memdi.access.PrefixMatcher;
 import dev.memdi.access.Prefixes;
 import dev.memdi.access.ScriptAudit;
@@ -54,15 +56,22 @@ public final class GuardedRouter implements Router {
   private final AuditLog audit;
   private final Supplier<Limits> limits;
   private final boolean allDatabases;
+  private final boolean checksCommands;
   private volatile KeyRights last;
 
   /** {@code limits} returns the limits in force; they can change while the node runs. */
   public GuardedRouter(Router router, Caller caller, AuditLog audit, Supplier<Limits> limits) {
-    this(router, caller, audit, limits, false);
+    this(router, caller, audit, limits, false, true);
   }
 
   private GuardedRouter(
-      Router router, Caller caller, AuditLog audit, Supplier<Limits> limits, boolean allDatabases) {
+      Router router,
+      Caller caller,
+      AuditLog audit,
+      Supplier<Limits> limits,
+      boolean allDatabases,
+      boolean checksCommands) {
+    this.checksCommands = checksCommands;
     this.allDatabases = allDatabases;
     this.router = router;
     this.caller = caller;
@@ -73,12 +82,40 @@ public final class GuardedRouter implements Router {
 
   /** Returns a guard of the same keyspace for another caller. */
   public GuardedRouter of(Caller other) {
-    return new GuardedRouter(router, other, audit, limits, allDatabases);
+    return new GuardedRouter(router, other, audit, limits, allDatabases, checksCommands);
   }
 
   /** Returns a guard that also accepts the stored keys of other databases than 0. */
   public GuardedRouter allDatabases() {
-    return new GuardedRouter(router, caller, audit, limits, true);
+    return new GuardedRouter(router, caller, audit, limits, true, checksCommands);
+  }
+
+  /**
+   * Returns a guard for the steps of Redis commands, whose names the edge has checked. A command
+   * may take the steps of another: the right to {@code SETEX} needs none to {@code SET}.
+   */
+  public GuardedRouter ofCheckedCommands() {
+    return new GuardedRouter(router, caller, audit, limits, allDatabases, false);
+  }
+
+  /** The refusal of an operation that equals a command which the caller may not run. */
+  private @Nullable Refusal forbidden(KeyRights rights, Operation operation) {
+    CommandRights commands = rights.user().grants().commands();
+    if (!checksCommands || commands.allowAll()) {
+      return null;
+    }
+    String denied =
+        EqualCommands.of(operation).filter(name -> !commands.allow(name)).findFirst().orElse(null);
+    if (denied == null) {
+      return null;
+    }
+    audit.record(caller, denied, "", AuditLog.Outcome.DENIED);
+    return Refusal.Invalid.denied(rights.user().lacksCommand(denied));
+  }
+
+  /** Watches and copies show values, as {@code GET} does. */
+  private boolean seesValues(KeyRights rights) {
+    return !checksCommands || rights.user().grants().commands().allow("get");
   }
 
   /** The refusal for a key or a value that nobody may use here. */
@@ -119,7 +156,9 @@ public final class GuardedRouter implements Router {
    * record. Otherwise null: {@link #submit} then refuses and records each by itself.
    */
   @Nullable Router unguardedFor(PlainSets sets) {
-    if (audit.includesWrites() || !allDatabases) {
+    if (audit.includesWrites()
+        || !allDatabases
+        || (checksCommands && !caller.user().grants().commands().allow("set"))) {
       return null;
     }
     KeyRights rights = rights();
@@ -141,14 +180,16 @@ public final class GuardedRouter implements Router {
   /** Why the caller may read no key that starts with {@code prefix}; empty if it may read some. */
   public Optional<Refusal> refuseAll(Bytes prefix) {
     KeyRights rights = rights();
-    return refusal(rights, rights.refuse(new Operation.Count(prefix)));
+    return refusal(rights, rights.refuse(new Operation.Count(prefix)))
+        .or(() -> Optional.ofNullable(forbidden(rights, new Operation.Get(new Key(prefix)))));
   }
 
   /** Why the caller may not read a key; empty if it may. */
   public Optional<Refusal> refuseRead(Key key) {
     KeyRights rights = rights();
     return Optional.ofNullable(unfit(new Operation.Get(key), limits.get()))
-        .or(() -> refusal(rights, rights.refuse(new Operation.Get(key))));
+        .or(() -> refusal(rights, rights.refuse(new Operation.Get(key))))
+        .or(() -> Optional.ofNullable(forbidden(rights, new Operation.Get(key))));
   }
 
   /** Whether the caller may read a key. Unlike {@link #refuse}, it records nothing. */
@@ -159,10 +200,7 @@ public final class GuardedRouter implements Router {
   /** The keys that the caller may both read and write. */
   public Prefixes changeable() {
     KeyRights rights = rights();
-    return new Prefixes(
-        rights.write().inOrder().stream()
-            .flatMap(prefix -> rights.read().within(prefix).inOrder().stream())
-            .toList());
+    return rights.write().flushable(rights.read());
   }
 
   /** Takes the outcome of a flush that begins now, for the audit log. */
@@ -175,6 +213,9 @@ public final class GuardedRouter implements Router {
 
   private Optional<Refusal> refusal(KeyRights rights, Optional<Denial> denial) {
     return denial.map(denied -> {
+      if (rights.user().isWaiting()) {
+        return User.NOT_KNOWN_YET;
+      }
       audit.record(caller, denied.verb().word(), denied.wholeTarget(), AuditLog.Outcome.DENIED);
       return rights.user().denied(denied.verb(), denied.target());
     });
@@ -197,8 +238,9 @@ public final class GuardedRouter implements Router {
     Supplier<Optional<Refusal>> denial =
         () -> {
           KeyRights rights = rights();
-          return rights.areUnlimited()
-              ? Optional.empty()
+          Refusal forbidden = forbidden(rights, operation);
+          return forbidden != null || rights.areUnlimited()
+              ? Optional.ofNullable(forbidden)
               : refusal(rights, rights.refuse(operation));
         };
     Optional<Refusal> refusal =
@@ -237,6 +279,7 @@ public final class GuardedRouter implements Router {
     boolean hasScript = ScriptGuard.hasScript(asked.operation());
     Request request = hasScript ? ScriptGuard.withRights(asked, rights, level()) : asked;
     Refusal unfit = unfit(request.operation(), limits.get());
+    unfit = unfit != null ? unfit : forbidden(rights, request.operation());
     if (unfit != null) {
       whenDone.accept(new Outcome.Refused(unfit));
       return;
@@ -261,7 +304,7 @@ public final class GuardedRouter implements Router {
     if (narrowed.isEmpty()) {
       execution.accept(request, answer);
     } else {
-      readAll(execution, request, narrowed, answer);
+      readAll(execution, request, narrowed, rights.read(), answer);
     }
   }
 
@@ -270,11 +313,19 @@ public final class GuardedRouter implements Router {
       BiConsumer<Request, Consumer<Outcome>> execution,
       Request request,
       List<Operation> reads,
+      Prefixes readable,
       Consumer<Outcome> whenDone) {
     List<Part> parts = reads.stream().map(read -> new Part(0, read, List.of())).toList();
+    BiConsumer<Operation, Consumer<Outcome>> one =
+        (read, whenRead) -> execution.accept(request.of(read), whenRead);
     new OutcomeCollector(request.operation(), parts, limits.get().sessionPendingBytes(), whenDone)
-        .start(
-            (part, whenPartDone) -> execution.accept(request.of(part.operation()), whenPartDone));
+        .start((part, whenPartDone) -> {
+          if (readable.patterns().isEmpty()) {
+            one.accept(part.operation(), whenPartDone);
+          } else {
+            new MatchingKeys(one, readable, part.operation(), whenPartDone).start();
+          }
+        });
   }
 
   @Override
@@ -288,6 +339,7 @@ public final class GuardedRouter implements Router {
     Limits inForce = limits.get();
     return read -> {
       Refusal unfit = unfit(read, inForce);
+      unfit = unfit != null ? unfit : forbidden(rights, read);
       return unfit == null ? allowed.read(read) : new Outcome.Refused(unfit);
     };
   }
@@ -354,7 +406,8 @@ public final class GuardedRouter implements Router {
         prefix,
         from,
         changes -> {
-          Prefixes readable = rights().read();
+          KeyRights rights = rights();
+          Prefixes readable = seesValues(rights) ? rights.read() : Prefixes.NONE;
           whenDone.accept(readable.isAll() ? changes : narrowed(changes, readable));
         });
   }
@@ -374,7 +427,7 @@ public final class GuardedRouter implements Router {
   @Override
   public void copies(
       Key key, List<String> voters, int needed, Duration timeout, Consumer<Copies> whenDone) {
-    if (reads(key)) {
+    if (reads(key) && seesValues(rights())) {
       router.copies(key, voters, needed, timeout, whenDone);
     } else {
       whenDone.accept(new Copies(0, List.of()));
@@ -385,7 +438,8 @@ public final class GuardedRouter implements Router {
   @Override
   public void raise(
       int shard, Revision floor, Duration timeout, Consumer<Optional<Refusal>> whenDone) {
-    boolean allowed = rights().write().isAll();
+    Grants grants = caller.user().grants();
+    boolean allowed = rights().write().isAll() && grants.commands().allow("restore");
     record("raise-revisions", shard, allowed);
     if (allowed) {
       router.raise(shard, floor, timeout, whenDone);

@@ -41,7 +41,7 @@ record KeyRights(
             read.inOrder(),
             write.inOrder(),
             grants.channels(Verb.PUBLISH).inOrder(),
-            ScriptTerms.text(grants, auditsWrites));
+            ScriptTerms.text(grants, keyspace, auditsWrites));
     return new KeyRights(
         user, keyspace, read, write, new PrefixMatcher(read), new PrefixMatcher(write), allowed);
   }
@@ -97,7 +97,7 @@ record KeyRights(
     if (Database.of(start) == Database.SCRIPTS) {
       return List.of(); // the user may read all keys, or none of these
     }
-    return read().within(Database.name(start)).inOrder().stream()
+    return read().ranges(Database.name(start)).stream()
         .map(name -> read.apply(Database.key(Database.of(start), name).bytes()))
         .toList();
   }
@@ -111,7 +111,8 @@ record KeyRights(
     Bytes name = Database.name(key);
     boolean granted =
         switch (use) {
-          case READ, HISTORY, PATTERN -> readable.matches(name);
+          case READ, HISTORY -> readable.matches(name);
+          case PATTERN -> read.covers(name);
           case WRITE -> writable.matches(name);
           // a check reveals no more than the condition of a write would
           case CHECK -> writable.matches(name) || readable.matches(name);

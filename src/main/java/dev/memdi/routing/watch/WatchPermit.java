@@ -28,7 +28,9 @@ public final class WatchPermit {
   }
 
   private Prefixes readable(User user) {
-    return user.grants().keys(Verb.READ, keyspace.name()).within(prefix);
+    return user.grants().commands().allow("get")
+        ? user.grants().keys(Verb.READ, keyspace.name()).within(prefix)
+        : Prefixes.NONE;
   }
 
   /**

@@ -173,6 +173,10 @@ public final class FakeAdministration implements Administration {
       case AdminCommand.LimitKeyspace(String name, Quota quota) -> limitKeyspace(name, quota);
       case AdminCommand.DropKeyspace(String name) -> dropKeyspace(name);
       case AdminCommand.RebuildCatalog() -> rebuildCatalog();
+      case AdminCommand.ChangeUser user ->
+          done(new Verdict.Accepted("user " + user.name() + " is added"));
+      case AdminCommand.RemoveUser(String name) ->
+          done(new Verdict.Accepted("user " + name + " is removed"));
     };
   }
 

@@ -31,19 +31,19 @@ class AclCommandsTest {
         .with("shop", "s", "read,write default/a:", "read default/b*x", "write default/c:")
         .with("wide", "s", "read default/a", "write default/a:", "read other/x", "publish news.")
         .with("watch", "s", "status");
-    assertThat(admin.call("ACL", "USERS")).isEqualTo("[admin, shop, watch, wide, default]");
+    assertThat(admin.call("ACL", "USERS")).isEqualTo("[admin, default, shop, watch, wide]");
     assertThat(admin.call("ACL", "LIST"))
         .isEqualTo(
             "["
                 + String.join(
                     ", ",
                     "user admin on ~* &* +@all",
+                    "user default off nopass resetchannels -@all",
                     "user shop on ~a:* %R~b\\*x* %W~c:* resetchannels -@all +@connection +@read"
                         + " +@write",
                     "user watch on resetchannels -@all +@connection +info",
                     "user wide on %R~a* ~a:* resetchannels &news.* -@all +@connection +@read"
-                        + " +@write +@pubsub",
-                    "user default off nopass resetchannels -@all")
+                        + " +@write +@pubsub")
                 + "]");
     assertThat(admin.call("ACL", "GETUSER", "wide"))
         .isEqualTo(
@@ -108,13 +108,10 @@ class AclCommandsTest {
   }
 
   @Test
-  void usersAreNotChangedHere() {
-    for (String[] request :
-        new String[][] {
-          {"ACL", "SETUSER", "bob", "on"}, {"ACL", "DELUSER", "admin"}, {"ACL", "SAVE"}
-        }) {
-      assertThat(admin.call(request)).isEqualTo("-ERR users are in users.conf: change them there");
-    }
+  void userOfTheFileIsNotDeletedHere() {
+    assertThat(admin.call("ACL", "DELUSER", "admin"))
+        .isEqualTo("-ERR admin is in users.conf: remove it there");
+    assertThat(admin.call("ACL", "SAVE")).isEqualTo("+OK");
     assertThat(admin.call("ACL", "LOAD")).isEqualTo("+OK");
   }
 

@@ -2,7 +2,10 @@ package dev.memdi.edge.resp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.testing.Await;
 import dev.memdi.testing.SharesClusters;
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -13,6 +16,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("cluster")
 @SharesClusters
 class AclSetUserTest {
+  private static final String HASH =
+      "98c1eb4ee93476743763878fcb96a25fbc9a175074d64004779ecb5242f645e6";
+
   private final RespNode node = RespNode.sharedOne();
   private final RawRespClient admin = node.raw(0);
   private final RawRespClient shop = node.raw(0);
@@ -44,14 +50,16 @@ class AclSetUserTest {
     assertThat(shop.call("PUBLISH", "other", "x")).startsWith("-NOPERM");
     assertThat(shop.call("CLIENT", "ID")).startsWith(":");
     assertThat(shop.call("CLIENT", "LIST")).startsWith("-NOPERM");
-    assertThat(shop.call("MEMDI", "DO", "x")).startsWith("-NOPERM");
 
     setUser("-set");
     assertThat(shop.call("SET", "o:1", "y")).startsWith("-NOPERM");
-    assertThat(admin.call("ACL", "DRYRUN", "shop", "SET", "o:1", "y")).contains("NOPERM");
+    assertThat(admin.call("ACL", "DRYRUN", "shop", "SET", "o:1", "y"))
+        .isEqualTo("User shop has no permissions to run the 'set' command");
     assertThat(admin.call("ACL", "LIST"))
         .contains(
-            "user shop on ~o:* %R~r:* resetchannels &news.* +@all -@write -client +client|id -set");
+            "user shop on sanitize-payload #"
+                + HASH
+                + " ~o:* %R~r:* resetchannels &news.* +@all -@write -client +client|id -set");
   }
 
   @Test
@@ -94,13 +102,96 @@ class AclSetUserTest {
     signInWith("+@all");
     assertThat(admin.call("ACL", "DELUSER", "shop", "nobody")).isEqualTo(":1");
     setUser("on >word +@all");
-    assertThat(shop.call("PING")).startsWith("-NOAUTH");
+    assertThat(shop.read()).isEqualTo("closed");
+  }
+
+  @Test
+  void patternsHoldForKeysListsScriptsAndChannels() {
+    Stream.of("a:1:b", "a:1:c", "a:2:b", "exact", "exactly", "w1")
+        .forEach(key -> admin.call("SET", key, "1"));
+    admin.call("RPUSH", "a:3:b", "1");
+    signInWith("~exact ~a:*:b %W~w? &chan &n?ws +@all");
+    String call = "return redis.call(unpack(ARGV))";
+
+    for (String allowed : List.of("GET exact", "GET a:1:b", "SET w1 2", "PUBLISH chan x")) {
+      assertThat(shop.call(allowed.split(" "))).as(allowed).doesNotStartWith("-");
+      assertThat(script(call, allowed)).as(allowed).doesNotStartWith("-");
+    }
+    for (String denied :
+        List.of(
+            "GET exactly",
+            "GET a:1:c",
+            "GET w1",
+            "SET w12 2",
+            "PUBLISH channel x",
+            "FLUSHALL",
+            "SORT a:3:b BY nosort GET exact*",
+            "SORT a:3:b BY nosort GET a:*:c",
+            "RENAME exact x")) {
+      assertThat(shop.call(denied.split(" "))).as(denied).startsWith("-NOPERM");
+      assertThat(script(call, denied)).as(denied).contains("ACL failure");
+    }
+    assertThat(shop.call("KEYS", "*")).isEqualTo("[a:1:b, a:2:b, a:3:b, exact]");
+    assertThat(script(call, "KEYS *")).isEqualTo("[a:1:b, a:2:b, a:3:b, exact]");
+    assertThat(shop.call("DBSIZE")).isEqualTo(":4");
+    assertThat(admin.call("ACL", "DRYRUN", "shop", "GET", "z"))
+        .isEqualTo("User shop has no permissions to access the 'z' key");
+    assertThat(admin.call("ACL", "DRYRUN", "shop", "PUBLISH", "d", "x"))
+        .isEqualTo("User shop has no permissions to access the 'd' channel");
+    assertThat(shop.call("PSUBSCRIBE", "chan*")).startsWith("-NOPERM");
+    assertThat(shop.call("PSUBSCRIBE", "n?ws")).startsWith("[psubscribe");
+  }
+
+  private String script(String text, String arguments) {
+    return shop.call(
+        Stream.concat(Stream.of("EVAL", text, "0"), Stream.of(arguments.split(" ")))
+            .toArray(String[]::new));
+  }
+
+  @Test
+  void roleTakesAndLosesSingleCommands() {
+    signInWith("role=writer -@dangerous -debug +config|set +client|list");
+
+    assertThat(shop.call("CONFIG", "SET", "slowlog-max-len", "7")).isEqualTo("+OK");
+    assertThat(shop.call("CONFIG", "SET", "requirepass", "x")).startsWith("-NOPERM");
+    assertThat(shop.call("CLIENT", "LIST")).contains("user=shop");
+    assertThat(shop.call("ACL", "LIST")).startsWith("-NOPERM");
+    assertThat(shop.call("MULTI")).isEqualTo("+OK");
+    assertThat(shop.call("SET", "k", "v")).isEqualTo("+QUEUED");
+    assertThat(shop.call("FLUSHALL")).startsWith("-NOPERM");
+    assertThat(shop.call("EXEC")).startsWith("-EXECABORT");
+  }
+
+  @Test
+  void changeHoldsAtAllNodesWhenTheReplyComes() {
+    RespNode nodes = RespNode.sharedThree();
+    try (RawRespClient a = nodes.raw(0);
+        RawRespClient b = nodes.raw(1);
+        RawRespClient c = nodes.raw(2)) {
+      assertThat(a.call("ACL SETUSER app on >word ~a?  +@all".split(" "))).isEqualTo("+OK");
+      assertThat(b.call("AUTH", "app", "word")).isEqualTo("+OK");
+      assertThat(c.call("AUTH", "app", "word")).isEqualTo("+OK");
+      c.send("BLPOP", "a1", "0");
+
+      assertThat(b.call("ACL", "SETUSER", "app", "off")).isEqualTo("+OK");
+
+      assertThat(b.read()).isEqualTo("closed");
+      Await.value("the connection ends", c::read, "closed"::equals);
+    }
   }
 
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "lace", "+lace", "-@lace", "~lace", "~l?ace*", "%lace", "%X~*", "<lace", "#lace", "(+get)",
+        "lace",
+        "+lace",
+        "-@lace",
+        "role=lace",
+        "%lace",
+        "%X~*",
+        "<lace",
+        "#lace",
+        "(+get)",
         "+"
       })
   void invalidRuleChangesNothingAndIsNotQuoted(String rule) {

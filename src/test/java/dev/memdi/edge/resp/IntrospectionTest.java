@@ -53,10 +53,9 @@ class IntrospectionTest {
           .startsWith("[eval, eval_ro, evalsha, evalsha_ro, fcall, fcall_ro, function|delete, ")
           .endsWith("script|load]");
       assertThat(client.call("ACL", "WHOAMI")).isEqualTo("default");
-      assertThat(client.call("ACL", "SETUSER", "default", ">word"))
-          .contains("name a file of users");
-      assertThat(client.call("ACL", "SAVE"))
-          .isEqualTo("-ERR this node has no file of users: name one in memdi.access.file");
+      assertThat(client.call("ACL", "DELUSER", "default"))
+          .isEqualTo("-ERR The 'default' user cannot be removed");
+      assertThat(client.call("ACL", "SAVE")).isEqualTo("+OK");
     }
   }
 

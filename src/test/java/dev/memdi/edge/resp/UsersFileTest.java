@@ -104,10 +104,17 @@ class UsersFileTest {
   }
 
   @Test
-  void errorNamesTheFile() {
-    try (RawRespClient ada = ada(node)) {
-      assertThat(ada.call("ACL", "SETUSER", "bob", "on"))
-          .isEqualTo("-ERR users are in %s: change them there".formatted(file()));
+  void fileWinsOverTheUsersOfTheCluster() {
+    try (RawRespClient ada = ada(node);
+        RawRespClient other = node.raw(0)) {
+      assertThat(ada.call("ACL", "SETUSER", "ada", "off")).contains("in this node's file");
+      assertThat(ada.call("ACL", "SETUSER", "bob", "on", ">word", "+ping")).isEqualTo("+OK");
+      assertThat(ada.call("ACL", "SETUSER", "default", "-flushall")).isEqualTo("+OK");
+
+      assertThat(other.call("PING")).startsWith("-NOAUTH");
+      assertThat(other.call("AUTH", "bob", "word")).isEqualTo("+OK");
+      assertThat(other.call("AUTH", "default", "any")).matches("-(WRONGPASS|BUSY).*");
+      assertThat(ada.call("ACL", "DELUSER", "bob")).isEqualTo(":1");
     }
   }
 }

@@ -78,7 +78,7 @@ final class ServedCall<Q, R> extends ServerCall.Listener<byte[]> {
   private void signIn(Metadata headers) {
     Iterable<String> given = rpc.needs() == Need.NOTHING ? null : headers.getAll(AUTHORIZATION);
     Optional<String> header = Optional.ofNullable(given).map(all -> String.join(",", all));
-    var caller = connection.callers().nodeFor(header).toCompletableFuture();
+    var caller = connection.callers().nodeFor(header, rpc.needs()).toCompletableFuture();
     if (caller.state() == Future.State.SUCCESS) { // all but the first call of a user
       signedIn(caller.resultNow());
     } else {

@@ -5,6 +5,7 @@ import dev.memdi.access.Need;
 import dev.memdi.access.Prefixes;
 import dev.memdi.access.User;
 import dev.memdi.access.Verb;
+import dev.memdi.api.Bytes;
 import dev.memdi.edge.http.route.RequestContext;
 import dev.memdi.edge.http.route.Responses;
 import dev.memdi.edge.http.route.Route;
@@ -54,8 +55,8 @@ public final class AccessRoute {
         texts(grants.keys(Verb.WRITE, keyspace)));
   }
 
-  /** Prefixes are always UTF-8, because they come from the file of users. */
+  /** Prefixes are always UTF-8. A pattern is shown as the prefix that its matches have. */
   private static List<String> texts(Prefixes prefixes) {
-    return prefixes.inOrder().stream().map(prefix -> prefix.utf8()).toList();
+    return prefixes.ranges(Bytes.EMPTY).stream().map(prefix -> prefix.utf8()).toList();
   }
 }

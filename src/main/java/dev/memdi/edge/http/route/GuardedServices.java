@@ -14,7 +14,7 @@ public record GuardedServices(
 
   /** Rejects the caller if it may do nothing of what the route does. */
   public void admitTo(Route route) {
-    admitTo(route, route.needs());
+    admitTo(route, caller.user().isWaiting() ? route.needsAtStart() : route.needs());
   }
 
   /** Rejects the caller unless it has a right that this request needs beyond its route's. */

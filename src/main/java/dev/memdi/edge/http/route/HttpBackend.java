@@ -1,5 +1,6 @@
 package dev.memdi.edge.http.route;
 
+import dev.memdi.access.Access;
 import dev.memdi.cluster.discovery.NodeRegistry;
 import dev.memdi.config.LiveSettings;
 import java.util.List;
@@ -15,6 +16,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 public record HttpBackend(
     ActorSystem<?> system,
     LiveSettings settings,
+    Access access,
     UploadBudget uploads,
     ShutdownSignal ending,
     NodeRegistry registry,

@@ -42,6 +42,14 @@ public record Route(
         .collect(Collectors.toSet());
   }
 
+  /**
+   * The right that it needs while the node waits for the cluster's users. Nodes may find each other
+   * through its registry, and only then can they read the users.
+   */
+  public Need needsAtStart() {
+    return template.equals("/registry") ? Need.STATUS : needs;
+  }
+
   /** A copy of this route for another method. */
   public Route by(HttpMethod other) {
     return new Route(other, template, needs, parameters, answer);

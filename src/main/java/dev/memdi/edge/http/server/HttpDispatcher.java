@@ -111,7 +111,7 @@ public final class HttpDispatcher {
     return route.needs() == Need.NOTHING
         ? callers.anonymous()
         : callers
-            .nodeFor(HeaderLines.joined(request, "Authorization"))
+            .nodeFor(HeaderLines.joined(request, "Authorization"), route.needsAtStart())
             .thenApply(node -> {
               node.admitTo(route);
               return node;

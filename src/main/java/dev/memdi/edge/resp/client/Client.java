@@ -189,7 +189,7 @@ public final class Client {
 
   /** Selects another keyspace, with its default ack and consistency. */
   public void selectKeyspace(GuardedRouter other) {
-    router = other.allDatabases();
+    router = other.allDatabases().ofCheckedCommands();
     ack = null;
     read = null;
   }

@@ -2,6 +2,7 @@ package dev.memdi.edge.resp.client;
 
 import dev.memdi.access.AuditLog;
 import dev.memdi.access.Caller;
+import dev.memdi.access.CommandRights;
 import dev.memdi.access.Grants;
 import dev.memdi.access.Need;
 import dev.memdi.access.Origin;
@@ -87,8 +88,11 @@ public final class GuardedNode {
       return (met & bit(need)) != 0;
     }
 
+    /** As in Redis, a stated right to a server's command is enough. */
     boolean allows(String command, Need need) {
-      return meets(need) && user.grants().commands().allow(command);
+      CommandRights commands = user.grants().commands();
+      return (meets(need) || (commands.areStated() && need.isOfCluster()))
+          && commands.allow(command);
     }
   }
 
@@ -101,8 +105,19 @@ public final class GuardedNode {
     this.routers = node.routers().wrapped(guard);
     this.leaderless = node.routers().leaderlessWrapped(guard);
     this.administration =
-        new GuardedAdministration(node.administration(), node.routers()::keyspaces, caller, audit);
+        new GuardedAdministration(
+            node.administration(),
+            node.routers()::keyspaces,
+            new Caller(caller.origin(), () -> ofCommands(caller.user())),
+            audit);
     this.last = Rights.of(caller.user());
+  }
+
+  /** A command that the user's rules allow may ask the cluster for all that it needs. */
+  private static User ofCommands(User user) {
+    return user.grants().commands().areStated()
+        ? new User(user.name(), user.roles(), Grants.ALL)
+        : user;
   }
 
   /** Creates the access of a client that has sent no secret. Its certificate may name a user. */
@@ -122,9 +137,11 @@ public final class GuardedNode {
     return new GuardedNode(node, other, audit);
   }
 
-  /** Returns the access of a user for {@code ACL DRYRUN}, which leaves no audit entries. */
-  public GuardedNode forDryRun(User user) {
-    return new GuardedNode(node, new Caller(caller.origin(), () -> user), AuditLog.NONE);
+  /**
+   * Returns the access of a user for {@code ACL DRYRUN}, whose denials only {@code denials} gets.
+   */
+  public GuardedNode forDryRun(User user, AuditLog denials) {
+    return new GuardedNode(node, new Caller(caller.origin(), () -> user), denials);
   }
 
   /** The present rights. The list of users may change at any time. */
@@ -273,14 +290,15 @@ public final class GuardedNode {
 
   private CommandException denied(String command, Need need) {
     User user = user();
+    if (user.isWaiting()) {
+      return new CommandException(User.NOT_KNOWN_YET);
+    }
     if (mustSignIn(user)) {
       return new CommandException("NOAUTH Authentication required.");
     }
     audit.record(caller, command, "", AuditLog.Outcome.DENIED);
     if (!user.grants().commands().allow(command)) {
-      return new CommandException(
-          "NOPERM User %s has no permissions to run the '%s' command"
-              .formatted(user.name(), command));
+      return new CommandException("NOPERM " + user.lacksCommand(command));
     }
     String name = command.replace('|', ' ').toUpperCase(Locale.ROOT);
     String grants =
@@ -334,7 +352,7 @@ public final class GuardedNode {
   /** Throws {@link CommandException} if the user may not publish on this channel. */
   public void checkPublish(Bytes channel) {
     ReservedChannels.checkPublish(channel);
-    check(rights().publish(), Verb.PUBLISH, channel, channel);
+    check(rights().publish().contains(channel), Verb.PUBLISH, channel);
   }
 
   /**
@@ -342,12 +360,17 @@ public final class GuardedNode {
    * matches.
    */
   public void checkSubscribe(ChannelKind kind, Bytes name) {
-    Bytes least = kind == ChannelKind.PATTERN ? Glob.of(name).prefix() : name;
-    check(rights().subscribe(), Verb.SUBSCRIBE, least, name);
+    Prefixes allowed = rights().subscribe();
+    check(
+        kind == ChannelKind.PATTERN
+            ? allowed.covers(Glob.of(name).prefix()) || allowed.patterns().contains(name)
+            : allowed.contains(name),
+        Verb.SUBSCRIBE,
+        name);
   }
 
-  private void check(Prefixes allowed, Verb verb, Bytes least, Bytes name) {
-    if (!allowed.contains(least)) {
+  private void check(boolean isAllowed, Verb verb, Bytes name) {
+    if (!isAllowed) {
       Refusal refusal = user().denied(verb, name.utf8());
       audit.record(caller, verb.word(), name.utf8(), AuditLog.Outcome.DENIED);
       throw new CommandException(refusal);

@@ -1,5 +1,6 @@
 package dev.memdi.edge.resp.dispatch;
 
+import dev.memdi.access.RuledCommand;
 import dev.memdi.api.Bytes;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.Words;
@@ -12,6 +13,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /** Finds commands by name, for the dispatcher, {@code COMMAND} and docs/redis-commands.md. */
 public final class CommandTable {
@@ -20,18 +22,28 @@ public final class CommandTable {
   /** Commands without subcommands, by their name in lower and in upper case. */
   private final Map<Bytes, Optional<Command>> asWritten = new HashMap<>();
 
+  private final List<RuledCommand> ruled;
+
   public CommandTable(List<Command> rows) {
     for (Command row : rows) {
       if (commands.put(row.name(), row) != null) {
         throw new IllegalArgumentException("two commands have the name " + row.name());
       }
     }
+    ruled = commands.values().stream().map(CommandTable::toRuled).toList();
     for (Command command : topLevel()) {
       if (subcommands(command).isEmpty()) {
         asWritten.put(Bytes.utf8(command.name()), Optional.of(command));
         asWritten.put(Bytes.utf8(command.name().toUpperCase(Locale.ROOT)), Optional.of(command));
       }
     }
+  }
+
+  private static RuledCommand toRuled(Command command) {
+    return new RuledCommand(
+        command.name(),
+        command.categories().stream().map(Category::text).collect(Collectors.toSet()),
+        command.needs());
   }
 
   /** The commands without a parent, by name. */
@@ -45,6 +57,11 @@ public final class CommandTable {
 
   public Collection<Command> all() {
     return Collections.unmodifiableCollection(commands.values());
+  }
+
+  /** The commands as the rules of users name them. */
+  public List<RuledCommand> ruled() {
+    return ruled;
   }
 
   public Optional<Command> named(String name) {

@@ -36,7 +36,7 @@ public final class Monitors {
       if (!isOn(client) || !backend.clients().isOpen(client)) {
         waiting.computeIfPresent(
             client, (_, same) -> isOn(client) && backend.clients().isOpen(client) ? same : null);
-      } else if (!client.node().meets(Need.STATUS)) {
+      } else if (!client.node().allows("monitor", Need.STATUS)) {
         client.close();
       } else if (unwritten.getAndAdd(bytes) > backend.settings().limits().sessionPendingBytes()) {
         backend.clients().countCutOff();

@@ -33,7 +33,6 @@ public record RespBackend(
     String version,
     LiveSettings live,
     Access access,
-    AclUsers aclUsers,
     DenialLog denials,
     Topology topology,
     MinReplicas minReplicas,
@@ -54,10 +53,8 @@ public record RespBackend(
     Cursors cursors,
     SessionNumbers sessions,
     ConcurrentMap<Executor, SetRuns> setRuns) {
-  /** The users of the file, or else those of {@code ACL SETUSER}. */
   public List<User> users() {
-    List<User> ofFile = access.users();
-    return ofFile.isEmpty() ? aclUsers.users() : ofFile;
+    return access.users();
   }
 
   /** The backend of the Sentinel port, whose clients the Redis port neither lists nor counts. */
@@ -69,7 +66,6 @@ public record RespBackend(
         version,
         live,
         access,
-        aclUsers,
         denials,
         topology,
         minReplicas,

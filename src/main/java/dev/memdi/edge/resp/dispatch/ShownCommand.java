@@ -1,5 +1,6 @@
 package dev.memdi.edge.resp.dispatch;
 
+import dev.memdi.access.CommandRights;
 import dev.memdi.access.Prefixes;
 import dev.memdi.access.User;
 import dev.memdi.access.Verb;
@@ -93,7 +94,8 @@ public record ShownCommand(
           : channels.isAll();
     }
     if (command.has(Command.Flag.ADMIN)) {
-      return command.needs().isMetBy(viewer);
+      CommandRights rights = viewer.grants().commands();
+      return rights.areStated() ? rights.allow(command.name()) : command.needs().isMetBy(viewer);
     }
     Prefixes readable = viewer.grants().keys(Verb.READ, keyspace);
     // patterns and the arguments of scripts may name any key

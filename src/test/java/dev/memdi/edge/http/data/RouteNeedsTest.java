@@ -106,6 +106,11 @@ class RouteNeedsTest extends HttpEdgeFixture {
           Map.entry("DELETE /cluster/moves/{n}", new Example("/cluster/moves/0")),
           Map.entry("GET /cluster/catalog", new Example("/cluster/catalog")),
           Map.entry("POST /cluster/catalog/rebuild", new Example("/cluster/catalog/rebuild")),
+          Map.entry("GET /cluster/users", new Example("/cluster/users")),
+          Map.entry(
+              "POST /cluster/users/{name}",
+              new Example("/cluster/users/ada", "{\"rules\":[\"on\"]}")),
+          Map.entry("DELETE /cluster/users/{name}", new Example("/cluster/users/ada")),
           Map.entry("GET /cluster/settings", new Example("/cluster/settings")),
           Map.entry(
               "PUT /cluster/settings/{key}",

@@ -6,16 +6,21 @@ import static dev.memdi.edge.resp.command.CommandRow.server;
 
 import dev.memdi.access.Access;
 import dev.memdi.access.AuditLog;
+import dev.memdi.access.Caller;
+import dev.memdi.access.CommandRights;
 import dev.memdi.access.Need;
 import dev.memdi.access.User;
+import dev.memdi.access.UserRules;
 import dev.memdi.api.Bytes;
+import dev.memdi.api.admin.AdminCommand;
+import dev.memdi.api.admin.AdminCommand.ChangeUser;
+import dev.memdi.api.feature.Feature;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.Words;
 import dev.memdi.edge.resp.client.Client;
 import dev.memdi.edge.resp.client.ClientStats;
 import dev.memdi.edge.resp.client.PushedAnswers;
 import dev.memdi.edge.resp.command.CommandRow;
-import dev.memdi.edge.resp.dispatch.AclUsers;
 import dev.memdi.edge.resp.dispatch.Call;
 import dev.memdi.edge.resp.dispatch.Category;
 import dev.memdi.edge.resp.dispatch.Command;
@@ -23,22 +28,26 @@ import dev.memdi.edge.resp.dispatch.CommandDispatcher;
 import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Reply;
 import dev.memdi.edge.resp.protocol.WireRequest;
+import dev.memdi.routing.Administration.Verdict;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/**
- * {@code ACL}: shows the users and their grants as Redis does. Only a node without a file of users
- * lets it change them.
- */
+/** {@code ACL}: changes the cluster's users, and shows them and those of the file as Redis does. */
 public final class AclCommands {
   private static final int USUAL_BITS = 256;
   private static final int MOST_BITS = 4096;
@@ -58,7 +67,7 @@ public final class AclCommands {
         server("acl|log", -2, AclCommands::log).admin(Need.MANAGE),
         server("acl|genpass", -2, AclCommands::randomDigits).noScript(),
         server("acl|load", 2, AclCommands::load).admin(Need.MANAGE),
-        server("acl|save", 2, AclCommands::unsupported).admin(Need.MANAGE),
+        server("acl|save", 2, _ -> Plan.now(Reply.OK)).admin(Need.MANAGE),
         server("acl|setuser", -3, AclCommands::setUser).admin(Need.MANAGE).alone(),
         server("acl|deluser", -3, AclCommands::deleteUsers).admin(Need.MANAGE).alone(),
         help("acl"));
@@ -77,63 +86,100 @@ public final class AclCommands {
   }
 
   private static Plan setUser(Call call) {
-    if (!call.backend().settings().access().file().isEmpty()) {
-      return unsupported(call);
-    }
-    String name = changeableUser(call, 2);
-    AclUsers users = call.backend().aclUsers();
-    List<Bytes> rules = call.words().subList(3, call.size());
-    checked(() -> users.changed(name, rules, call.backend().commands())); // before EXEC writes
-    return Plan.ok(() -> checked(() -> users.set(name, rules, call.backend().commands())));
+    String name = call.text(2);
+    List<String> rules = call.words().stream().skip(3).map(UserRules::withoutPassword).toList();
+    var _ = checked(call, name, rules); // before EXEC writes
+    return new Plan.Later(whenDone -> change(call, name, rules, whenDone));
   }
 
-  private static void checked(Runnable change) {
+  static UserRules checked(Call call, String name, List<String> rules) {
     try {
-      change.run();
+      return call.backend().access().check(name, rules);
     } catch (IllegalArgumentException e) {
-      throw CommandException.own("Error in ACL SETUSER: " + e.getMessage());
+      throw wrongRules(e.getMessage());
+    }
+  }
+
+  private static CommandException wrongRules(@Nullable String why) {
+    return CommandException.own("Error in ACL SETUSER: " + why);
+  }
+
+  static void change(Call call, String name, List<String> rules, Consumer<Reply> whenDone) {
+    new ClusterChange(
+            call, Feature.CATALOG_USERS, new ChangeUser(name, rules, ChangeUser.Expected.ANY))
+        .run(
+            () -> whenDone.accept(changeOnNode(call, name, rules)),
+            verdict ->
+                whenDone.accept(
+                    verdict instanceof Verdict.Impossible(String why)
+                        ? Reply.error(wrongRules(why).line())
+                        : Reply.OK));
+  }
+
+  /** As in 0.2.0. A password for {@code default} would leave the other nodes open. */
+  private static Reply changeOnNode(Call call, String name, List<String> rules) {
+    Access access = call.backend().access();
+    try {
+      if (access.expectsSignIn() || name.equals(UserRules.DEFAULT)) {
+        return Reply.error(wrongRules(Feature.CATALOG_USERS.refusal().message()).line());
+      }
+      var _ = access.setOnNode(name, Optional.of(access.check(name, rules)));
+      return Reply.OK;
+    } catch (IllegalArgumentException e) {
+      return Reply.error(wrongRules(e.getMessage()).line());
     }
   }
 
   private static Plan deleteUsers(Call call) {
-    if (!call.backend().settings().access().file().isEmpty()) {
-      return unsupported(call);
+    Access access = call.backend().access();
+    List<String> names = IntStream.range(2, call.size()).mapToObj(call::text).distinct().toList();
+    if (names.contains(UserRules.DEFAULT)) {
+      throw new CommandException("ERR The 'default' user cannot be removed");
     }
-    List<String> names =
-        IntStream.range(2, call.size()).mapToObj(at -> changeableUser(call, at)).toList();
-    return new Plan.Now(
-        () -> Reply.integer(names.stream().filter(call.backend().aclUsers()::delete).count()));
+    if (names.size() > UserRules.MOST_USERS) {
+      throw CommandException.own("name at most " + UserRules.MOST_USERS + " users");
+    }
+    for (User user : access.users()) {
+      if (names.contains(user.name()) && access.rules(user.name()).isEmpty()) {
+        throw CommandException.own(
+            "%s is in %s: remove it there"
+                .formatted(user.name(), call.backend().settings().access().file()));
+      }
+    }
+    return new Plan.Later(whenDone -> delete(call, names, whenDone));
   }
 
-  /** A password for {@code default} would leave the other ports and nodes open. */
-  private static String changeableUser(Call call, int at) {
-    String name = call.text(at);
-    if (name.equals(SignInCommands.DEFAULT)) {
-      throw CommandException.own(
-          "the user 'default' can't be changed: to make clients sign in, name a file of users"
-              + " in memdi.access.file");
+  private static void delete(Call call, List<String> names, Consumer<Reply> whenDone) {
+    CompletableFuture<Reply> sum = CompletableFuture.completedFuture(Reply.OK);
+    AtomicInteger deleted = new AtomicInteger();
+    for (String name : names) {
+      CompletableFuture<Verdict> verdict = new CompletableFuture<>();
+      boolean wasOnNode = call.backend().access().setOnNode(name, Optional.empty());
+      new ClusterChange(call, Feature.CATALOG_USERS, new AdminCommand.RemoveUser(name))
+          .run(() -> verdict.complete(new Verdict.NotFound(name)), verdict::complete);
+      sum =
+          sum.thenCombine(
+              verdict,
+              (before, now) -> {
+                deleted.addAndGet(wasOnNode || now instanceof Verdict.Accepted ? 1 : 0);
+                return now instanceof Verdict.Impossible(String why)
+                    ? Reply.error(CommandException.own("Error in ACL DELUSER: " + why).line())
+                    : before;
+              });
     }
-    if (!name.matches("[^\\s\\p{Cntrl}\\uFFFD]{1,128}")) {
-      throw CommandException.own("a user's name has 1 to 128 characters of UTF-8, without spaces");
-    }
-    return name;
-  }
-
-  private static Plan unsupported(Call call) {
-    String file = call.backend().settings().access().file();
-    throw CommandException.own(
-        file.isEmpty()
-            ? "this node has no file of users: name one in memdi.access.file"
-            : "users are in %s: change them there".formatted(file));
+    var _ =
+        sum.thenAccept(reply ->
+            whenDone.accept(reply.equals(Reply.OK) ? Reply.integer(deleted.get()) : reply));
   }
 
   /** All users by name, and the anonymous user unless there is one named {@code default}. */
   private static List<User> users(Call call) {
     Access access = call.backend().access();
-    List<User> users = new ArrayList<>(call.backend().users());
+    List<User> users = new ArrayList<>(access.users());
     if (users.stream().noneMatch(user -> user.name().equals(SignInCommands.DEFAULT))) {
       users.add(access.anonymous(call.client().node().caller().origin()).user());
     }
+    users.sort(Comparator.comparing(User::redisName));
     return users;
   }
 
@@ -143,10 +189,12 @@ public final class AclCommands {
   }
 
   private static AclRules rules(Call call, User user) {
+    Access access = call.backend().access();
+    boolean isConfigured = user.isAnonymous() && call.backend().settings().access().isLimited();
     return new AclRules(
         user,
         call.client().router().keyspace().name(),
-        call.backend().aclUsers().rules(user.name()));
+        access.rules(user.redisName()).filter(_ -> !isConfigured));
   }
 
   private static Plan getUser(Call call) {
@@ -157,7 +205,7 @@ public final class AclCommands {
     AclRules rules = rules(call, user.get());
     Map<String, Reply> about = new LinkedHashMap<>();
     about.put("flags", Reply.set(rules.flags().stream().map(Reply::bulk).toList()));
-    about.put("passwords", Reply.array());
+    about.put("passwords", Reply.array(rules.hashes().stream().map(Reply::bulk).toList()));
     about.put("commands", Reply.bulk(rules.commands()));
     about.put("keys", Reply.bulk(rules.keys()));
     about.put("channels", Reply.bulk(rules.channels()));
@@ -280,13 +328,14 @@ public final class AclCommands {
   private static Optional<String> refusal(
       Call asked, User user, Command command, List<Bytes> words) {
     Client client = asked.client();
+    LastDenial denial = new LastDenial();
     Client tried =
         new Client(
             client.id(),
             client.address(),
             client.local(),
             new ClientStats(client.stats().connection(), asked.backend().clock().epochMillis()),
-            client.node().forDryRun(user),
+            client.node().forDryRun(user, denial),
             client.router().keyspace().name(),
             asked.backend().live(),
             _ -> {},
@@ -296,13 +345,53 @@ public final class AclCommands {
     try {
       call.checkRights();
     } catch (CommandException e) {
-      return Optional.of(e.line());
+      return Optional.of(denial.explain(call, e));
     }
     try {
       var _ = CommandDispatcher.planIfAllowed(call);
       return Optional.empty();
     } catch (CommandException e) {
-      return Optional.of(e.line()).filter(_ -> e.isDenial());
+      return e.isDenial() ? Optional.of(denial.explain(call, e)) : Optional.empty();
+    }
+  }
+
+  /** Notes what a dry run was denied, to explain it in Redis' words to a user with Redis' rules. */
+  private static final class LastDenial implements AuditLog {
+    private String action = "";
+    private String target = "";
+
+    @Override
+    public void record(Caller caller, String action, String target, Outcome outcome) {
+      this.action = action;
+      this.target = target;
+    }
+
+    @Override
+    public List<Entry> denials() {
+      return List.of();
+    }
+
+    String explain(Call call, CommandException denial) {
+      User user = call.client().node().user();
+      CommandRights commands = user.grants().commands();
+      Command command = call.command();
+      if (!commands.areStated()) {
+        return denial.line();
+      }
+      boolean ofChannel = command.isIn(Category.PUBSUB);
+      Optional<String> name =
+          switch (action) {
+            case "read", "write" -> Optional.of(target.substring(target.indexOf('/') + 1));
+            case "publish", "subscribe" -> Optional.of(target).filter(it -> !it.isEmpty());
+            default -> Optional.empty();
+          };
+      Stream<Bytes> named = ofChannel ? call.words().stream().skip(1) : call.keys().stream();
+      return name.or(() -> named.findFirst().map(Bytes::utf8))
+          .filter(_ -> commands.allow(command.name()))
+          .map(it ->
+              "User %s has no permissions to access the '%s' %s"
+                  .formatted(user.redisName(), it, ofChannel ? "channel" : "key"))
+          .orElseGet(() -> user.lacksCommand(command.name()));
     }
   }
 }

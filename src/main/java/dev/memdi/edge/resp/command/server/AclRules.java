@@ -3,10 +3,10 @@ package dev.memdi.edge.resp.command.server;
 import dev.memdi.access.Grants;
 import dev.memdi.access.Prefixes;
 import dev.memdi.access.User;
+import dev.memdi.access.UserRules;
 import dev.memdi.access.Verb;
 import dev.memdi.api.Bytes;
 import dev.memdi.command.Words;
-import dev.memdi.edge.resp.dispatch.AclUser;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -16,21 +16,22 @@ import java.util.stream.Stream;
  * The grants of a user in the notation of Redis. Redis has one keyspace, so only the keys of one
  * are shown. It also has one right for both publishing and subscribing.
  *
- * @param given the rules of a user from {@code ACL SETUSER}
+ * @param given the rules of a user of the cluster
  */
-record AclRules(User user, String keyspace, Optional<AclUser> given) {
+record AclRules(User user, String keyspace, Optional<UserRules> given) {
   /** Redis calls a client without a user {@code default}. */
   static String nameOf(User user) {
-    return user.isAnonymous() ? SignInCommands.DEFAULT : user.name();
+    return user.redisName();
   }
 
   /** A line of {@code ACL LIST}. */
   String line() {
     String channels = channels();
-    boolean all = user.grants().isUnlimited();
+    boolean all = given.isPresent() ? channels.equals("&*") : user.grants().isUnlimited();
     return Stream.of(
             "user " + nameOf(user),
             String.join(" ", flags()),
+            String.join(" ", hashes().stream().map("#"::concat).toList()),
             keys(),
             all ? channels : ("resetchannels " + channels).strip(),
             commands())
@@ -41,7 +42,7 @@ record AclRules(User user, String keyspace, Optional<AclUser> given) {
 
   List<String> flags() {
     if (given.isPresent()) {
-      return given.get().flags();
+      return Stream.concat(given.get().flags().stream(), Stream.of("sanitize-payload")).toList();
     }
     if (!user.isAnonymous()) {
       return List.of("on");
@@ -49,9 +50,14 @@ record AclRules(User user, String keyspace, Optional<AclUser> given) {
     return List.of(user.grants().list().isEmpty() ? "off" : "on", "nopass");
   }
 
+  /** The hashes of the file stay in the file. */
+  List<String> hashes() {
+    return given.map(UserRules::hashes).orElse(List.of());
+  }
+
   String commands() {
     if (given.isPresent()) {
-      return given.get().commands();
+      return String.join(" ", given.get().commandRules());
     }
     Grants grants = user.grants();
     if (grants.isUnlimited()) {
@@ -83,6 +89,9 @@ record AclRules(User user, String keyspace, Optional<AclUser> given) {
   }
 
   String keys() {
+    if (given.isPresent()) {
+      return String.join(" ", given.get().keyRules());
+    }
     Prefixes read = user.grants().keys(Verb.READ, keyspace);
     Prefixes write = user.grants().keys(Verb.WRITE, keyspace);
     List<String> rules = new ArrayList<>();
@@ -95,6 +104,9 @@ record AclRules(User user, String keyspace, Optional<AclUser> given) {
   }
 
   String channels() {
+    if (given.isPresent()) {
+      return String.join(" ", given.get().channelRules());
+    }
     Grants grants = user.grants();
     List<Bytes> all = new ArrayList<>(grants.channels(Verb.PUBLISH).inOrder());
     all.addAll(grants.channels(Verb.SUBSCRIBE).inOrder());

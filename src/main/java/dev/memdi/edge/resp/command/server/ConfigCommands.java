@@ -5,6 +5,7 @@ import static dev.memdi.edge.resp.command.CommandRow.parent;
 import static dev.memdi.edge.resp.command.CommandRow.server;
 
 import dev.memdi.access.Need;
+import dev.memdi.access.UserRules;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.admin.AdminCommand;
 import dev.memdi.command.CommandException;
@@ -14,6 +15,7 @@ import dev.memdi.config.LiveSettings;
 import dev.memdi.config.SettingRow;
 import dev.memdi.config.SettingRow.Scope;
 import dev.memdi.config.SettingTable;
+import dev.memdi.edge.resp.client.GuardedNode;
 import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.command.server.MemoryParameters.Change;
 import dev.memdi.edge.resp.dispatch.Call;
@@ -34,6 +36,8 @@ import java.util.function.Consumer;
 /** {@code CONFIG}: the rows of the {@link SettingTable} that have a name in Redis. */
 public final class ConfigCommands {
   private static final String MIN_REPLICAS = "min-replicas-to-write";
+
+  private static final String PASSWORD = "requirepass";
 
   private ConfigCommands() {}
 
@@ -74,7 +78,8 @@ public final class ConfigCommands {
     }
     return new Plan.Now(() -> {
       Map<String, Reply> found = new TreeMap<>();
-      boolean all = call.client().node().meets(Need.STATUS);
+      GuardedNode node = call.client().node();
+      boolean all = node.meets(Need.STATUS) || node.user().grants().commands().areStated();
       for (SettingRow row : SettingTable.ROWS) {
         for (String name : row.names()) {
           if ((all || !row.needsStatus())
@@ -92,9 +97,15 @@ public final class ConfigCommands {
     if (call.size() % 2 == 1) {
       throw CommandException.syntax();
     }
+    if (call.size() == 4 && Words.lower(call.word(2)).equals(PASSWORD)) {
+      return requirePassword(call);
+    }
     Map<String, String> wanted = new LinkedHashMap<>();
     for (int at = 2; at < call.size(); at += 2) {
       String name = Words.lower(call.word(at));
+      if (name.equals(PASSWORD)) {
+        throw refused(name, "set it in a command of its own");
+      }
       if (SettingTable.named(name).isEmpty()) {
         throw CommandException.own(
             "Unknown option or number of arguments for CONFIG SET - '%s'".formatted(call.text(at)));
@@ -138,6 +149,17 @@ public final class ConfigCommands {
       }
       all.run();
     });
+  }
+
+  /** The password of {@code default} gives all rights, so only a user who manages users sets it. */
+  private static Plan requirePassword(Call call) {
+    call.client().node().check("acl|setuser", Need.MANAGE, List.of());
+    List<String> rules =
+        call.word(3).isEmpty()
+            ? List.of("nopass")
+            : List.of("resetpass", UserRules.withoutPassword(Bytes.utf8(">").concat(call.word(3))));
+    var _ = AclCommands.checked(call, UserRules.DEFAULT, rules);
+    return new Plan.Later(whenDone -> AclCommands.change(call, UserRules.DEFAULT, rules, whenDone));
   }
 
   /**

@@ -5,8 +5,10 @@ import static dev.memdi.edge.resp.command.CommandRow.server;
 import dev.memdi.access.Access;
 import dev.memdi.access.Caller;
 import dev.memdi.access.Need;
-import dev.memdi.access.Origin;
+import dev.memdi.access.Secrets;
 import dev.memdi.access.SignIn;
+import dev.memdi.access.User;
+import dev.memdi.access.UserRules;
 import dev.memdi.api.Bytes;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.Numbers;
@@ -23,7 +25,7 @@ import java.util.concurrent.CompletionStage;
 /** {@code AUTH} and {@code HELLO}, which sign a client in. Secrets appear in no error. */
 public final class SignInCommands {
   /** The name of the anonymous user in Redis. */
-  static final String DEFAULT = "default";
+  static final String DEFAULT = UserRules.DEFAULT;
 
   private SignInCommands() {}
 
@@ -37,11 +39,6 @@ public final class SignInCommands {
     if (call.size() > 3) {
       throw CommandException.syntax();
     }
-    if (call.size() == 2 && call.backend().access().users().isEmpty()) {
-      throw new CommandException(
-          "ERR AUTH <password> called without any password configured for the default user."
-              + " Are you sure your configuration is correct?");
-    }
     String user = call.size() == 2 ? DEFAULT : call.text(1);
     return signIn(call, user, call.word(call.size() - 1), new Plan.Now(() -> Reply.OK));
   }
@@ -50,22 +47,35 @@ public final class SignInCommands {
   private static Plan signIn(Call call, String user, Bytes secret, Plan.Now then) {
     Access access = call.backend().access();
     Client client = call.client();
-    if (access.users().isEmpty()) {
-      Origin origin = client.node().caller().origin();
-      Caller caller =
-          user.equals(DEFAULT)
-              ? access.anonymous(origin)
-              : call.backend()
-                  .aclUsers()
-                  .signIn(origin, user, secret)
-                  .orElseThrow(() -> {
-                    client.node().recordFailedSignIn();
-                    return wrong();
-                  });
+    if (access.isWaiting() && !access.expectsSignIn()) {
+      return new Plan.Awaited(() ->
+          access
+              .afterWaiting()
+              .thenApply(_ ->
+                  () -> {
+                    if (access.isWaiting()) {
+                      throw new CommandException(User.NOT_KNOWN_YET);
+                    }
+                    return signIn(call, user, secret, then);
+                  }));
+    }
+    boolean hasUsers = !access.users().isEmpty();
+    if (user.equals(DEFAULT)
+        && !access.expectsSignIn()
+        && !(hasUsers && Secrets.isGenerated(secret))) {
+      if (call.size() == 2) {
+        throw new CommandException(
+            "ERR AUTH <password> called without any password configured for the default user."
+                + " Are you sure your configuration is correct?");
+      }
       return new Plan.Now(() -> {
-        client.signIn(caller);
+        client.signIn(access.anonymous(client.node().caller().origin()));
         return then.reply().get();
       });
+    }
+    if (!hasUsers) {
+      client.node().recordFailedSignIn();
+      throw wrong();
     }
     return new Plan.Awaited(() ->
         checkSecret(access, client.node().caller(), user, secret)

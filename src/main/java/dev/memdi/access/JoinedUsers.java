@@ -1,0 +1,117 @@
+package dev.memdi.access;
+
+import dev.memdi.access.UserList.Account;
+import dev.memdi.access.UserList.Ruled;
+import dev.memdi.config.UserFeed;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
+
+/**
+ * Joins the users of a node's file with those of the cluster. The file wins, so that an operator
+ * with a shell on the machine always gets in. Thread-safe.
+ */
+final class JoinedUsers {
+  private final Supplier<UserList> file;
+  private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+
+  /** Users of {@code ACL SETUSER} beside nodes of earlier releases, until this node restarts. */
+  private final Map<String, UserFeed.Stored> ofNode = new TreeMap<>();
+
+  private final Supplier<Optional<SortedMap<String, UserFeed.Stored>>> cluster;
+  private final Supplier<List<RuledCommand>> commands;
+  private Map<String, Account> ruled = new TreeMap<>();
+  private long lastId;
+  private volatile UserList current;
+  private volatile boolean isWaiting;
+
+  JoinedUsers(
+      Supplier<UserList> file,
+      Supplier<Optional<SortedMap<String, UserFeed.Stored>>> cluster,
+      Supplier<List<RuledCommand>> commands) {
+    this.file = file;
+    this.cluster = cluster;
+    this.commands = commands;
+    this.current = file.get();
+    join();
+  }
+
+  UserList current() {
+    return current;
+  }
+
+  boolean isWaiting() {
+    return isWaiting;
+  }
+
+  void listen(Runnable listener) {
+    listeners.add(listener);
+  }
+
+  synchronized Optional<UserRules> rules(String name) {
+    return Optional.ofNullable(ruled.get(name)).flatMap(Account::ruled).map(Ruled::rules);
+  }
+
+  /** Returns whether only this node had the user before. */
+  synchronized boolean setOnNode(String name, Optional<UserRules> rules) {
+    UserFeed.Stored before = ofNode.remove(name);
+    if (rules.isPresent() && ofNode.size() < UserRules.MOST_USERS) {
+      String id = before == null ? "node " + ++lastId : before.id();
+      ofNode.put(name, new UserFeed.Stored(id, rules.get().rules()));
+    } else if (rules.isPresent()) {
+      throw new IllegalArgumentException(
+          "this node has " + UserRules.MOST_USERS + " users: delete one first");
+    }
+    join();
+    return before != null;
+  }
+
+  /** Call it after each change of the file or the cluster's users. */
+  synchronized void join() {
+    Optional<SortedMap<String, UserFeed.Stored>> stored = cluster.get();
+    stored.ifPresent(all -> ofNode.keySet().removeAll(all.keySet()));
+    Map<String, Account> now = new TreeMap<>();
+    ofNode.forEach((name, user) -> now.put(name, account(name, user)));
+    stored.ifPresent(all -> all.forEach((name, user) -> now.put(name, account(name, user))));
+    ruled = now;
+
+    UserList ofFile = file.get();
+    List<Account> all = new ArrayList<>(ofFile.accounts());
+    Optional<UserRules> ofDefault = rules(UserRules.DEFAULT);
+    boolean isOpen = ofDefault.map(UserRules::isOpen).orElse(true);
+    now.forEach((name, account) -> {
+      // without a password, default is the anonymous user, and must not get past a file
+      if (ofFile.account(name).isEmpty() && !(isOpen && name.equals(UserRules.DEFAULT))) {
+        all.add(account);
+      }
+    });
+    User anonymous = isOpen ? ofFile.anonymous() : User.NOBODY;
+    if (anonymous.equals(User.ANYBODY)) { // the node's configuration leaves it to the cluster
+      anonymous =
+          stored.isEmpty()
+              ? User.WAITING
+              : ofDefault.map(rules -> rules.toUser("", commands)).orElse(anonymous);
+    }
+    UserList joined = new UserList(all, anonymous);
+    joined.takeOver(current);
+    current = joined;
+    isWaiting = stored.isEmpty();
+    listeners.forEach(Runnable::run);
+  }
+
+  /** An unchanged user stays the same object, so that its connections keep their caches. */
+  private Account account(String name, UserFeed.Stored stored) {
+    Account before = ruled.get(name);
+    if (before != null && before.ruled().orElseThrow().stored().equals(stored)) {
+      return before;
+    }
+    UserRules rules = UserRules.of(stored.rules());
+    return new Account(
+        rules.toUser(name, commands), rules.secrets(), Optional.of(new Ruled(stored, rules)));
+  }
+}

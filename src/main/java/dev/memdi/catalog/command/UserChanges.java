@@ -1,0 +1,107 @@
+package dev.memdi.catalog.command;
+
+import dev.memdi.access.UserRules;
+import dev.memdi.api.Clock;
+import dev.memdi.api.Key;
+import dev.memdi.api.Operation;
+import dev.memdi.api.admin.AdminCommand.ChangeUser;
+import dev.memdi.catalog.entry.ClusterCatalog;
+import dev.memdi.catalog.entry.UserEntries;
+import dev.memdi.config.UserFeed;
+import dev.memdi.routing.Administration.Verdict;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Executes the commands that change the cluster's users. Each reads the user from the catalog's
+ * leader, and starts again if another command has changed it in between.
+ */
+record UserChanges(CatalogClient client, CatalogSpread spread, Clock clock) {
+  private static final String ADVICE = "look at the users before you try again";
+
+  CompletionStage<Verdict> change(ChangeUser command) {
+    return attempt(catalog -> change(command, catalog));
+  }
+
+  private CompletionStage<Verdict> change(ChangeUser command, ClusterCatalog catalog) {
+    String name = command.name();
+    SortedMap<String, UserFeed.Stored> users = UserEntries.all(catalog);
+    UserFeed.Stored before = users.get(name);
+    if (before != null && command.expected() == ChangeUser.Expected.NEW) {
+      return impossible("there is a user %s already".formatted(name));
+    }
+    if (before == null
+        && command.expected() == ChangeUser.Expected.EXISTING
+        && !name.equals(UserRules.DEFAULT)) {
+      return unknown(name);
+    }
+    if (before == null && users.size() >= UserRules.MOST_USERS) {
+      return impossible("the cluster has %d users: delete one first".formatted(users.size()));
+    }
+    List<String> rules;
+    try { // the edges know the commands, and have checked their names
+      UserRules present = before == null ? UserRules.initial(name) : UserRules.of(before.rules());
+      rules = present.with(command.rules(), _ -> true).rules();
+    } catch (IllegalArgumentException e) {
+      return impossible(String.valueOf(e.getMessage()));
+    }
+    String id = before == null ? clock.epochMillis() + "/" + catalog.age() : before.id();
+    Key key = UserEntries.keyOf(name);
+    boolean isAsAtFirst =
+        name.equals(UserRules.DEFAULT) && rules.equals(UserRules.initial(name).rules());
+    return write(
+        isAsAtFirst
+            ? new Operation.Delete(key, catalog.unchanged(key))
+            : catalog.setIfUnchanged(key, UserEntries.entry(new UserFeed.Stored(id, rules))),
+        "user %s is %s".formatted(name, before == null ? "added" : "changed"),
+        () -> change(command));
+  }
+
+  CompletionStage<Verdict> remove(String name) {
+    if (name.equals(UserRules.DEFAULT)) {
+      return impossible("The 'default' user cannot be removed");
+    }
+    Key key = UserEntries.keyOf(name);
+    return attempt(catalog ->
+        catalog.entries().containsKey(key)
+            ? write(
+                new Operation.Delete(key, catalog.unchanged(key)),
+                "user %s is removed".formatted(name),
+                () -> remove(name))
+            : unknown(name));
+  }
+
+  private CompletionStage<Verdict> attempt(
+      Function<ClusterCatalog, CompletionStage<Verdict>> command) {
+    return client
+        .read(UserEntries.USER)
+        .handle((catalog, failure) ->
+            failure == null
+                ? command.apply(catalog)
+                : impossible("the catalog can't be read: see memdi status"))
+        .thenCompose(Function.identity());
+  }
+
+  private CompletionStage<Verdict> write(
+      Operation.Write write, String done, Supplier<CompletionStage<Verdict>> again) {
+    return client.write(
+        write,
+        result -> spread.accept(result, done),
+        () ->
+            client.deadline().isNear()
+                ? impossible("other commands keep changing this user: try again")
+                : again.get(),
+        ADVICE);
+  }
+
+  private static CompletionStage<Verdict> unknown(String name) {
+    return CatalogClient.answer(new Verdict.NotFound("the cluster has no user " + name));
+  }
+
+  private static CompletionStage<Verdict> impossible(String why) {
+    return CatalogClient.impossible(why);
+  }
+}

@@ -1,0 +1,16 @@
+package dev.memdi.json;
+
+import java.util.List;
+
+/**
+ * The response of {@code GET /cluster/users}. It has no hashes.
+ *
+ * @param open whether clients that have not signed in have any right at the asked node
+ */
+public record UsersJson(boolean open, List<Entry> users) {
+  /**
+   * @param source {@code cluster}, or {@code file} for the asked node's file of users
+   * @param rules for keys, channels and commands; for a user of the file, its roles
+   */
+  public record Entry(String name, String source, List<String> flags, List<String> rules) {}
+}
