@@ -19,14 +19,13 @@ class GoneNodeIT {
       RealCluster.through(WIRING, 2).noticingSplits().on(new PlainDisks());
 
   @Test
-  void anOperatorLetsARestartedNodeInThoughTheSilentOneIsNeeded() throws Exception {
+  void anOperatorRemovesASilentNodeThoughItIsNeeded() throws Exception {
     Node alone = CLUSTER.nodes().getFirst();
     Node restarted = CLUSTER.nodes().get(1);
     Node silent = CLUSTER.nodes().getLast();
     try (HttpClients clients = HttpClients.start(CLUSTER)) {
       WIRING.isolate(silent);
       restarted.kill();
-      restarted.start();
       Await.until(
           "a refusal to remove " + silent,
           () -> {
@@ -36,6 +35,7 @@ class GoneNodeIT {
 
       HttpResponse<String> answer = alone.send("DELETE", "/cluster/nodes/" + silent + "?gone=true");
       assertThat(answer.statusCode()).as(answer.body()).isEqualTo(202);
+      restarted.start();
       clients.awaitProgressAt(List.of(alone, restarted));
       Await.until(
           "the end of its replica assignments",

@@ -159,6 +159,7 @@ class PartialOutageIT {
           assertThat(redis.hget("hash" + i, "node")).isEqualTo(node.name());
         }
         assertThat(redis.lpush("list", "x")).isPositive();
+        assertThat(redis.blpop(TIMEOUT_MILLIS / 1000, "list")).containsExactly("list", "x");
         assertThat(redis.mset("a", "1", "b", "2", "c", "3", "d", "4")).isEqualTo("OK");
         assertThat(redis.eval("return redis.call('get', KEYS[2])", 2, "a", "b")).isEqualTo("2");
         for (String value : List.of("small", "large".repeat(60_000))) {

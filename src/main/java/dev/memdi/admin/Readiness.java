@@ -242,18 +242,17 @@ public final class Readiness {
             ? others.map(report -> report.shard(replica.shard()).replicas()).orElse(List.of())
             : replica.peers();
     List<Status.Peer> voters = peers.stream().filter(Status.Peer::voter).toList();
-    long silent = voters.stream().filter(voter -> isSilent(voter.node().name(), view)).count();
-    return silent == 0 || voters.size() - silent > voters.size() / 2;
+    long lost = voters.stream().filter(voter -> isLost(voter.node().name(), view)).count();
+    // Without links, the membership calls both ends of a broken link unreachable.
+    return view.reach().silent().isEmpty() || lost == 0 || voters.size() - lost > voters.size() / 2;
   }
 
   /** By name, since a replica may have another identity than its node's process. */
-  private static boolean isSilent(String name, ClusterView view) {
-    List<NodeId> processes =
-        view.nodes().stream()
-            .map(ClusterView.Node::id)
-            .filter(id -> id.name().equals(name))
-            .toList();
-    return !processes.isEmpty() && view.reach().silent().containsAll(processes);
+  private static boolean isLost(String name, ClusterView view) {
+    List<ClusterView.Node> processes =
+        view.nodes().stream().filter(node -> node.id().name().equals(name)).toList();
+    return processes.stream()
+        .allMatch(node -> !node.reachable() || view.reach().silent().contains(node.id()));
   }
 
   private static String cutOff(ClusterView view) {

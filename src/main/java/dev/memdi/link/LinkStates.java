@@ -32,6 +32,7 @@ final class LinkStates {
 
   private static final class State {
     boolean linked;
+    boolean usesLinks; // a node with links disabled sends nothing, and is not silent for that
     int quiet = -GRACE;
     Optional<PeerLinks.Report> report = Optional.empty();
   }
@@ -55,6 +56,7 @@ final class LinkStates {
 
   void opened(NodeId node) {
     of(node).linked = true;
+    of(node).usesLinks = true;
     of(node).quiet = 0;
   }
 
@@ -70,11 +72,13 @@ final class LinkStates {
 
   /** A message of that node has arrived through Pekko's remoting. */
   void heard(NodeId node) {
+    of(node).usesLinks = true;
     of(node).quiet = Math.min(of(node).quiet, 0);
   }
 
   void reported(PeerLinks.Report report) {
     of(report.from()).report = Optional.of(report);
+    report.linked().forEach(node -> of(node).usesLinks = true);
   }
 
   void tick() {
@@ -117,7 +121,8 @@ final class LinkStates {
   LinksChanged summary() {
     List<NodeId> linked = new ArrayList<>(nodes(state -> state.linked));
     linked.addAll(relays().keySet());
-    List<NodeId> silent = new ArrayList<>(nodes(state -> state.quiet >= CUT_OFF));
+    List<NodeId> silent =
+        new ArrayList<>(nodes(state -> state.usesLinks && state.quiet >= CUT_OFF));
     silent.removeAll(linked);
 
     List<PeerLinks.Report> reports = new ArrayList<>(reports());

@@ -22,6 +22,9 @@
  * a message also processes and answers it, and no other thread has to wake up. The same threads
  * serve the connections of the edges ({@link dev.memdi.link.LoopExecutor#threadsOf}).
  *
+ * <p>If two nodes can't reach each other at all, a third node <i>relays</i> their messages: see
+ * {@link dev.memdi.link.LinkStates} and {@link dev.memdi.cluster.transport.Relays}.
+ *
  * <p>When a link breaks, messages on their way are lost, and are never sent again. A link is closed
  * after 2 seconds without data ({@link dev.memdi.link.Link#SILENT_CHECKS}). So a network that drops
  * packets does not stop the data path for longer than it would stop Pekko remoting.

@@ -9,12 +9,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.memdi.MachineClock;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.Keyspace;
+import dev.memdi.api.Reach;
 import dev.memdi.api.Status;
 import dev.memdi.routing.Probe;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The probes of node a. Shards 0 and 1 are those of keyspace default, and 2 is that of cache. */
@@ -81,6 +83,58 @@ class ProbeTest {
     withoutLeader = List.of(0);
 
     assertThat(serves()).isFalse();
+  }
+
+  @Test
+  void nodeFailsItsChecksOnceItsLinksReachNoMajority() {
+    node = Reports.node("a", leader(0, 1, "a", "b", "c"), followed(1), followed(2));
+    Probe serving = new Probe.Serving(Optional.empty());
+
+    assertThat(health.obstacle(serving, withSilent("b"), new TreeSet<>())).isEmpty();
+    assertThat(health.node(withSilent("b"), new TreeSet<>()).ready()).isTrue();
+    assertThat(health.obstacle(serving, withSilent("b", "c"), new TreeSet<>()))
+        .contains("this node reaches no majority of any shard; silent: b, c");
+    assertThat(health.node(withSilent("b", "c"), new TreeSet<>()).ready()).isFalse();
+  }
+
+  @Test
+  void nodeWithoutReplicasDoesNotTrustItsLastReportsWhenItIsCutOff() {
+    Status.Node other = Reports.node("b", leader(0, 1, "b", "c"));
+    health.found(new ClusterReport(3, THREE, Map.of(other.id(), other)), THREE);
+
+    assertThat(
+            health.obstacle(
+                new Probe.Serving(Optional.empty()), withSilent("b", "c"), new TreeSet<>()))
+        .isPresent();
+  }
+
+  @Test
+  void voterThatHasBeenOffSinceTheStartCountsAsLost() {
+    node = Reports.node("a", followed(0), followed(1), followed(2));
+    ClusterView view = new ClusterView(Reports.view("a", "b").nodes(), withSilent("b").reach());
+
+    assertThat(health.obstacle(new Probe.Serving(Optional.empty()), view, new TreeSet<>()))
+        .isPresent();
+  }
+
+  private static ClusterView withSilent(String... names) {
+    return new ClusterView(
+        THREE.nodes(), new Reach(Stream.of(names).map(Reports::id).toList(), List.of()));
+  }
+
+  @Test
+  void nodeOutsideOfItsClusterFailsItsChecksAndNamesItselfThoughItsReplicasWork() {
+    node = Reports.node("a", followed(0), followed(1), followed(2));
+    ClusterView none = ClusterView.EMPTY;
+    ClusterReport own = new ClusterReport(3, none, Map.of(node.id(), node));
+
+    assertThat(health.obstacle(new Probe.Serving(Optional.empty()), none, new TreeSet<>()))
+        .contains(Readiness.NOT_JOINED);
+    assertThat(health.node(none, new TreeSet<>()).ready()).isFalse();
+    assertThat(health.ofCluster(none, new TreeSet<>(), own, 3).problems())
+        .singleElement()
+        .asString()
+        .startsWith("a has not joined its cluster: start the nodes");
   }
 
   @Test

@@ -58,6 +58,13 @@ final class RealNode {
     return node;
   }
 
+  /** Joins through {@code seeds}, and lets no restarted node in while a member is silent. */
+  static RealNode startAsEarlierRelease(NodeId id, int port, List<Address> seeds, Clock clock) {
+    RealNode node = new RealNode(id, port, Map.of("pekko.cluster.gossip-interval", "1s"));
+    node.join(seeds, clock);
+    return node;
+  }
+
   private void join(List<Address> seeds, Clock clock) {
     kit.spawn(Joining.create(clock, seeds, 3));
   }
@@ -130,6 +137,15 @@ final class RealNode {
         assertThat(members)
             .hasSize(count)
             .allMatch(member -> member.status().equals(MemberStatus.up())));
+  }
+
+  /** Waits until these are the members, such as "a2" for the second incarnation of a. */
+  void awaitIncarnations(String... expected) {
+    await(members ->
+        assertThat(members)
+            .map(member -> NodeRole.of(member).orElseThrow().id())
+            .map(id -> id.name() + id.incarnation())
+            .containsExactlyInAnyOrder(expected));
   }
 
   private void await(Consumer<Iterable<Member>> check) {

@@ -7,6 +7,7 @@ import dev.memdi.Ports;
 import dev.memdi.api.Clock;
 import dev.memdi.api.NodeId;
 import dev.memdi.config.Address;
+import dev.memdi.testing.Await;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.TreeMap;
@@ -20,10 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.slf4j.event.Level;
 
-/**
- * Three of five seeds restart while another node of the cluster is silent. Nobody can be let in
- * until that node is removed. The three are a majority of the seeds, and in no cluster.
- */
+/** Nodes restart while other nodes of the cluster are silent. */
 @Timeout(180)
 @Tag("cluster")
 @Tag("long")
@@ -38,10 +36,62 @@ class RestartBesideSilentMemberTest {
   }
 
   @Test
-  void firstSeedStartsNoClusterBesideTheOneThatDoesNotLetItIn() {
+  void restartedNodesRejoinAfterTheLossOfAZoneAndItsNodesStayMembers() {
     Clock clock = new MachineClock();
     for (int i = 0; i < seeds.size(); i++) {
       start(i, 1, clock);
+    }
+    nodes.put("f", RealNode.start(new NodeId("f", 1), 0, seeds, clock));
+    nodes.values().forEach(node -> node.awaitUp(6));
+
+    List.of("e", "f", "a", "b").forEach(name -> nodes.get(name).die());
+    start(0, 2, clock);
+    start(1, 2, clock);
+
+    for (String name : List.of("a", "b", "c", "d")) {
+      nodes.get(name).awaitIncarnations("a2", "b2", "c1", "d1", "e1", "f1");
+    }
+  }
+
+  /** Only one of the two restarted nodes asks, so the other meets its previous incarnation. */
+  @Test
+  void oldAndNewMembershipMergeAndKeepOnlyTheLiveIncarnations() {
+    Clock clock = new MachineClock();
+    for (int i = 0; i < 3; i++) {
+      start(i, 1, clock);
+    }
+    nodes.values().forEach(node -> node.awaitUp(3));
+    List.of("a", "b").forEach(name -> nodes.get(name).die());
+    for (int i = 0; i < 2; i++) {
+      NodeId id = new NodeId("ab".substring(i, i + 1), 2);
+      nodes.put(id.name(), RealNode.start(id, seeds.get(i).port(), seeds.subList(0, 1), clock));
+    }
+    RealNode a = nodes.get("a");
+    RealNode c = nodes.get("c");
+    a.awaitUp(2);
+
+    Await.until(
+        "c to be a member at a",
+        () -> {
+          Introduction.requestToJoin(c.kit.system()).accept(a.address());
+          return Await.unless(Cluster.get(a.kit.system()).state().members().size() == 3, "not yet");
+        });
+    a.kit.spawn(Introduction.create(a.kit.system()));
+
+    nodes.values().forEach(node -> node.awaitIncarnations("a2", "b2", "c1"));
+    for (RealNode node : nodes.values()) {
+      node.awaitUp(3);
+      assertThat(Cluster.get(node.kit.system()).selfMember().status()).isEqualTo(MemberStatus.up());
+    }
+  }
+
+  /** The three that restart are a majority of the seeds, and in no cluster. */
+  @Test
+  void firstSeedStartsNoClusterBesideOneOfAnEarlierReleaseThatDoesNotLetItIn() {
+    Clock clock = new MachineClock();
+    for (int i = 0; i < seeds.size(); i++) {
+      NodeId id = new NodeId("abcde".substring(i, i + 1), 1);
+      nodes.put(id.name(), RealNode.startAsEarlierRelease(id, seeds.get(i).port(), seeds, clock));
     }
     RealNode silent = RealNode.start(new NodeId("f", 1), 0, seeds, clock);
     nodes.put("f", silent);

@@ -95,11 +95,22 @@ class LinkStatesTest {
   void newNodeHasTimeToConnect() {
     NodeId added = new NodeId("d", 1);
     at(A).follow(List.of(B, C, added));
+    at(A).heard(added);
 
     pass(LinkStates.GRACE + LinkStates.CUT_OFF - 1);
     assertThat(at(A).summary().reach().silent()).isEmpty();
     pass(1);
     assertThat(at(A).summary().reach().silent()).containsExactly(added);
+  }
+
+  @Test
+  void nodeWithLinksDisabledIsNotSilent() {
+    at(A).follow(List.of(B, C, new NodeId("d", 1)));
+
+    pass(1_000);
+
+    assertThat(at(A).summary().reach()).isEqualTo(Reach.WHOLE);
+    assertThat(at(C).summary().reach()).isEqualTo(Reach.WHOLE);
   }
 
   private LinkStates at(NodeId node) {

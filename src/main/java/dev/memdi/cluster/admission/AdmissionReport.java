@@ -107,7 +107,7 @@ final class AdmissionReport {
 
   /**
    * The addresses of silent members that other processes have replaced, each once. While such a
-   * member stays, Pekko lets no restarted node join, and shards keep it as a member.
+   * member stays, Pekko lets no node leave, and shards keep it as a member.
    */
   List<String> superseded(Handshake own) {
     downed.removeIf(node -> peers.view().node(node).isEmpty());

@@ -13,8 +13,8 @@ import java.util.TreeMap;
 
 /**
  * The other nodes: those in Pekko Cluster's view, and the latest handshake of each process. A node
- * may send one without being in the view, because Pekko lets no restarted node in while a member is
- * silent. Its replicas have to vote all the same.
+ * may send one without being in the view, before it has joined. Its replicas have to vote all the
+ * same.
  */
 final class KnownPeers {
   private static final int MOST = 2_000;

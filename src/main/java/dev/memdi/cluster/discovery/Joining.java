@@ -233,10 +233,14 @@ public final class Joining extends AbstractBehavior<Joining.Command> {
     round++;
     nextRound = waited().plus(PROBE_INTERVAL);
     answers.clear();
+    // A member compares the settings for each question, which takes long. So ask seldom.
+    boolean precedesReport =
+        waited().compareTo(nextReport) < 0
+            && nextRound.plus(TICK_INTERVAL).compareTo(nextReport) >= 0;
     int current = round;
     var me = getContext().getSelf();
     for (Address seed : report.others()) {
-      if (!member && (bootstrap.isPresent() || waited().compareTo(BEGINS_ALONE_AFTER) >= 0)) {
+      if (!member && (bootstrap.isPresent() || precedesReport)) {
         question.ask(seed);
       }
       Adapter.actorOf(

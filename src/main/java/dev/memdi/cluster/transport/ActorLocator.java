@@ -1,14 +1,11 @@
 package dev.memdi.cluster.transport;
 
-import org.apache.pekko.actor.ActorRefProvider;
 import org.apache.pekko.actor.ActorSelection;
-import org.apache.pekko.actor.FunctionRef;
 import org.apache.pekko.actor.InternalActorRef;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
-import scala.runtime.BoxedUnit;
 
 /**
  * Creates references to actors of other nodes from their paths. Each message finds the actor that
@@ -21,16 +18,12 @@ import scala.runtime.BoxedUnit;
  * to the root of the other node's actors, which always exists.
  */
 public final class ActorLocator {
-  private static final int USUAL_SIZE = 256;
-
   private final Relays relays;
   private final org.apache.pekko.actor.ActorSystem system;
-  private final ActorRefProvider provider;
   private final ActorRefResolver resolver;
 
   public ActorLocator(ActorSystem<?> system) {
     this.system = Adapter.toClassic(system);
-    this.provider = this.system.provider();
     this.resolver = ActorRefResolver.get(system);
     this.relays = Relays.of(system);
   }
@@ -49,19 +42,7 @@ public final class ActorLocator {
       return resolved;
     }
     ActorSelection selection = system.actorSelection(resolved.path());
-    return Adapter.toTyped(
-        new FunctionRef(
-            resolved.path(),
-            provider,
-            system,
-            (sender, message) -> {
-              // A relay would lose the sender, which only Pekko's own messages have.
-              if (sender != null
-                  || !relays.send(resolved.unsafeUpcast(), message, USUAL_SIZE, false)) {
-                selection.tell(message, sender);
-              }
-              return BoxedUnit.UNIT;
-            }));
+    return relays.reference(resolved, selection::tell);
   }
 
   /** Whether a reference is to an actor of this node that has stopped, or never was there. */

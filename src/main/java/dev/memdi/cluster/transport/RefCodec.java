@@ -25,6 +25,7 @@ public final class RefCodec {
   private final AtomicReferenceArray<@Nullable Written> remembered =
       new AtomicReferenceArray<>(REMEMBERED);
   private volatile @Nullable ActorRefResolver resolver;
+  private volatile @Nullable Relays relays;
 
   public RefCodec(ExtendedActorSystem system) {
     this.system = system;
@@ -52,7 +53,7 @@ public final class RefCodec {
     if (Adapter.toClassic(ref).equals(system.deadLetters()) && !path.endsWith("/deadLetters")) {
       throw notAPath(path);
     }
-    return ref;
+    return relays().ifNeeded(ref);
   }
 
   private static MalformedBytesException notAPath(String path) {
@@ -66,6 +67,15 @@ public final class RefCodec {
     if (known == null) {
       known = ActorRefResolver.get(Adapter.toTyped(system));
       resolver = known;
+    }
+    return known;
+  }
+
+  private Relays relays() {
+    Relays known = relays;
+    if (known == null) {
+      known = Relays.of(Adapter.toTyped(system));
+      relays = known;
     }
     return known;
   }

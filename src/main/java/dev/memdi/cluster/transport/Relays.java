@@ -3,23 +3,27 @@ package dev.memdi.cluster.transport;
 import dev.memdi.cluster.transport.LargeMessageReceiver.LargeMessage;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import org.apache.pekko.actor.Address;
+import org.apache.pekko.actor.FunctionRef;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
+import scala.runtime.BoxedUnit;
 
 /**
  * Sends messages through a third node to the nodes that this one can't reach directly. {@link
- * MessageSender} and the references of {@link ActorLocator} use it, so no actor has to know of a
- * broken link. A message passes one relay at most. Thread-safe.
+ * MessageSender} and the references of {@link ActorLocator} and {@link RefCodec} use it, so no
+ * actor has to know of a broken link. A message passes one relay at most. Thread-safe.
  */
 public final class Relays implements Extension {
   private static final ExtensionId<Relays> ID =
       new ExtensionId<>() {
         @Override
         public Relays createExtension(ActorSystem<?> system) {
-          return new Relays();
+          return new Relays(system);
         }
       };
 
@@ -31,10 +35,15 @@ public final class Relays implements Extension {
    */
   public record Relay(DirectTransport link, ActorRef<LargeMessageReceiver.Command> large) {}
 
+  private static final int USUAL_SIZE = 256;
+
+  private final org.apache.pekko.actor.ActorSystem system;
   private volatile Map<Address, Relay> relays = new HashMap<>();
   private volatile DirectTransport links = DirectTransport.NONE;
 
-  private Relays() {}
+  private Relays(ActorSystem<?> system) {
+    this.system = Adapter.toClassic(system);
+  }
 
   public static Relays of(ActorSystem<?> system) {
     return ID.apply(system);
@@ -59,6 +68,35 @@ public final class Relays implements Extension {
       relay.large().tell(new LargeMessage<>(to, message));
     }
     return true;
+  }
+
+  /** The reference itself, or an equal one that uses the relay if its node has one now. */
+  <T> ActorRef<T> ifNeeded(ActorRef<T> remote) {
+    Map<Address, Relay> now = relays;
+    return now.isEmpty() || !now.containsKey(remote.path().address())
+        ? remote
+        : reference(remote, Adapter.toClassic(remote)::tell);
+  }
+
+  /**
+   * A reference that uses a relay whenever there is one.
+   *
+   * @param direct takes the other messages, with their senders
+   */
+  <T> ActorRef<T> reference(
+      ActorRef<T> remote, BiConsumer<Object, org.apache.pekko.actor.ActorRef> direct) {
+    return Adapter.toTyped(
+        new FunctionRef(
+            remote.path(),
+            system.provider(),
+            system,
+            (sender, message) -> {
+              // A relay would lose the sender, which only Pekko's own messages have.
+              if (sender != null || !send(remote.unsafeUpcast(), message, USUAL_SIZE, false)) {
+                direct.accept(message, sender);
+              }
+              return BoxedUnit.UNIT;
+            }));
   }
 
   /** Passes on a message that has arrived for an actor of another node. */
