@@ -4,6 +4,7 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Step;
+import dev.memdi.routing.command.CommandBatch;
 import dev.memdi.store.transaction.BatchAnswer;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -138,8 +139,7 @@ final class ExecQueue {
 
   private static boolean onlyReads(WaitingExec request) {
     return request.exec.steps().checks().isEmpty()
-        && request.exec.steps().steps().stream()
-            .allMatch(step -> step instanceof Step.Look || step instanceof Step.Peek);
+        && request.exec.steps().steps().stream().allMatch(CommandBatch::isRead);
   }
 
   private static boolean namesOtherKeys(WaitingExec request, Set<Key> keys) {

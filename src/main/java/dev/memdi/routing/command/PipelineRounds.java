@@ -1,5 +1,6 @@
 package dev.memdi.routing.command;
 
+import dev.memdi.api.Bytes;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
@@ -7,9 +8,12 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.Step;
 import dev.memdi.api.feature.Feature;
+import dev.memdi.command.DataCommand;
+import dev.memdi.command.registry.DataCommands;
 import dev.memdi.routing.FeatureCheck;
 import dev.memdi.routing.Router;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -55,6 +59,7 @@ final class PipelineRounds {
   private final boolean needsRevisions;
   private int[] places = {}; // by command
   private boolean[] reads = {};
+  private final BitSet alone = new BitSet(0);
   private int count;
   private boolean apart; // a mixed round was refused, or a shard did not answer
   private boolean unknown; // a write may still take effect
@@ -80,6 +85,9 @@ final class PipelineRounds {
     boolean onlyReads = !coordinated || CommandBatch.arePlainReads(steps);
     for (int i = 0; i < steps.size(); i++) {
       onlyReads &= CommandBatch.isRead(steps.get(i));
+      if (steps.get(i) instanceof Step.Call call && concernsUseOfKey(call.call().words())) {
+        alone.set(count);
+      }
       if (i > 0 && place >= 0 && router.shardOf(CommandBatch.firstKey(steps.get(i))) != place) {
         place = EACH_SHARD;
       }
@@ -88,8 +96,18 @@ final class PipelineRounds {
     reads[count++] = onlyReads;
   }
 
-  /** The round that begins with the command {@code first}, and ends at {@code limit} or before. */
-  Round next(int first, int limit) {
+  /** Only a shard knows how often its keys are used, and it reports that only to a read. */
+  private static boolean concernsUseOfKey(List<Bytes> words) {
+    DataCommand command = DataCommands.of(words);
+    return command.action() instanceof DataCommand.AsksLeader
+        || (command.name().equals("restore")
+            && words.stream().skip(4).anyMatch(word -> word.utf8().matches("(?i)idletime|freq")));
+  }
+
+  /** The round that begins with the command {@code first}, and ends at {@code most} or before. */
+  Round next(int first, int most) {
+    int nextAlone = alone.nextSetBit(first);
+    int limit = nextAlone < 0 ? most : Math.clamp(nextAlone, first + 1, most);
     Round round = inTurn(first, limit);
     if (round.reads || round.end == limit || apart) {
       return round;
