@@ -19,6 +19,7 @@ import dev.memdi.store.transaction.CommitMessage;
 import dev.memdi.store.transaction.CommitReply;
 import dev.memdi.store.transaction.ShardEffects;
 import dev.memdi.store.transaction.TransactionCodec;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -33,6 +34,12 @@ import java.util.function.LongConsumer;
  * round of locks. The locks only keep others from seeing some sets before the rest.
  */
 final class BlindBatch {
+  /** How long a batch waits at most for the clients that the last one has answered. */
+  static final Duration LINGER = Duration.ofMillis(2);
+
+  /** With fewer requests, lingering saves less time than it takes. */
+  private static final int BUSY_REQUESTS = 8;
+
   /** Copying this many bytes costs less than two context switches. */
   private static final int LOOP_BYTES = 8 * CoordinatorLimits.LOOP_BYTES;
 
@@ -59,6 +66,17 @@ final class BlindBatch {
 
   boolean isLarge() {
     return bytes > LOOP_BYTES;
+  }
+
+  /**
+   * The number of requests for which the next batch should linger. Busy clients return right after
+   * their answers. Without a wait, they form two groups, and each pays for the rounds of both.
+   *
+   * @param waiting all requests of the coordinator, with those of this batch
+   */
+  int expected(List<WaitingExec> waiting) {
+    int all = (int) waiting.stream().filter(request -> request.blind).count();
+    return all < BUSY_REQUESTS || isLarge() ? 0 : all - all / BUSY_REQUESTS;
   }
 
   /** Locks the keys, and then calls one of the three. */

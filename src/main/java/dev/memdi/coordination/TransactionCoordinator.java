@@ -64,6 +64,8 @@ final class TransactionCoordinator {
   private boolean contended; // the last batch has met other writes
   private int mostRequests = CoordinatorLimits.MOST_REQUESTS; // of a batch
   private int batchesOffLoop; // that are still to come
+  private int expectedBlind; // requests for which the next blind batch lingers
+  private long lingerings;
   private List<BatchAnswer> amended = List.of();
   private Optional<BatchId> lockedBy = Optional.empty(); // at the last check
 
@@ -111,12 +113,11 @@ final class TransactionCoordinator {
       dropOldLocks();
     }
     List<WaitingExec> requests = queue.next(messenger.silent(), context.host().millis());
-    if (!requests.isEmpty() && isBlind(requests.getFirst())) {
+    List<WaitingExec> blind = requests.stream().filter(this::isBlind).toList();
+    if (!blind.isEmpty() && isBlind(requests.getFirst()) && blind.size() >= expectedBlind) {
       busy = true;
-      new BlindAttempt(
-              new BatchId(context.home(), epoch, ++count),
-              requests.stream().filter(this::isBlind).toList())
-          .run();
+      expectedBlind = 0;
+      new BlindAttempt(new BatchId(context.home(), epoch, ++count), blind).run();
       return;
     }
     requests = requests.stream().filter(request -> !isBlind(request)).toList();
@@ -175,6 +176,7 @@ final class TransactionCoordinator {
     messenger.cancelAll();
     busy = true;
     pausing = false;
+    expectedBlind = 0;
     messenger.send(
         context.home(),
         new CommitMessage.Begin(context.home(), above),
@@ -344,8 +346,10 @@ final class TransactionCoordinator {
           reply -> {
             if (reply instanceof CommitReply.Applied(long index)) {
               context.host().count(CoordinatorEvent.BATCH, 1);
+              int expected =
+                  batch.expected(queue.next(messenger.silent(), context.host().millis()));
               answer(commit.answers());
-              release(commit.decisionAt(index), TransactionCoordinator.this::next);
+              release(commit.decisionAt(index), () -> linger(expected));
             } else if (reply instanceof CommitReply.Fenced(long byEpoch)) {
               begin(byEpoch);
             } else {
@@ -353,6 +357,22 @@ final class TransactionCoordinator {
               abort();
             }
           });
+    }
+
+    private void linger(int expected) {
+      expectedBlind = expected;
+      if (expected > 0) {
+        long own = ++lingerings;
+        messenger.later(
+            BlindBatch.LINGER,
+            () -> {
+              if (own == lingerings) {
+                expectedBlind = 0;
+                proceed();
+              }
+            });
+      }
+      next();
     }
 
     private void abort() {
