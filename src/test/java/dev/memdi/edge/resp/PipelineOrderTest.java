@@ -151,6 +151,24 @@ class PipelineOrderTest {
     }
   }
 
+  @Test
+  void longPipelineOfSetsReplacesCollectionsAndTtls() {
+    try (RawRespClient client = RespNode.sharedOne().raw(0)) {
+      assertThat(client.call("HSET", job, "f", "v")).isEqualTo(":1");
+      assertThat(client.call("SET", queue, "v", "EX", "100")).isEqualTo("+OK");
+
+      var replies =
+          client.pipeline(
+              IntStream.range(0, 6)
+                  .mapToObj(i -> List.of("SET", i % 2 == 0 ? job : queue, "" + i))
+                  .toList());
+
+      assertThat(replies).allMatch(reply -> reply.text().equals("OK"));
+      assertThat(client.call("MGET", job, queue)).isEqualTo("[4, 5]");
+      assertThat(client.call("TTL", queue)).isEqualTo(":-1");
+    }
+  }
+
   private RawRespClient connect(Router other) {
     return new RawRespClient(
         RespNode.serve(node, "", new Routers(List.of(other)), FixedAccess.OPEN));

@@ -14,6 +14,7 @@ import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
 import dev.memdi.api.feature.Feature;
+import dev.memdi.command.registry.CommandSteps;
 import dev.memdi.routing.BlindSets;
 import dev.memdi.routing.PlainRouter;
 import java.time.Duration;
@@ -25,7 +26,10 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** A command is a letter and its shard: s for a set, i for an increment, g for a get. */
+/**
+ * A command is a letter and its shard: s for a set, i for an increment, g for a get, f for OBJECT
+ * FREQ.
+ */
 class PipelineRoundsTest {
   private static final Outcome SILENT = new Outcome.Refused(new Refusal.Unavailable("silent"));
   private static final Outcome UNKNOWN = new Outcome.Unknown("no answer");
@@ -104,6 +108,9 @@ class PipelineRoundsTest {
               switch (name.charAt(0)) {
                 case 's' -> new Step.Make(Operation.Set.of(key, Bytes.EMPTY));
                 case 'i' -> new Step.Make(new Operation.Increment(key, 1));
+                case 'f' ->
+                    CommandSteps.step(
+                        List.of(Bytes.utf8("object"), Bytes.utf8("freq"), key.bytes()), 0, 0, 0);
                 default -> new Step.Look(key);
               }));
     }
@@ -130,6 +137,12 @@ class PipelineRoundsTest {
   void longPipelineIsOneRequestWithoutTheReadsAroundIt() {
     assertThat(run("g0 s1 s2 g1 s3 i1 g2")).isEqualTo("+++++++");
     assertThat(sent).containsExactly("g0", "exec s1 s2 g1 s3 i1", "g2");
+  }
+
+  @Test
+  void useOfAKeyIsReadAloneSinceNoWriteCanReportIt() {
+    run("s1 f1 g2 s2 s3 s1 s2 f2");
+    assertThat(sent).containsExactly("s1", "f1", "exec g2 s2 s3 s1 s2", "f2");
   }
 
   @Test

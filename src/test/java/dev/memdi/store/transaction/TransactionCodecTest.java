@@ -14,6 +14,7 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
+import dev.memdi.api.SetRun;
 import dev.memdi.api.WriteBounds;
 import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
@@ -30,6 +31,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -63,10 +65,22 @@ class TransactionCodecTest {
     }
   }
 
+  @Test
+  void blindSetsFollowTheOtherEffects() {
+    SetRun.Builder sets = new SetRun.Builder();
+    sets.add(A.bytes(), new byte[] {'v'}, 0, 0, 0, 1);
+    var effects = new ShardEffects(0, List.of(), Optional.of(sets.build()), List.of());
+    Bytes stored = Bytes.wrap(HexFormat.of().parseHex("00000a80000001000000016176"));
+
+    assertThat(effects.toBytes()).isEqualTo(stored);
+    assertThat(ShardEffects.read(stored)).isEqualTo(effects);
+  }
+
   static Stream<Specimen<?>> specimens() {
     return Stream.of(
         message(new CommitMessage.Begin(3, 300), "0103ac02"),
         message(new CommitMessage.Lock(ID, List.of(A, B), true), "0200ac0207020161016201"),
+        message(new CommitMessage.Lock(ID, List.of(A, B), false, true), "0600ac0207020161016200"),
         message(
             new CommitMessage.Commit(ID, Map.of(A, 4L), EFFECTS, List.of(ANSWER), List.of()),
             "0300ac0207010161040102016501fffffffffffffffb120201030401020100"),
