@@ -257,6 +257,7 @@ public final class AccessControl implements Access, AutoCloseable {
     private final JoinedUsers users;
     private final String name;
     private final Optional<Match> match; // empty with a certificate
+    private volatile boolean wasOfCluster;
     private volatile Known known;
 
     private record Known(UserList list, User user) {}
@@ -269,27 +270,26 @@ public final class AccessControl implements Access, AutoCloseable {
     }
 
     private Known in(UserList list) {
-      Optional<Account> account = list.account(name).filter(Account::isEnabled);
-      if (match.isEmpty()) {
-        return new Known(list, account.map(Account::user).orElseGet(list::anonymous));
+      Optional<Account> account = list.account(name).filter(Account::isEnabled).filter(this::fits);
+      account.ifPresent(found -> wasOfCluster = found.id().isPresent());
+      return new Known(list, account.map(Account::user).orElseGet(() -> withoutAccount(list)));
+    }
+
+    private boolean fits(Account now) {
+      return match
+          .map(then ->
+              now.id().equals(then.account().id())
+                  && (now.id().isPresent() || now.secrets().contains(then.secret())))
+          .orElse(true);
+    }
+
+    private User withoutAccount(UserList list) {
+      if (!wasOfCluster) {
+        return match.isPresent() ? User.NOBODY : list.anonymous();
       }
-      Optional<String> id = match.get().account().id();
-      return new Known(
-          list,
-          account
-              .filter(now -> now.id().equals(id))
-              .filter(now -> id.isPresent() || now.secrets().contains(match.get().secret()))
-              .map(Account::user)
-              .orElse(id.isPresent() && !isOpenDefault(list) ? User.REMOVED : fallback(list, id)));
-    }
-
-    /** {@code default} is no account of its own once it has lost its password. */
-    private boolean isOpenDefault(UserList list) {
-      return name.equals(UserRules.DEFAULT) && list.account(name).isEmpty();
-    }
-
-    private static User fallback(UserList list, Optional<String> id) {
-      return id.isPresent() ? list.anonymous() : User.NOBODY;
+      // without a password, default is no account any more
+      boolean isOpenDefault = name.equals(UserRules.DEFAULT) && list.account(name).isEmpty();
+      return isOpenDefault ? list.anonymous() : User.REMOVED;
     }
 
     @Override

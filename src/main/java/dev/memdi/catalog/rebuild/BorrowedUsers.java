@@ -18,7 +18,7 @@ final class BorrowedUsers {
   private static final Duration LASTS = Duration.ofSeconds(1);
 
   /** Ends the round. No node sends an empty cache. */
-  private static final GenerationMessage.Answer OVER = new GenerationMessage.Cache(Bytes.EMPTY);
+  static final GenerationMessage.Answer OVER = new GenerationMessage.Cache(Bytes.EMPTY);
 
   private BorrowedUsers() {}
 

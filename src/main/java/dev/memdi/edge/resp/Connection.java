@@ -402,6 +402,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
       var _ = backend.access().afterWaiting().thenRun(() -> onThread(context, resume));
       return;
     }
+    hasWaitedForUsers = false;
     if (pipeline().startPlainSets()) {
       return;
     }

@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import dev.memdi.Main;
 import dev.memdi.Memdi;
 import dev.memdi.MemdiClient;
 import dev.memdi.api.Key;
 import dev.memdi.testing.Await;
+import dev.memdi.testkit.MemdiTestKit;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.URI;
@@ -29,7 +31,12 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("cluster")
 @Tag("long")
 class ClusterUsersTest {
-  private static final String HTTP = "memdi.node.http { enabled = on, port = 0 }\n";
+  private static final String ALONE =
+      """
+      memdi.node { name = alone, http.port = 0, resp { enabled = on, port = 0 } }
+      memdi.cluster { port = 0, expect = 1, shards = 2 }
+      memdi.requests.timeout = 1m
+      """;
 
   @TempDir private Path directory;
   private String url = "";
@@ -61,9 +68,19 @@ class ClusterUsersTest {
 
   @Test
   void oneListHoldsForAllProtocols() throws Exception {
-    try (RespNode node = RespNode.start(1, HTTP);
-        RawRespClient redis = node.raw(0)) {
-      url = "http://127.0.0.1:" + node.cluster().node(0).serveHttp().orElseThrow().getPort();
+    ActorSystem<Void> system =
+        ActorSystem.create(
+            Behaviors.empty(),
+            "memdi",
+            Memdi.configure(
+                ConfigFactory.parseString(ALONE)
+                    .withFallback(
+                        ConfigFactory.parseResources(MemdiTestKit.class, "testkit.conf"))));
+    int port = Memdi.get(system).serveResp().orElseThrow().getPort();
+    url = "http://127.0.0.1:" + Memdi.get(system).serveHttp().orElseThrow().getPort();
+    try (RawRespClient redis = new RawRespClient(port)) {
+      // the node has just started, so this waits for the users and for the catalog
+      assertThat(redis.call("CONFIG", "SET", "notify-keyspace-events", "Ex")).isEqualTo("+OK");
       String admin = memdiUser(url, "add ada --role admin");
       String shop =
           memdiUser(url, "add shop --rule=~a:*:b --rule=+@all --rule=-@dangerous --rule=-del");
@@ -81,7 +98,7 @@ class ClusterUsersTest {
       assertThat(redis.call("AUTH", "shop", shop)).isEqualTo("+OK");
       assertThat(redis.call("GET", "a:1:b")).isEqualTo("v");
       try (MemdiClient java =
-          MemdiClient.connect("memdi://shop:%s@127.0.0.1:%d".formatted(shop, node.port(0)))) {
+          MemdiClient.connect("memdi://shop:%s@127.0.0.1:%d".formatted(shop, port))) {
         Key key = Key.utf8("a:1:b");
         assertThat(java.keyValues().get(key).toCompletableFuture().join()).isNotNull();
         assertThatThrownBy(() -> java.keyValues().delete(key).toCompletableFuture().join())
@@ -98,6 +115,9 @@ class ClusterUsersTest {
       assertThat(status(second, "GET", "/kv/a:1:b", "")).isEqualTo(200);
       memdiUser(asAdmin, "remove shop");
       assertThat(redis.read()).isEqualTo("closed");
+    } finally {
+      system.terminate();
+      system.getWhenTerminated().toCompletableFuture().join();
     }
   }
 

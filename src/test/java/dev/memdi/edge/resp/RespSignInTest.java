@@ -199,8 +199,8 @@ class RespSignInTest {
         "HELLO 3 AUTH ada love lace",
         "HELLO 3 AUTH ada lovelace x",
         "HELLO lovelace",
-        "ACL SETUSER ada >lovelace",
-        "CONFIG SET requirepass lovelace"
+        "ACL SETUSER ada lovelace",
+        "CONFIG SET requirepass love lace"
       })
   void errorRepeatsNoSecret(String mistyped) {
     client.write(mistyped + "\r\n");

@@ -166,7 +166,7 @@ class StatisticsCommandsTest {
         "AUTH bob wrong",
         "HELLO 2 ATUH bob wrong",
         "ACL SETUSER bob >wrong",
-        "CONFIG SET requirepass wrong",
+        "CONFIG SET requirepass wrong port 1",
         "SET a " + "x".repeat(130),
         "DEL" + " k".repeat(40));
 
@@ -175,7 +175,7 @@ class StatisticsCommandsTest {
             "AUTH (redacted) (redacted)",
             "HELLO 2 (redacted) (redacted) (redacted)",
             "ACL SETUSER (redacted) (redacted)",
-            "CONFIG SET requirepass (redacted)",
+            "CONFIG SET requirepass (redacted) port 1",
             "SET a " + "x".repeat(128) + "... (2 more bytes)",
             "DEL" + " k".repeat(30) + " ... (10 more arguments)");
     assertThat(admin.call("CONFIG", "SET", "slowlog-max-len", "10001"))

@@ -136,7 +136,17 @@ public final class MemdiCommands {
     SealScope seals = call.backend().sessions().seals();
     long patience = seals.isKnown() ? 0 : shortestSessionTimeout(requests);
     // a node that has just started must not reject a session of its cluster
-    return whenSealsAreKnown(call, patience, () -> start(call, requests, each));
+    Supplier<Plan> start = () -> start(call, requests, each);
+    return whenSealsAreKnown(
+        call,
+        patience,
+        () -> seals.isKnown() || patience == 0 ? whenUsersAreKnown(call, start) : start.get());
+  }
+
+  private static Plan whenUsersAreKnown(Call call, Supplier<Plan> rest) {
+    return call.client().node().user().isWaiting()
+        ? new Plan.Awaited(() -> call.backend().access().afterWaiting().thenApply(_ -> rest))
+        : rest.get();
   }
 
   /** In milliseconds; 0 if no request has a session. */
