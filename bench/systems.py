@@ -46,6 +46,9 @@ class Memdi:
             leader = len(moved) == 1 and self.commits()[moved[0]][1]  # none during a transfer
             if leader and (leader == self.nodes[0].name) == by_first:
                 return key
+            if leader and number == 100:  # the leaders have gathered on one node
+                wanted = self.nodes[0 if by_first else 1].name
+                post(self.port, "/cluster/shards/%d/leader?node=%s" % (moved[0], wanted), "", "POST")
         raise SystemExit("the first node leads no shard, or all of them")
 
     def commits(self):

@@ -181,7 +181,7 @@ def main():
                 more += ["--data", os.path.join(folder, "data-%d" % i)]
             nodes.append(Node(i, args.port, args.port + 500, os.path.join(folder, "n%d.log" % i), more, how))
         wait("the cluster to be whole", lambda: ready(nodes) if alone else whole(nodes))
-        time.sleep(3)  # leaders spread over the nodes
+        time.sleep(3)  # the leaders settle
         pids = [n.process.pid for n in nodes]
         client = Client(args, nodes[0].http, args.port + 200, how)
         rows = measure(args, client, pids)

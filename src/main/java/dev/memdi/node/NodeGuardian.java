@@ -331,21 +331,21 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
           leaderless.catalogChanged(followed.catalog());
         }
       }
-      case DescribeSessions describe ->
-          describe
-              .replyTo()
-              .tell(
-                  new Sessions(
-                      shards.stream().map(ShardSpawner.ShardActors::session).toList(),
-                      shards.stream().map(ShardSpawner.ShardActors::reads).toList(),
-                      () -> created.routers().forClients(),
-                      () -> created.routers().leaderless(),
-                      administrator,
-                      channels,
-                      leaders,
-                      catalog));
+      case DescribeSessions describe -> describe.replyTo().tell(sessions());
     }
     return this;
+  }
+
+  private Sessions sessions() {
+    return new Sessions(
+        shards.stream().map(ShardSpawner.ShardActors::session).toList(),
+        shards.stream().map(ShardSpawner.ShardActors::reads).toList(),
+        () -> created.routers().forClients(),
+        () -> created.routers().leaderless(),
+        administrator,
+        channels,
+        leaders,
+        catalog);
   }
 
   private void announce(ClusterCatalog changed) {

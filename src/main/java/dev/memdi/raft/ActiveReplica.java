@@ -222,7 +222,7 @@ final class ActiveReplica extends AbstractBehavior<ShardReplica.Command> {
     // the first voter becomes the first primary, since it leads the first shard
     boolean gathers =
         replica.shard < Keyspaces.SYSTEM_SHARD
-            && settings.gathersLeaders(settings.cluster().expect());
+            && settings.gathersLeaders(replica.cluster.view().holders().nodes().size());
     return replica.environment.orderlyStart()
         && state.core().term() == 0
         && MembershipPlan.firstCandidate(

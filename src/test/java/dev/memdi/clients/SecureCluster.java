@@ -86,6 +86,7 @@ final class SecureCluster implements AutoCloseable {
             """
             memdi {
               node { name = node-%d, http.port = %d }
+              cluster.leaders = spread
               node.resp { enabled = on, port = %d, redirect = %s }
               cluster { host = "127.0.0.1", port = 0, seeds = [ %s ], expect = 3, shards = 6 }
               requests.timeout = 1m

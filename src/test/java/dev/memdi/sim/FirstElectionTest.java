@@ -2,11 +2,13 @@ package dev.memdi.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.typesafe.config.ConfigFactory;
 import dev.memdi.api.Durability;
 import dev.memdi.sim.engine.LinkProfile;
 import dev.memdi.sim.engine.RunTrace;
 import dev.memdi.sim.engine.World;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
@@ -26,6 +28,7 @@ class FirstElectionTest {
     run(
         nodes,
         durability,
+        "spread",
         (world, cluster) -> {
           if (nodes > 1) { // no shard bootstraps before all views are complete
             world.network().split(Set.of(world.node("n1")));
@@ -44,12 +47,27 @@ class FirstElectionTest {
         });
   }
 
+  @Test
+  void leadersThatAreToGatherBeginOnOneNode() {
+    run(
+        3,
+        Durability.MEMORY,
+        "auto",
+        (world, cluster) -> {
+          for (int shard : List.of(1, 0)) {
+            assertThat(world.runUntil(() -> cluster.leaderOf(shard).isPresent(), WITHIN)).isTrue();
+            assertThat(cluster.leaderOf(shard)).contains(world.node("n1"));
+          }
+        });
+  }
+
   /** Nodes answer that slowly while their JVMs start on a busy machine. */
   @Test
   void shardsBootstrapThoughAnswersTakeLongerThanThePauseBetweenProposals() {
     run(
         3,
         Durability.MEMORY,
+        "auto",
         (world, cluster) -> {
           Duration delay = Duration.ofMillis(300);
           world.network().profile(LinkProfile.PERFECT.withDelay(delay, delay));
@@ -64,13 +82,20 @@ class FirstElectionTest {
         .allMatch(copy -> cluster.lives().stream().allMatch(life -> copy.has(life.id())));
   }
 
-  private static void run(int nodes, Durability durability, BiConsumer<World, Cluster> course) {
+  private static void run(
+      int nodes, Durability durability, String leaders, BiConsumer<World, Cluster> course) {
     Scenario scenario =
         new Scenario(nodes, nodes, 2, 0, Duration.ZERO, durability, Optional.empty(), Bug.NONE);
     for (int seed = 1; seed <= SEEDS; seed++) {
       try (World world = new World(seed, RunTrace.ofHash())) {
         Watchers watchers = new Watchers(world, new Coverage(), scenario.bug().lossRules());
-        Cluster cluster = new Cluster(world, scenario, watchers, true);
+        Cluster cluster =
+            new Cluster(
+                world,
+                scenario,
+                watchers,
+                true,
+                ConfigFactory.parseString("memdi.cluster.leaders = " + leaders));
         cluster.remind();
         course.accept(world, cluster);
       }

@@ -105,6 +105,7 @@ class PrimaryPlanTest {
   void secondSuspicionWithinAMinuteMustLastLonger() {
     sees(silent(A));
     assertThat(decides()).isEqualTo("b SILENCE");
+    pass(PrimaryPlan.RECENT_MILLIS / 2);
     sees(silent(B));
     pass(PrimaryPlan.PATIENCE_MILLIS - 1);
     assertThat(decides()).isEqualTo("b SILENCE");

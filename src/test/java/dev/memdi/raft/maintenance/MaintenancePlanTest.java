@@ -6,7 +6,9 @@ import com.typesafe.config.ConfigFactory;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.Durability;
 import dev.memdi.api.NodeId;
+import dev.memdi.api.Reach;
 import dev.memdi.api.Seats;
+import dev.memdi.cluster.LeaderPreference;
 import dev.memdi.config.ClusterSettings;
 import dev.memdi.config.Settings;
 import dev.memdi.raft.Stage;
@@ -153,6 +155,41 @@ class MaintenancePlanTest {
 
     assertThat(maintenance.transfer(core, now)).isEmpty();
     assertThat(inTheLongRun()).isEqualTo(TO_OTHER);
+  }
+
+  private void gathersAt(String primary) {
+    maintenance.prefer(new LeaderPreference(true, primary), Reach.WHOLE, now);
+  }
+
+  @Test
+  void onlyTheFirstTransferToANewPrimaryNeedsNoPause() {
+    lead();
+    otherAnswers();
+    gathersAt(Stage.OTHER.id().name());
+    assertThat(maintenance.transfer(core, now)).isEqualTo(TO_OTHER);
+
+    assertThat(maintenance.transfer(core, now)).isEmpty();
+    assertThat(inTheLongRun()).isEqualTo(TO_OTHER);
+  }
+
+  @Test
+  void leaderStaysOnThePrimaryAndWhileThereIsNoneYet() {
+    lead();
+    gathersAt("");
+    assertThat(inTheLongRun()).isEmpty();
+    gathersAt(Stage.SELF.id().name());
+    assertThat(inTheLongRun()).isEmpty();
+    gathersAt(SPARE.id().name());
+    assertThat(inTheLongRun()).as("that one has no replica").isEqualTo(TO_OTHER);
+  }
+
+  @Test
+  void operatorsChoiceWinsOverThePrimary() {
+    lead();
+    maintenance.choose(core, Stage.SELF.id());
+    gathersAt(Stage.OTHER.id().name());
+
+    assertThat(inTheLongRun()).isEmpty();
   }
 
   @Test
