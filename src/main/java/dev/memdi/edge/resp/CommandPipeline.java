@@ -515,7 +515,7 @@ final class CommandPipeline {
    * Flushes after this thread has processed the input of all its connections. A client that wakes
    * up earlier would compete for the processor with the requests of the others.
    */
-  private void flushSoon() {
+  void flushSoon() {
     if (!context.channel().isWritable()) {
       context.flush();
     } else if (!flushing) {

@@ -473,7 +473,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
       return;
     }
     output().getsMessages();
-    write(context, push);
+    ReplyWriter.write(push, client().version(), context);
+    pipeline().flushSoon(); // one system call for the messages of a batch
   }
 
   /** Sends the answers that are ready, as long as the client reads them. */
