@@ -7,7 +7,7 @@ import dev.memdi.api.Seats;
 import dev.memdi.catalog.entry.CatalogEntry;
 import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.catalog.entry.NodeEntries;
-import dev.memdi.cluster.peer.Note;
+import dev.memdi.cluster.peer.PeerNote;
 import dev.memdi.placement.core.PrimaryRecord;
 import java.util.Collection;
 import java.util.Locale;
@@ -29,7 +29,7 @@ final class PrimaryEntry {
     return read(catalog.entry(KEY), catalog.ageOf(KEY));
   }
 
-  static PrimaryRecord read(Note note) {
+  static PrimaryRecord read(PeerNote note) {
     return read(CatalogEntry.parse(note.body()), note.number());
   }
 
@@ -47,9 +47,9 @@ final class PrimaryEntry {
   }
 
   /** The message that passes a record on to another node. */
-  static Note note(PrimaryRecord record) {
+  static PeerNote note(PrimaryRecord record) {
     Bytes entry = with(CatalogEntry.EMPTY, record).toBytes();
-    return new Note(Note.Topic.PRIMARY, 0, record.age(), Bytes.EMPTY, entry);
+    return new PeerNote(PeerNote.Topic.PRIMARY, 0, record.age(), Bytes.EMPTY, entry);
   }
 
   private static CatalogEntry with(CatalogEntry entry, PrimaryRecord record) {

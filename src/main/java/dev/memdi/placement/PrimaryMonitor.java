@@ -11,7 +11,7 @@ import dev.memdi.api.Result;
 import dev.memdi.api.feature.Feature;
 import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.cluster.LeaderPreference;
-import dev.memdi.cluster.peer.Note;
+import dev.memdi.cluster.peer.PeerNote;
 import dev.memdi.cluster.peer.Peers;
 import dev.memdi.placement.core.PrimaryPlan;
 import dev.memdi.placement.core.PrimaryRecord;
@@ -134,10 +134,10 @@ public final class PrimaryMonitor extends AbstractBehavior<PrimaryMonitor.Comman
     parts
         .peers()
         .serve(
-            Note.Topic.PRIMARY,
+            PeerNote.Topic.PRIMARY,
             new Peers.Service() {
               @Override
-              public Bytes handle(NodeId from, Note note) {
+              public Bytes handle(NodeId from, PeerNote note) {
                 monitor.tell(new Heard(from, PrimaryEntry.read(note)));
                 return Bytes.EMPTY;
               }
@@ -215,7 +215,7 @@ public final class PrimaryMonitor extends AbstractBehavior<PrimaryMonitor.Comman
     sharingNodes = PrimaryEntry.sharingNodes(catalog);
     plan.drainingChanged(catalog.draining());
     if (learn(PrimaryEntry.read(catalog))) {
-      Note news = PrimaryEntry.note(plan.current());
+      PeerNote news = PrimaryEntry.note(plan.current());
       parts.peers().nodes().forEach(node -> parts.peers().sendState(node, news));
     }
   }

@@ -1,7 +1,7 @@
 package dev.memdi.pubsub;
 
 import dev.memdi.api.Bytes;
-import dev.memdi.cluster.peer.Note;
+import dev.memdi.cluster.peer.PeerNote;
 import dev.memdi.cluster.peer.Peers;
 import dev.memdi.command.Subscribed;
 import java.util.List;
@@ -14,7 +14,7 @@ import java.util.List;
  */
 public interface Channels {
   /** The queues hold too few messages of this size to matter. */
-  int SMALL = Note.LARGEST_UNPACED;
+  int SMALL = PeerNote.LARGEST_UNPACED;
 
   /** The other nodes. */
   Peers peers();

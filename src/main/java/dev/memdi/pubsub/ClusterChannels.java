@@ -2,7 +2,7 @@ package dev.memdi.pubsub;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.NodeId;
-import dev.memdi.cluster.peer.Note;
+import dev.memdi.cluster.peer.PeerNote;
 import dev.memdi.cluster.peer.Peers;
 import dev.memdi.command.Subscribed;
 import dev.memdi.command.scan.Glob;
@@ -100,7 +100,9 @@ public final class ClusterChannels implements Channels, Peers.Service {
       long there = node.getValue().receivers(sharded, channel);
       if (there > 0 || !node.getValue().isComplete) {
         int kind = sharded ? SHARD_MESSAGE : MESSAGE;
-        var _ = peers.send(node.getKey(), new Note(Note.Topic.CHANNELS, kind, 0, channel, message));
+        var _ =
+            peers.send(
+                node.getKey(), new PeerNote(PeerNote.Topic.CHANNELS, kind, 0, channel, message));
         count += counts(node.getKey()) ? there : 0;
       }
     }
@@ -172,18 +174,19 @@ public final class ClusterChannels implements Channels, Peers.Service {
     peers.sendToAll(count(kind, name));
   }
 
-  private Note count(Subscribed kind, Bytes name) {
-    return new Note(Note.Topic.CHANNELS, KINDS.indexOf(kind), subscribersHere(kind, name), name);
+  private PeerNote count(Subscribed kind, Bytes name) {
+    return new PeerNote(
+        PeerNote.Topic.CHANNELS, KINDS.indexOf(kind), subscribersHere(kind, name), name);
   }
 
   @Override
   public synchronized void greet(NodeId node) {
     others.computeIfAbsent(node, _ -> new Counts());
-    peers.sendState(node, new Note(Note.Topic.CHANNELS, STATE_BEGINS, 0, Bytes.EMPTY));
+    peers.sendState(node, new PeerNote(PeerNote.Topic.CHANNELS, STATE_BEGINS, 0, Bytes.EMPTY));
     for (Subscribed kind : KINDS) {
       namesHere(kind).forEach(name -> peers.sendState(node, count(kind, name)));
     }
-    peers.sendState(node, new Note(Note.Topic.CHANNELS, STATE_ENDS, 0, Bytes.EMPTY));
+    peers.sendState(node, new PeerNote(PeerNote.Topic.CHANNELS, STATE_ENDS, 0, Bytes.EMPTY));
   }
 
   @Override
@@ -192,7 +195,7 @@ public final class ClusterChannels implements Channels, Peers.Service {
   }
 
   @Override
-  public Bytes handle(NodeId from, Note note) {
+  public Bytes handle(NodeId from, PeerNote note) {
     switch (note.kind()) {
       case MESSAGE, SHARD_MESSAGE -> {
         var _ = deliver(note.kind() == SHARD_MESSAGE, note.name(), note.body());

@@ -1,7 +1,7 @@
 package dev.memdi.pubsub;
 
 import dev.memdi.api.ClusterView;
-import dev.memdi.cluster.peer.Note;
+import dev.memdi.cluster.peer.PeerNote;
 import dev.memdi.cluster.peer.PeerReceiver;
 import dev.memdi.cluster.peer.Peers;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -17,7 +17,7 @@ public record NodeChannels(ClusterChannels channels, Broadcaster.Outlet earlier)
     Broadcaster.Outlet earlier = new Broadcaster.Outlet(broadcaster);
     ClusterChannels channels = new ClusterChannels(peers, earlier, countsOthers);
     broadcaster.tell(new Broadcaster.DeliverTo(channels));
-    peers.serve(Note.Topic.CHANNELS, channels);
+    peers.serve(PeerNote.Topic.CHANNELS, channels);
     context.spawn(PeerReceiver.create(peers), PeerReceiver.NAME);
     return new NodeChannels(channels, earlier);
   }

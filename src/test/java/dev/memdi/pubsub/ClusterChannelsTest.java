@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.memdi.api.Bytes;
-import dev.memdi.cluster.peer.Note;
+import dev.memdi.cluster.peer.PeerNote;
 import dev.memdi.cluster.peer.Peers;
 import dev.memdi.cluster.peer.SimulatedPeers;
 import dev.memdi.command.Subscribed;
@@ -37,7 +37,7 @@ class ClusterChannelsTest {
     Node(Peers peers, boolean countsOthers) {
       this.peers = peers;
       this.channels = new ClusterChannels(peers, (_, _, _) -> {}, countsOthers);
-      peers.serve(Note.Topic.CHANNELS, channels);
+      peers.serve(PeerNote.Topic.CHANNELS, channels);
       channels.listen(this);
     }
 

@@ -31,7 +31,7 @@ final class PeerQueue {
   private static final long LEAST_BYTES_PER_MILLI = 4000;
 
   /** A note with its position among all that this node has sent. A question ends its batch. */
-  record Queued(Note note, long position, long since, boolean isQuestion) {}
+  record Queued(PeerNote note, long position, long since, boolean isQuestion) {}
 
   private final Deque<Queued> queue = new ArrayDeque<>();
   private long bytes;
@@ -47,20 +47,20 @@ final class PeerQueue {
     count(queued.note, 1);
   }
 
-  private void count(Note note, long sign) {
+  private void count(PeerNote note, long sign) {
     bytes += sign * note.size();
     unpacedBytes += note.isPaced() ? 0 : sign * note.size();
   }
 
   /** While the node does not lag, the senders of notes wait, and that limits the queue. */
-  boolean hasRoomFor(Note note, long now) {
+  boolean hasRoomFor(PeerNote note, long now) {
     return isSilentFor(STUCK_MILLIS, now)
         ? bytes <= FULL_BYTES
         : !lags || note.isPaced() || unpacedBytes <= 2 * FULL_BYTES;
   }
 
   /** The notes to send now: a new batch, or one that is overdue. Null if there are none. */
-  @Nullable List<Note> toSend(long now) {
+  @Nullable List<PeerNote> toSend(long now) {
     if (queue.isEmpty() || (!batch.isEmpty() && now < repeatAt)) {
       return null;
     }
@@ -70,7 +70,7 @@ final class PeerQueue {
     }
     repeatAt =
         now + (isNew ? FIRST_REPEAT_MILLIS : WAIT_MILLIS) + batchBytes / LEAST_BYTES_PER_MILLI;
-    List<Note> notes = new ArrayList<>(batch.size());
+    List<PeerNote> notes = new ArrayList<>(batch.size());
     batch.forEach(queued -> notes.add(queued.note));
     return notes;
   }

@@ -22,7 +22,7 @@ public final class PeerReceiver {
   private PeerReceiver() {}
 
   /** Start it only when the services that keep the state of other nodes are registered. */
-  public static Behavior<PeerMessage> create(Peers peers) {
+  public static Behavior<NoteMessage> create(Peers peers) {
     return Behaviors.receiveMessage(message -> {
       peers.receive(message);
       return Behaviors.same();
@@ -33,13 +33,13 @@ public final class PeerReceiver {
   public static Peers peersOf(
       ActorSystem<?> system, NodeId self, String ownAddress, MessageSender sender, Clock clock) {
     ActorLocator locator = new ActorLocator(system);
-    Map<String, ActorRef<PeerMessage>> receivers = new ConcurrentHashMap<>();
+    Map<String, ActorRef<NoteMessage>> receivers = new ConcurrentHashMap<>();
     return new Peers(
         self,
         ownAddress,
         new Peers.Network() {
           @Override
-          public void send(String address, PeerMessage message) {
+          public void send(String address, NoteMessage message) {
             sender.send(
                 receivers.computeIfAbsent(address, _ -> locator.actorAt(address, PATH)),
                 message,

@@ -7,35 +7,35 @@ import dev.memdi.cluster.transport.ActorMessageSerializer;
 import java.io.NotSerializableException;
 import java.util.List;
 
-/** Serializes {@link PeerMessage}s. Registered in {@code reference.conf}. */
-public final class PeerSerializer extends ActorMessageSerializer<PeerMessage> {
+/** Serializes {@link NoteMessage}s. Registered in {@code reference.conf}. */
+public final class PeerSerializer extends ActorMessageSerializer<NoteMessage> {
   public static final int IDENTIFIER = 4126;
 
   private static final String NOTES = "n1";
   private static final String HANDLED = "h1";
-  private static final List<Note.Topic> TOPICS = List.of(Note.Topic.values());
+  private static final List<PeerNote.Topic> TOPICS = List.of(PeerNote.Topic.values());
 
   public PeerSerializer() {
-    super(IDENTIFIER, PeerMessage.class, "message between peers");
+    super(IDENTIFIER, NoteMessage.class, "message between peers");
   }
 
   @Override
-  protected String nameOf(PeerMessage message) {
-    return message instanceof PeerMessage.Notes ? NOTES : HANDLED;
+  protected String nameOf(NoteMessage message) {
+    return message instanceof NoteMessage.Notes ? NOTES : HANDLED;
   }
 
   @Override
-  protected void write(PeerMessage message, ByteWriter out) {
+  protected void write(NoteMessage message, ByteWriter out) {
     out.putText(message.from().name());
     out.putLong(message.from().incarnation());
     out.putLong(message.to());
     switch (message) {
-      case PeerMessage.Notes batch -> {
+      case NoteMessage.Notes batch -> {
         out.putText(batch.address());
         out.putVarint(batch.sequence());
         out.putBoolean(batch.isFirst());
         out.putVarint(batch.notes().size());
-        for (Note note : batch.notes()) {
+        for (PeerNote note : batch.notes()) {
           out.putByte(TOPICS.indexOf(note.topic()));
           out.putByte(note.kind());
           out.putSigned(note.number());
@@ -43,7 +43,7 @@ public final class PeerSerializer extends ActorMessageSerializer<PeerMessage> {
           out.putBytes(note.body());
         }
       }
-      case PeerMessage.Handled handled -> {
+      case NoteMessage.Handled handled -> {
         out.putVarint(handled.sequence());
         out.putBytes(handled.answer());
       }
@@ -51,15 +51,15 @@ public final class PeerSerializer extends ActorMessageSerializer<PeerMessage> {
   }
 
   @Override
-  protected PeerMessage read(String name, ByteReader in) throws NotSerializableException {
+  protected NoteMessage read(String name, ByteReader in) throws NotSerializableException {
     if (!name.equals(NOTES) && !name.equals(HANDLED)) {
       throw unknown(name);
     }
     NodeId from = new NodeId(in.takeText(), in.takeLong());
     long to = in.takeLong();
     return name.equals(HANDLED)
-        ? new PeerMessage.Handled(from, to, in.takeVarint(), in.takeBytes())
-        : new PeerMessage.Notes(
+        ? new NoteMessage.Handled(from, to, in.takeVarint(), in.takeBytes())
+        : new NoteMessage.Notes(
             from,
             to,
             in.takeText(),
@@ -69,10 +69,10 @@ public final class PeerSerializer extends ActorMessageSerializer<PeerMessage> {
   }
 
   /** A topic of a later version has no effect here. */
-  private static Note note(ByteReader in) {
+  private static PeerNote note(ByteReader in) {
     int topic = in.takeByte();
-    return new Note(
-        topic < TOPICS.size() ? TOPICS.get(topic) : Note.Topic.PROBE,
+    return new PeerNote(
+        topic < TOPICS.size() ? TOPICS.get(topic) : PeerNote.Topic.PROBE,
         in.takeByte(),
         in.takeSigned(),
         in.takeBytes(),

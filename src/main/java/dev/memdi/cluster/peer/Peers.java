@@ -4,7 +4,7 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.feature.Feature;
-import dev.memdi.cluster.peer.Note.Topic;
+import dev.memdi.cluster.peer.PeerNote.Topic;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -24,9 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends {@link Note}s to the other nodes, and reports when they have handled them. The notes to one
- * node are handled in order, and at most once. They are repeated until that node is removed, so one
- * is lost only if its queue is full. The nodes of earlier releases are left out.
+ * Sends {@link PeerNote}s to the other nodes, and reports when they have handled them. The notes to
+ * one node are handled in order, and at most once. They are repeated until that node is removed, so
+ * one is lost only if its queue is full. The nodes of earlier releases are left out.
  *
  * <p>Thread-safe. Services and callbacks never run under its lock, so they may have their own.
  */
@@ -34,11 +34,11 @@ public final class Peers {
   private static final Logger LOG = LoggerFactory.getLogger(Peers.class);
   private static final Duration TICK = Duration.ofMillis(100);
   private static final int REMEMBERED_REMOVALS = 1024;
-  private static final Note PROBE = new Note(Topic.PROBE, 0, 0, Bytes.EMPTY);
+  private static final PeerNote PROBE = new PeerNote(Topic.PROBE, 0, 0, Bytes.EMPTY);
 
   /** The surroundings of a node. A message may be lost, late or repeated. */
   public interface Network {
-    void send(String address, PeerMessage message);
+    void send(String address, NoteMessage message);
 
     default void forget(String address) {}
 
@@ -51,7 +51,7 @@ public final class Peers {
   /** Handles the notes of one topic. It must not block. */
   public interface Service {
     /** Returns the answer if the note is a question, else no bytes. */
-    Bytes handle(NodeId from, Note note);
+    Bytes handle(NodeId from, PeerNote note);
 
     /** That node is new, or has missed notes: {@link #sendState} all that it must know. */
     default void greet(NodeId node) {}
@@ -68,7 +68,7 @@ public final class Peers {
     boolean isInView;
     boolean hasAcknowledged;
     boolean hasMissedNotes;
-    PeerMessage.@Nullable Handled lastHandled; // of its notes
+    NoteMessage.@Nullable Handled lastHandled; // of its notes
 
     Other(NodeId id, String address) {
       this.id = id;
@@ -122,7 +122,7 @@ public final class Peers {
         "",
         new Network() {
           @Override
-          public void send(String address, PeerMessage message) {}
+          public void send(String address, NoteMessage message) {}
 
           @Override
           public void schedule(Duration delay, Runnable task) {}
@@ -170,7 +170,7 @@ public final class Peers {
   }
 
   /** Returns false if the node is unknown, or if its queue is full. */
-  public synchronized boolean send(NodeId to, Note note) {
+  public synchronized boolean send(NodeId to, PeerNote note) {
     Other peer = peers.get(to);
     if (peer == null) {
       return false;
@@ -186,12 +186,12 @@ public final class Peers {
     return true;
   }
 
-  public synchronized void sendToAll(Note note) {
+  public synchronized void sendToAll(PeerNote note) {
     peers.keySet().forEach(node -> send(node, note));
   }
 
   /** Sends a note of {@link Service#greet}. It is never dropped: the state has its own limit. */
-  public synchronized void sendState(NodeId to, Note note) {
+  public synchronized void sendState(NodeId to, PeerNote note) {
     Other peer = peers.get(to);
     if (peer != null) {
       enqueue(peer, note);
@@ -219,7 +219,7 @@ public final class Peers {
   }
 
   /** Asks all nodes, and passes on the answers that come within about a second. */
-  public void ask(Note question, Consumer<SortedMap<NodeId, Bytes>> whenDone) {
+  public void ask(PeerNote question, Consumer<SortedMap<NodeId, Bytes>> whenDone) {
     synchronized (this) {
       long now = network.millis();
       Wait wait = new Wait(position.incrementAndGet(), now, true, whenDone);
@@ -238,18 +238,18 @@ public final class Peers {
     whenDone.accept(new TreeMap<>());
   }
 
-  private void enqueue(Other peer, Note note) {
+  private void enqueue(Other peer, PeerNote note) {
     long now = network.millis();
     peer.queue.add(new PeerQueue.Queued(note, position.incrementAndGet(), now, false));
     transmit(peer, now);
   }
 
   private void transmit(Other peer, long now) {
-    List<Note> notes = peer.queue.toSend(now);
+    List<PeerNote> notes = peer.queue.toSend(now);
     if (notes != null) {
       network.send(
           peer.address,
-          new PeerMessage.Notes(
+          new NoteMessage.Notes(
               self,
               peer.id.incarnation(),
               address,
@@ -355,19 +355,19 @@ public final class Peers {
   }
 
   /** Takes a message of another node. Only one thread at a time may call it. */
-  public void receive(PeerMessage message) {
+  public void receive(NoteMessage message) {
     if (message.to() == self.incarnation()) {
       switch (message) {
-        case PeerMessage.Notes batch -> handle(batch);
-        case PeerMessage.Handled handled -> locked(then -> acknowledge(handled, then));
+        case NoteMessage.Notes batch -> handle(batch);
+        case NoteMessage.Handled handled -> locked(then -> acknowledge(handled, then));
       }
     }
   }
 
-  private void handle(PeerMessage.Notes batch) {
+  private void handle(NoteMessage.Notes batch) {
     List<Runnable> greetings = new ArrayList<>();
     Other peer;
-    PeerMessage.Handled handled;
+    NoteMessage.Handled handled;
     synchronized (this) {
       if (removed.contains(batch.from())) {
         return;
@@ -381,10 +381,10 @@ public final class Peers {
     greetings.forEach(Runnable::run);
     if (handled == null || batch.sequence() > handled.sequence()) {
       Bytes answer = Bytes.EMPTY;
-      for (Note note : batch.notes()) {
+      for (PeerNote note : batch.notes()) {
         answer = answerTo(peer.id, note);
       }
-      handled = new PeerMessage.Handled(self, peer.id.incarnation(), batch.sequence(), answer);
+      handled = new NoteMessage.Handled(self, peer.id.incarnation(), batch.sequence(), answer);
       synchronized (this) {
         peer.lastHandled = handled;
       }
@@ -392,7 +392,7 @@ public final class Peers {
     network.send(peer.address, handled);
   }
 
-  private Bytes answerTo(NodeId from, Note note) {
+  private Bytes answerTo(NodeId from, PeerNote note) {
     Service service = services.get(note.topic());
     try {
       return service == null ? Bytes.EMPTY : service.handle(from, note);
@@ -402,7 +402,7 @@ public final class Peers {
     }
   }
 
-  private void acknowledge(PeerMessage.Handled handled, List<Runnable> then) {
+  private void acknowledge(NoteMessage.Handled handled, List<Runnable> then) {
     Other peer = peers.get(handled.from());
     if (peer == null || handled.sequence() != peer.queue.sequence()) {
       return;

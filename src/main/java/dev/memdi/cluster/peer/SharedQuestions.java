@@ -16,14 +16,14 @@ public final class SharedQuestions {
   private final Peers peers;
 
   /** The questions that are under way, each with the callers that have come since. */
-  private final Map<Note, List<Consumer<List<Bytes>>>> asked = new HashMap<>();
+  private final Map<PeerNote, List<Consumer<List<Bytes>>>> asked = new HashMap<>();
 
   public SharedQuestions(Peers peers) {
     this.peers = peers;
   }
 
   /** Like {@link Peers#ask}, but it may take twice as long. */
-  public void ask(Note question, Consumer<List<Bytes>> whenDone) {
+  public void ask(PeerNote question, Consumer<List<Bytes>> whenDone) {
     synchronized (this) {
       List<Consumer<List<Bytes>>> next = asked.putIfAbsent(question, new ArrayList<>());
       if (next != null) {
@@ -34,7 +34,7 @@ public final class SharedQuestions {
     askFor(List.of(whenDone), question);
   }
 
-  private void askFor(List<Consumer<List<Bytes>>> callers, Note question) {
+  private void askFor(List<Consumer<List<Bytes>>> callers, PeerNote question) {
     peers.ask(
         question,
         answers -> {
@@ -47,7 +47,7 @@ public final class SharedQuestions {
         });
   }
 
-  private synchronized List<Consumer<List<Bytes>>> takeNext(Note question) {
+  private synchronized List<Consumer<List<Bytes>>> takeNext(PeerNote question) {
     List<Consumer<List<Bytes>>> next = asked.remove(question);
     if (next == null || next.isEmpty()) {
       return List.of();

@@ -2,7 +2,7 @@ package dev.memdi.routing.command;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.NodeId;
-import dev.memdi.cluster.peer.Note;
+import dev.memdi.cluster.peer.PeerNote;
 import dev.memdi.cluster.peer.Peers;
 import dev.memdi.command.scan.Cursors;
 import java.util.List;
@@ -38,10 +38,10 @@ public record NodeCursors(Cursors cursors) implements Extension {
   public static void share(Cursors cursors, Peers peers) {
     cursors.listen(entry -> peers.sendToAll(note(entry)));
     peers.serve(
-        Note.Topic.CURSORS,
+        PeerNote.Topic.CURSORS,
         new Peers.Service() {
           @Override
-          public Bytes handle(NodeId from, Note note) {
+          public Bytes handle(NodeId from, PeerNote note) {
             cursors.copy(new Cursors.Entry(CACHES.get(note.kind()), note.number(), note.name()));
             return Bytes.EMPTY;
           }
@@ -53,8 +53,8 @@ public record NodeCursors(Cursors cursors) implements Extension {
         });
   }
 
-  private static Note note(Cursors.Entry entry) {
-    return new Note(
-        Note.Topic.CURSORS, CACHES.indexOf(entry.cache()), entry.number(), entry.name());
+  private static PeerNote note(Cursors.Entry entry) {
+    return new PeerNote(
+        PeerNote.Topic.CURSORS, CACHES.indexOf(entry.cache()), entry.number(), entry.name());
   }
 }

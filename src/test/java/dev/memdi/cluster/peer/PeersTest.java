@@ -24,17 +24,17 @@ class PeersTest {
 
   @BeforeEach
   void serve() {
-    b.serve(Note.Topic.CLIENTS, (_, note) -> Bytes.utf8("b" + note.number()));
+    b.serve(PeerNote.Topic.CLIENTS, (_, note) -> Bytes.utf8("b" + note.number()));
     c.serve(
-        Note.Topic.CLIENTS,
+        PeerNote.Topic.CLIENTS,
         (_, note) -> {
           atC.add(note.number());
           return Bytes.utf8("c" + note.number());
         });
   }
 
-  private static Note note(long number) {
-    return new Note(Note.Topic.CLIENTS, 0, number, Bytes.EMPTY);
+  private static PeerNote note(long number) {
+    return new PeerNote(PeerNote.Topic.CLIENTS, 0, number, Bytes.EMPTY);
   }
 
   private void ask(long number, Map<Long, List<String>> answers) {
@@ -58,9 +58,9 @@ class PeersTest {
   @Test
   void callersShareAQuestionButGetNoAnswerFromBeforeTheirCall() {
     network.showAll();
-    c.serve(Note.Topic.TRACKING, (_, _) -> Bytes.utf8("round " + a.position()));
+    c.serve(PeerNote.Topic.TRACKING, (_, _) -> Bytes.utf8("round " + a.position()));
     SharedQuestions questions = new SharedQuestions(a);
-    Note question = new Note(Note.Topic.TRACKING, 0, 0, Bytes.EMPTY);
+    PeerNote question = new PeerNote(PeerNote.Topic.TRACKING, 0, 0, Bytes.EMPTY);
     List<String> answers = new ArrayList<>();
     for (int i = 0; i < 4; i++) {
       questions.ask(question, all -> answers.add(all.getLast().utf8()));
@@ -125,10 +125,10 @@ class PeersTest {
   void nodeThatHasForgottenAnotherIsGreetedAgain() {
     int[] greetings = {0};
     a.serve(
-        Note.Topic.TRACKING,
+        PeerNote.Topic.TRACKING,
         new Peers.Service() {
           @Override
-          public Bytes handle(NodeId from, Note note) {
+          public Bytes handle(NodeId from, PeerNote note) {
             return Bytes.EMPTY;
           }
 
@@ -161,15 +161,15 @@ class PeersTest {
   @Test
   void bytesOfMessagesStayAsTheyAre() {
     NodeId from = new NodeId("a", 1);
-    Note note = new Note(Note.Topic.CURSORS, 2, 3, Bytes.utf8("n"), Bytes.utf8("b"));
-    assertThat(hex(new PeerMessage.Notes(from, 2, "h", 5, true, List.of(note))))
+    PeerNote note = new PeerNote(PeerNote.Topic.CURSORS, 2, 3, Bytes.utf8("n"), Bytes.utf8("b"));
+    assertThat(hex(new NoteMessage.Notes(from, 2, "h", 5, true, List.of(note))))
         .isEqualTo(
             "n1 0161" + "0000000000000001" + "0000000000000002" + "0168050101020206016e0162");
-    assertThat(hex(new PeerMessage.Handled(from, 2, 5, Bytes.utf8("x"))))
+    assertThat(hex(new NoteMessage.Handled(from, 2, 5, Bytes.utf8("x"))))
         .isEqualTo("h1 0161" + "0000000000000001" + "0000000000000002" + "050178");
   }
 
-  private static String hex(PeerMessage message) {
+  private static String hex(NoteMessage message) {
     PeerSerializer serializer = new PeerSerializer();
     return serializer.manifest(message)
         + " "

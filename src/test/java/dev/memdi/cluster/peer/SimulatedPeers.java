@@ -43,7 +43,7 @@ public final class SimulatedPeers {
             name,
             new Peers.Network() {
               @Override
-              public void send(String address, PeerMessage message) {
+              public void send(String address, NoteMessage message) {
                 transmit(name, address, message);
               }
 
@@ -82,7 +82,7 @@ public final class SimulatedPeers {
     var _ = isCutOff ? cutOff.add(name) : cutOff.remove(name);
   }
 
-  private void transmit(String from, String to, PeerMessage message) {
+  private void transmit(String from, String to, NoteMessage message) {
     if (cutOff.contains(from) || cutOff.contains(to)) {
       return;
     }
@@ -96,9 +96,9 @@ public final class SimulatedPeers {
     }
   }
 
-  private PeerMessage copy(PeerMessage message) {
+  private NoteMessage copy(NoteMessage message) {
     try {
-      return (PeerMessage)
+      return (NoteMessage)
           serializer.fromBinary(serializer.toBinary(message), serializer.manifest(message));
     } catch (NotSerializableException e) {
       throw new AssertionError(e);

@@ -1,7 +1,7 @@
 package dev.memdi.edge.resp.client;
 
 import dev.memdi.access.Need;
-import dev.memdi.cluster.peer.Note;
+import dev.memdi.cluster.peer.PeerNote;
 import dev.memdi.cluster.peer.Peers;
 import dev.memdi.cluster.peer.SharedQuestions;
 import dev.memdi.edge.resp.protocol.ErrorCounts;
@@ -37,7 +37,7 @@ public final class Clients {
     this.peers = peers;
     this.questions = new SharedQuestions(peers);
     this.redirects = new Redirects(this, peers);
-    peers.serve(Note.Topic.TRACKING, redirects);
+    peers.serve(PeerNote.Topic.TRACKING, redirects);
   }
 
   /** The nodes that have the other clients. */

@@ -5,7 +5,7 @@ import dev.memdi.api.NodeId;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
-import dev.memdi.cluster.peer.Note;
+import dev.memdi.cluster.peer.PeerNote;
 import dev.memdi.cluster.peer.Peers;
 import java.util.List;
 import java.util.Map;
@@ -42,7 +42,7 @@ public final class Redirects implements Peers.Service {
       return;
     }
     peers.ask(
-        new Note(Note.Topic.TRACKING, FIND, id, userOf(client)),
+        new PeerNote(PeerNote.Topic.TRACKING, FIND, id, userOf(client)),
         answers ->
             whenDone.accept(
                 answers.entrySet().stream()
@@ -66,7 +66,8 @@ public final class Redirects implements Peers.Service {
       out.putVarint(names.size());
       names.forEach(name -> out.putBytes(((ReplyValue.Bulk) name).bytes()));
     }
-    Note note = new Note(Note.Topic.TRACKING, INVALIDATE, target.id, userOf(client), out.toBytes());
+    PeerNote note =
+        new PeerNote(PeerNote.Topic.TRACKING, INVALIDATE, target.id, userOf(client), out.toBytes());
     if (peers.send(target.node, note)) {
       return true;
     }
@@ -77,7 +78,7 @@ public final class Redirects implements Peers.Service {
   }
 
   @Override
-  public Bytes handle(NodeId from, Note note) {
+  public Bytes handle(NodeId from, PeerNote note) {
     switch (note.kind()) {
       case FIND -> {
         return local(note.number(), note.name()).isPresent() ? FOUND : Bytes.EMPTY;
@@ -92,7 +93,7 @@ public final class Redirects implements Peers.Service {
     return Bytes.EMPTY;
   }
 
-  private void invalidate(NodeId from, Note note) {
+  private void invalidate(NodeId from, PeerNote note) {
     ByteReader in = new ByteReader(note.body());
     long tracker = in.takeLong();
     List<ReplyValue> messages =
@@ -107,7 +108,9 @@ public final class Redirects implements Peers.Service {
       target.putLong(note.number());
       var _ =
           peers.send(
-              from, new Note(Note.Topic.TRACKING, BROKEN, tracker, Bytes.EMPTY, target.toBytes()));
+              from,
+              new PeerNote(
+                  PeerNote.Topic.TRACKING, BROKEN, tracker, Bytes.EMPTY, target.toBytes()));
     }
   }
 

@@ -3,7 +3,7 @@ package dev.memdi.edge.resp.command.server;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
-import dev.memdi.cluster.peer.Note;
+import dev.memdi.cluster.peer.PeerNote;
 import dev.memdi.edge.resp.client.Client;
 import dev.memdi.edge.resp.client.ClientStats;
 import dev.memdi.edge.resp.client.Clients;
@@ -45,7 +45,7 @@ public final class ClusterClients {
         .clients()
         .peers()
         .serve(
-            Note.Topic.CLIENTS,
+            PeerNote.Topic.CLIENTS,
             (_, note) -> {
               ByteReader in = new ByteReader(note.body());
               List<Bytes> words = in.takeList("words", in::takeBytes);
@@ -100,8 +100,9 @@ public final class ClusterClients {
     ByteWriter words = new ByteWriter();
     words.putVarint(call.size());
     call.words().forEach(words::putBytes);
-    Note note =
-        new Note(Note.Topic.CLIENTS, QUESTIONS.indexOf(question), 0, Bytes.EMPTY, words.toBytes());
+    PeerNote note =
+        new PeerNote(
+            PeerNote.Topic.CLIENTS, QUESTIONS.indexOf(question), 0, Bytes.EMPTY, words.toBytes());
     Clients clients = call.backend().clients();
     if (call.redirects()) {
       withOwn.accept(List.of());

@@ -5,7 +5,7 @@ import dev.memdi.api.NodeId;
 import java.util.List;
 
 /** A message between the {@link Peers} of two nodes. {@link PeerSerializer} has its codec. */
-public sealed interface PeerMessage {
+public sealed interface NoteMessage {
   NodeId from();
 
   /** The incarnation of the receiver. A restarted node ignores what was sent to its predecessor. */
@@ -21,16 +21,16 @@ public sealed interface PeerMessage {
    * @param isFirst whether the sender has had no acknowledgement since it learnt of the receiver
    */
   record Notes(
-      NodeId from, long to, String address, long sequence, boolean isFirst, List<Note> notes)
-      implements PeerMessage {
+      NodeId from, long to, String address, long sequence, boolean isFirst, List<PeerNote> notes)
+      implements NoteMessage {
     @Override
     public int sizeEstimate() {
-      return 256 + notes.stream().mapToInt(Note::size).sum();
+      return 256 + notes.stream().mapToInt(PeerNote::size).sum();
     }
   }
 
   /** The services have handled a batch. {@code answer} is that to its last note. */
-  record Handled(NodeId from, long to, long sequence, Bytes answer) implements PeerMessage {
+  record Handled(NodeId from, long to, long sequence, Bytes answer) implements NoteMessage {
     @Override
     public int sizeEstimate() {
       return 256 + answer.length();

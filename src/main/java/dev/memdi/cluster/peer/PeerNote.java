@@ -3,7 +3,7 @@ package dev.memdi.cluster.peer;
 import dev.memdi.api.Bytes;
 
 /** An item that one node sends to another. The service of its topic gives the fields a meaning. */
-public record Note(Topic topic, int kind, long number, Bytes name, Bytes body) {
+public record PeerNote(Topic topic, int kind, long number, Bytes name, Bytes body) {
   /** The services of a node. Their positions are sent, so new ones go at the end. */
   public enum Topic {
     /** Has no service: only the acknowledgement matters. */
@@ -21,7 +21,7 @@ public record Note(Topic topic, int kind, long number, Bytes name, Bytes body) {
   /** The memory of a queued note besides its bytes. */
   private static final int OVERHEAD = 128;
 
-  public Note(Topic topic, int kind, long number, Bytes name) {
+  public PeerNote(Topic topic, int kind, long number, Bytes name) {
     this(topic, kind, number, name, Bytes.EMPTY);
   }
 
