@@ -129,17 +129,17 @@ final class CommandPipeline {
   }
 
   /** Answers the current batch with an unknown outcome, and ignores the real outcome later. */
-  void giveUp() {
+  void giveUp(String why) {
     busy = false;
     ReplyWriter out = new ReplyWriter(client.version());
     for (int i = 0; i < unanswered; i++) {
-      writeReply(CommandPipeline::unknown, out);
+      writeReply(() -> unknown(why), out);
     }
     out.moveTo(context);
   }
 
-  private static Reply unknown() {
-    throw new CommandException(new Outcome.Unknown("the node has stopped"));
+  private static Reply unknown(String why) {
+    throw new CommandException(new Outcome.Unknown(why));
   }
 
   /** Starts the next batch if it has only plain {@code SET}s, and these can stay bytes. */

@@ -79,7 +79,7 @@ final class GracefulClose {
   void shed() {
     if (!inbox.isClosed()) {
       afterAnswers();
-      later(this::withoutAnswers, CANCEL_MILLIS);
+      later(() -> withoutAnswers("the node reaches no leader"), CANCEL_MILLIS);
     }
   }
 
@@ -115,10 +115,10 @@ final class GracefulClose {
    * Ends the connection at once; commands that are being executed get the reply that their outcome
    * is unknown.
    */
-  void withoutAnswers() {
+  void withoutAnswers(String why) {
     if (isBusy()) {
       if (pipeline.isBusy()) {
-        pipeline.giveUp();
+        pipeline.giveUp(why);
       }
       closeOutput();
     }

@@ -466,7 +466,8 @@ public final class RespEdge {
           return closed(ENDS_WITHIN);
         })
         .thenCompose(over -> {
-          connections.forEach(channel -> onConnection(channel, GracefulClose::withoutAnswers));
+          connections.forEach(channel ->
+              onConnection(channel, close -> close.withoutAnswers("the node has stopped")));
           return closed(LAST_MOMENT);
         })
         .thenApply(over -> {

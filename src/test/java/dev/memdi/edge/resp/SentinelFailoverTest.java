@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 @Tag("cluster")
 @Tag("long")
 class SentinelFailoverTest {
-  private static final int PIPELINE = 10;
+  private static final int TRANSACTIONS_IN_FLIGHT = 5;
 
   private final List<Integer> sentinels = Stream.generate(Ports::free).limit(3).toList();
 
@@ -95,7 +95,7 @@ class SentinelFailoverTest {
           RawRespClient other = nodes.raw((primary + 1) % 3)) {
         listener.call("SUBSCRIBE", "+switch-master");
         assertThat(client.call("INCR", "n")).isEqualTo(":1");
-        Semaphore room = new Semaphore(20 * PIPELINE);
+        Semaphore room = new Semaphore(TRANSACTIONS_IN_FLIGHT);
         Future<?> sender = threads.submit(() -> sendWithoutPause(client, room));
         Future<Integer> answered = threads.submit(() -> readAll(client, room));
         Future<?> stopped = threads.submit(() -> nodes.cluster().stop(primary));
@@ -110,7 +110,6 @@ class SentinelFailoverTest {
         sender.cancel(true);
         stopped.get();
         assertThat(other.call("GET", "n")).isEqualTo("" + last);
-        assertThat((last - 1) % PIPELINE).as("the rest of a pipeline that was cut").isZero();
       }
     }
   }
@@ -133,16 +132,20 @@ class SentinelFailoverTest {
   private static Void sendWithoutPause(RawRespClient client, Semaphore room)
       throws InterruptedException {
     while (true) {
-      room.acquire(PIPELINE);
-      client.write("INCR n\r\n".repeat(PIPELINE));
+      room.acquire();
+      client.write("MULTI\r\nINCR n\r\nEXEC\r\n");
     }
   }
 
-  /** Returns the last reply. A reset of the connection is an {@link UncheckedIOException}. */
+  /**
+   * Returns the last count. No pipeline may be cut. A reset of the connection is an {@link
+   * UncheckedIOException}.
+   */
   private static int readAll(RawRespClient client, Semaphore room) {
     int last = 1;
     for (String reply = client.read(); !reply.equals("closed"); reply = client.read()) {
-      assertThat(reply).isEqualTo(":" + ++last);
+      assertThat(List.of(reply, client.read(), client.read()))
+          .containsExactly("+OK", "+QUEUED", "[:" + ++last + "]");
       room.release();
     }
     return last;
@@ -167,7 +170,7 @@ class SentinelFailoverTest {
       nodes.kill(1);
       nodes.kill(2);
 
-      assertThat(writer.call("INCR", "n")).startsWith("-UNKNOWN");
+      assertThat(writer.call("INCR", "n")).matches("-UNKNOWN .*reaches no leader");
       for (RawRespClient client : List.of(writer, blocked, subscriber)) {
         assertThat(client.read()).isEqualTo("closed");
       }

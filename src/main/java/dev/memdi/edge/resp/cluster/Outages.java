@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * The keyspaces in which this node has lost all leaders, as when it is cut off. Their clients are
  * disconnected, since most libraries look for another node only then. Thread-safe.
  *
- * <p>A node that has never had a leader has no outage. It is starting, and its clients wait.
+ * <p>A node that has not served yet has no outage. It is starting, and its clients wait.
  */
 public final class Outages {
   private static final Logger LOG = LoggerFactory.getLogger(Outages.class);
@@ -39,7 +39,7 @@ public final class Outages {
   static final int FAILURES_WITHOUT_REPLICA = 16;
 
   private static final class Watched {
-    boolean hadLeader;
+    boolean hasServed;
     boolean hasReplica;
     int failures;
   }
@@ -137,9 +137,9 @@ public final class Outages {
     Watched state = watched.computeIfAbsent(keyspace.name(), _ -> new Watched());
     state.hasReplica |= hasLeader(keyspace, _ -> true);
     // a replica from disk passes for a moment, even if no other node has started yet
-    state.hadLeader |= state.hasReplica || (passed && leaders.view().nodes().size() > 1);
-    state.failures = passed || !state.hadLeader ? 0 : state.failures + 1;
-    if (state.hadLeader && keyspace.name().equals(home.name())) {
+    state.hasServed |= passed && (state.hasReplica || leaders.view().nodes().size() > 1);
+    state.failures = passed || !state.hasServed ? 0 : state.failures + 1;
+    if (state.hasServed && keyspace.name().equals(home.name())) {
       hasStarted = true;
     }
     if (state.failures == 0) {

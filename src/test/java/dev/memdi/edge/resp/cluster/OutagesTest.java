@@ -52,6 +52,7 @@ class OutagesTest {
   @Test
   void outageNeedsFailuresInARowAndEndsWithOneSuccess() {
     ledBy(OTHER);
+    answer(1, true);
     answer(Outages.FAILURES - 1, false);
     answer(1, true);
     answer(Outages.FAILURES - 1, false);
@@ -72,6 +73,13 @@ class OutagesTest {
   }
 
   @Test
+  void nodeThatKnowsALeaderBeforeItCanServeHasNoOutage() {
+    ledBy(OTHER);
+    answer(2 * Outages.FAILURES, false);
+    assertThat(outages.exist()).isFalse();
+  }
+
+  @Test
   void nodeWithoutAReplicaWaitsLonger() {
     leaders.viewChanged(
         new ClusterView(
@@ -88,6 +96,7 @@ class OutagesTest {
   @Test
   void checksThatPileUpInAPauseCountOnce() {
     ledBy(OTHER);
+    answer(1, true);
     for (int i = 0; i < 2 * Outages.FAILURES; i++) {
       check();
     }
