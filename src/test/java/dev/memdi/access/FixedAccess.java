@@ -81,6 +81,13 @@ public final class FixedAccess implements Access {
     return this;
   }
 
+  /** Adds a user that may read, but only with these commands. */
+  public FixedAccess withCommands(String name, String secret, CommandRights commands) {
+    User user = new User(name, List.of(), new Grants(grants("read").list(), commands));
+    accounts.put(name, new Account(user, Bytes.utf8(secret)));
+    return this;
+  }
+
   /** What clients may do without signing in; nothing at first. */
   public FixedAccess withAnonymous(String... grants) {
     anonymous = new User("", List.of(), grants(grants));

@@ -130,7 +130,7 @@ public final class Outages {
 
   private synchronized boolean checked() {
     isChecking = false;
-    return !failing.isEmpty() || !hasStarted;
+    return !failing.isEmpty();
   }
 
   private synchronized void count(Keyspace keyspace, boolean passed) {

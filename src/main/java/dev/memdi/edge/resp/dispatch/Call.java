@@ -1,5 +1,6 @@
 package dev.memdi.edge.resp.dispatch;
 
+import dev.memdi.access.Need;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Database;
 import dev.memdi.api.Refusal;
@@ -123,6 +124,9 @@ public record Call(
 
   /** Fails unless the client's user may use this command. The router checks its keys. */
   public void checkRights() {
+    if (command.needs() == Need.NOTHING && backend.sentinels().isOpen()) {
+      return; // a user may do there all that a stranger may
+    }
     client.node().check(command.name(), command.needs(), words);
   }
 }
