@@ -10,6 +10,9 @@
  *      ▼                                                              ▼
  *   node/n4  zone=b memory=…                        shard/3  seats=n1,n2,n4 lead=n4 why=space
  * </pre>
+ *
+ * <p>{@link dev.memdi.placement.PrimaryMonitor} chooses the node that clients should use, and at
+ * which leaders may gather.
  */
 @NullMarked
 package dev.memdi.placement;

@@ -121,6 +121,7 @@ public final class Primary {
     return view.nodes().stream()
         .max(
             Comparator.comparing((ClusterView.Node node) -> view.reaches(node.id()))
+                .thenComparing(node -> !view.reach().silent().contains(node.id()))
                 .thenComparing(node -> node.resp().isPresent())
                 .thenComparing(node -> firstLeader.equals(Optional.of(node.id().name())))
                 .thenComparing(ClusterView.Node::id, Comparator.reverseOrder()));

@@ -141,10 +141,11 @@ class ConsoleClusterTest {
 
   @Test
   void anotherNodeBecomesThePrimary() {
-    browser.text("#nodes tr:first-child .role", "primary"::equals);
-    browser.click("#nodes button[aria-label='Promote node-1']");
-    assertThat(confirm()).isEqualTo("node-1 is the primary.");
-    browser.text("#nodes tr:nth-child(2) .role", "primary"::equals);
+    int next =
+        browser.text("#nodes tr:has(.role:not(:empty)) .name", _ -> true).equals("node-1") ? 2 : 1;
+    browser.click("#nodes button[aria-label='Promote node-%d']".formatted(next));
+    assertThat(confirm()).isEqualTo("node-%d is the primary.".formatted(next));
+    browser.text("#nodes tr:nth-child(%d) .role".formatted(next + 1), "primary"::equals);
   }
 
   @Test
