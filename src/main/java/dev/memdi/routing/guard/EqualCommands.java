@@ -70,8 +70,8 @@ final class EqualCommands {
 
   /** Words that are no command fail where they run. */
   private static Stream<String> ofWords(List<Bytes> words) {
-    return Stream.ofNullable(words.isEmpty() ? null : DataCommands.find(words))
-        .map(DataCommand::name);
+    DataCommand command = words.isEmpty() ? null : DataCommands.find(words);
+    return command == null ? Stream.empty() : Stream.of(command.name());
   }
 
   private static String of(CollectionType type, ElementQuery query) {
