@@ -121,7 +121,7 @@ class MainTest {
           STATUS                      | did you mean: memdi status
           keyspace lis                | did you mean: memdi keyspace list
           user help                   | did you mean: memdi help user
-          --at http://a certs         | memdi certs asks no node: leave out --at
+          --at http://a version       | memdi version asks no node: leave out --at
           backup --at=a --from=b file | --from is another name for --at
           """)
   void commandAtTheWrongPlaceNamesTheRightOne(String typed, String advice) {

@@ -75,6 +75,24 @@ class ConsoleKeysTest {
     return cluster.console(0, "#keys/default/" + folderAndKey);
   }
 
+  @Test
+  void userIsAddedChangedAndRemoved() {
+    browser.open(cluster.console(0, "#users"));
+    browser.type("#user-name", "shop");
+    browser.type("#user-rules", "on role=reader");
+    browser.type("#user-password", "word" + Keys.ENTER);
+    browser.text(
+        "#user-rows tr", text -> text.matches("(?s)shop\\s+cluster\\s+on\\s+role=reader.*"));
+
+    browser.click("[aria-label='Change shop']");
+    browser.type("#user-rules", "-nothing" + Keys.ENTER);
+    browser.text("#user-news", text -> text.contains("Unknown command"));
+
+    browser.click("[aria-label='Remove shop']");
+    browser.click("#dialog-yes");
+    browser.text("#user-news", "user shop is removed"::equals);
+  }
+
   private static byte[] stored(String key) {
     return cluster
         .node(0)

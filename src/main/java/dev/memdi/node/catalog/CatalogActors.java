@@ -90,20 +90,7 @@ public record CatalogActors(
     PersistedGeneration note =
         noted.map(file -> PersistedGeneration.read(file, cached)).orElse(PersistedGeneration.FIRST);
     CatalogReplica shard = new CatalogReplica(events, spawner, parts, note.generation(), stored);
-    ActorRef<Generations.Command> generations =
-        context.spawn(
-            Generations.create(
-                new Generations.Parts(
-                    parts.self().id(),
-                    parts.settings().cluster().expect(),
-                    parts.clock(),
-                    parts.generations(),
-                    noted,
-                    valid -> events.tell(new CatalogReplica.Valid(valid))),
-                note,
-                cached),
-            Generations.NAME,
-            DispatcherSelector.blocking());
+    ActorRef<Generations.Command> generations = spawnGenerations(events, parts, note, cached);
     Router router = shard.router();
     ActorRef<CatalogWriter.Command> writer =
         context.spawn(
@@ -146,6 +133,25 @@ public record CatalogActors(
         router,
         new CachedCatalog(cached),
         parts);
+  }
+
+  private static ActorRef<Generations.Command> spawnGenerations(
+      EventContext<?, CatalogReplica.Event> events,
+      NodeParts parts,
+      PersistedGeneration note,
+      ClusterCatalog cached) {
+    Generations.Parts own =
+        new Generations.Parts(
+            parts.self().id(),
+            parts.settings().cluster().expect(),
+            parts.clock(),
+            parts.generations(),
+            parts.catalogFiles().map(CatalogFiles::generation),
+            valid -> events.tell(new CatalogReplica.Valid(valid)));
+    return events
+        .actor()
+        .spawn(
+            Generations.create(own, note, cached), Generations.NAME, DispatcherSelector.blocking());
   }
 
   /**
