@@ -162,7 +162,7 @@ final class StepExecutor {
       case Step.AsOf(long epochMillis, Step inner) -> {
         transaction.countTtlsFrom(epochMillis);
         Outcome outcome = step(inner, answered);
-        transaction.countTtlsFrom(transaction.stamp());
+        transaction.countTtlsFromStamp();
         yield outcome;
       }
     };

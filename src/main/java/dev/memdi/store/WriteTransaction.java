@@ -144,10 +144,15 @@ final class WriteTransaction {
     return ttlsFrom;
   }
 
-  /** Lets TTLs count from that time, if it is near the stamp. */
+  /** Lets TTLs count from that time, if it is near. In a batch, it is one moment for all shards. */
   void countTtlsFrom(long millis) {
+    long now = merged == null ? stamp : merged.moment();
     long tolerance = Step.AsOf.TOLERANCE.toMillis();
-    ttlsFrom = millis >= stamp - tolerance && millis <= stamp + tolerance ? millis : stamp;
+    ttlsFrom = millis >= now - tolerance && millis <= now + tolerance ? stamp + millis - now : stamp;
+  }
+
+  void countTtlsFromStamp() {
+    ttlsFrom = stamp;
   }
 
   /** The deadline for a positive TTL. It lies after the stamp. */

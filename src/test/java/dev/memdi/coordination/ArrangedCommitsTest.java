@@ -242,6 +242,21 @@ class ArrangedCommitsTest {
     assertThat(foundAfterOneShardHasExpiredItsKey(bug)).isEqualTo(1);
   }
 
+  @Test
+  void oneUnixTimeIsOneMomentInShardsWhoseClocksDiffer() {
+    long start = shards.get(0).time(0);
+    shards.get(1).clockOffset = start + 500;
+    var expiry = new Expiry.After(Duration.ofMillis(700));
+    Stepped home = new Stepped(0);
+    home.add(1, each(key -> new Step.AsOf(start, new Step.Make(new Operation.Set(key, Bytes.EMPTY, expiry, Condition.ALWAYS)))));
+    home.run();
+    shards.forEach(shard -> shard.clockOffset += 600);
+    home.add(2, each(Step.Peek::new));
+    home.run();
+
+    assertThat(found(home.answers.getLast())).isEqualTo(2);
+  }
+
   /** The reader is a new coordinator, which must find the skews that the writer has used. */
   private long foundAfterOneShardHasExpiredItsKey(StoreRules rules) {
     var expiry = new Expiry.After(Duration.ofMillis(50));
@@ -260,7 +275,11 @@ class ArrangedCommitsTest {
     reader.millis = 60; // a slow lock does not show that the clock is ahead
     reader.run();
 
-    var all = (Result.Many) ((Outcome.Done) reader.answers.getFirst()).result();
+    return found(reader.answers.getFirst());
+  }
+
+  private static long found(Outcome outcome) {
+    var all = (Result.Many) ((Outcome.Done) outcome).result();
     return all.results().stream().filter(Result.Found.class::isInstance).count();
   }
 

@@ -85,6 +85,11 @@ public final class MergedTable implements WritableTable {
     return shards.shardTime(shardOf(key));
   }
 
+  /** The time of the run. That of a shard differs from it only if its clock is far off. */
+  public long moment() {
+    return shards.shardTime(0);
+  }
+
   /** By shard, the keys that were touched, with the revisions that they had; 0 if absent. */
   public SortedMap<Integer, Map<Key, Long>> revisions() {
     return revisions;

@@ -1,5 +1,6 @@
 package dev.memdi.store.transaction;
 
+import dev.memdi.command.ScriptKeys;
 import dev.memdi.api.Database;
 import dev.memdi.api.Key;
 import dev.memdi.api.Step;
@@ -40,7 +41,7 @@ public final class ScriptClock {
   public long next(List<Key> keys) {
     keys.forEach(key -> read(table.shardOf(key)));
     readUsedShards();
-    long shardTime = table.shards.shardTime(keys.isEmpty() ? 0 : table.shardOf(keys.getFirst()));
+    long shardTime = table.moment();
     long wall = table.shards.epochMicros();
     long now =
         Math.abs(shardTime - wall / 1000) <= Step.AsOf.TOLERANCE.toMillis()
@@ -91,7 +92,7 @@ public final class ScriptClock {
 
   private Key keyOf(int shard) {
     return KEYS.computeIfAbsent(
-            table.shards.count(), all -> Database.hiddenInEachShard("time", all))
+            table.shards.count(), all -> Database.hiddenInEachShard(ScriptKeys.LAST_TIME, all))
         .get(shard);
   }
 }
