@@ -147,11 +147,14 @@ final class ScriptPages implements KeyPages {
 
   @Override
   public boolean flushAtOnce(List<Bytes> prefixes) {
-    return run.scripts.host.has(Feature.ATOMIC_FLUSHES)
-        && run.charged(() -> {
-          run.keys.flush(prefixes);
-          return true;
-        });
+    if (!run.scripts.host.has(Feature.ATOMIC_FLUSHES)) {
+      return false;
+    }
+    return run.charged(() -> {
+      run.keys.flush(prefixes);
+      endFlush();
+      return true;
+    });
   }
 
   @Override

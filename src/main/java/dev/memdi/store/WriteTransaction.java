@@ -148,7 +148,8 @@ final class WriteTransaction {
   void countTtlsFrom(long millis) {
     long now = merged == null ? stamp : merged.moment();
     long tolerance = Step.AsOf.TOLERANCE.toMillis();
-    ttlsFrom = millis >= now - tolerance && millis <= now + tolerance ? stamp + millis - now : stamp;
+    ttlsFrom =
+        millis >= now - tolerance && millis <= now + tolerance ? stamp + millis - now : stamp;
   }
 
   void countTtlsFromStamp() {

@@ -248,7 +248,12 @@ class ArrangedCommitsTest {
     shards.get(1).clockOffset = start + 500;
     var expiry = new Expiry.After(Duration.ofMillis(700));
     Stepped home = new Stepped(0);
-    home.add(1, each(key -> new Step.AsOf(start, new Step.Make(new Operation.Set(key, Bytes.EMPTY, expiry, Condition.ALWAYS)))));
+    home.add(
+        1,
+        each(key ->
+            new Step.AsOf(
+                start,
+                new Step.Make(new Operation.Set(key, Bytes.EMPTY, expiry, Condition.ALWAYS)))));
     home.run();
     shards.forEach(shard -> shard.clockOffset += 600);
     home.add(2, each(Step.Peek::new));

@@ -47,10 +47,8 @@ public interface KeyPages {
   /** The prefixes of the names that the user may read and write. Throws if there are none. */
   List<Bytes> beginFlush();
 
-  /** Removes all stored keys with these prefixes in one step, if it can. */
-  default boolean flushAtOnce(List<Bytes> prefixes) {
-    return false;
-  }
+  /** Removes all stored keys with these prefixes in one step and ends the flush, if it can. */
+  boolean flushAtOnce(List<Bytes> prefixes);
 
   void delete(List<Key> keys, Runnable next);
 

@@ -202,9 +202,7 @@ public final class ScanCommands {
     boolean all = in.command().equals("flushall") && pages.hasDatabases();
     List<Range> ranges = ranges(all, database, prefixes);
     return () -> {
-      if (pages.flushAtOnce(flushed(all, database, prefixes))) {
-        pages.endFlush();
-      } else {
+      if (!pages.flushAtOnce(flushed(all, database, prefixes))) {
         walk(ranges, Optional.empty(), pages::delete, pages::endFlush);
       }
     };

@@ -1,11 +1,11 @@
 package dev.memdi.store.transaction;
 
-import dev.memdi.command.ScriptKeys;
 import dev.memdi.api.Database;
 import dev.memdi.api.Key;
 import dev.memdi.api.Step;
 import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
+import dev.memdi.command.ScriptKeys;
 import dev.memdi.table.StoredValue;
 import java.util.List;
 import java.util.Map;

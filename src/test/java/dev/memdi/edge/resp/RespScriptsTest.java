@@ -151,6 +151,14 @@ class RespScriptsTest {
   }
 
   @Test
+  void aFlushRepliesWhenAllItsPagesAreRemoved() {
+    String fill = "for i = 1, 9000 do redis.call('set', KEYS[1] .. i, 1) end";
+    assertThat(client.call("EVAL", fill, "1", "{a}")).isEqualTo("nil");
+    assertThat(client.call("FLUSHDB")).isEqualTo("+OK");
+    assertThat(other.call("DBSIZE")).isEqualTo(":0");
+  }
+
+  @Test
   void aFlushIsUndoneWithItsScript() {
     client.call("MSET", "a", "1", "b", "2");
     client.send(

@@ -7,6 +7,8 @@ import dev.memdi.api.Consistency;
 import dev.memdi.api.Database;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Refusal;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
@@ -14,6 +16,8 @@ import dev.memdi.api.feature.Feature;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.StepAnswers;
 import dev.memdi.command.key.KeyCommands;
+import dev.memdi.command.registry.CommandSteps;
+import dev.memdi.command.registry.DataCommands;
 import dev.memdi.command.scan.Cursors;
 import dev.memdi.command.scan.KeyPages;
 import dev.memdi.edge.resp.dispatch.Call;
@@ -27,6 +31,9 @@ import java.util.function.LongConsumer;
 
 /** The pages for one command of a connection. Each is a request of its own, outside a batch. */
 final class ConnectionPages implements KeyPages {
+  /** For how many timeouts the reply to a flush waits. */
+  private static final int MOST_WAITS = 100;
+
   private final Call call;
   private Consistency consistency;
   private Consumer<AuditLog.Outcome> audit = _ -> {};
@@ -108,6 +115,42 @@ final class ConnectionPages implements KeyPages {
     return prefixes;
   }
 
+  /** The coordinator finds the prefixes by the rights that the router puts into it. */
+  Step flushStep() {
+    return new Step.Script(
+        List.of(call.word(0)), List.of(), call.database(), call.epochMillis(), 0);
+  }
+
+  @Override
+  public boolean flushAtOnce(List<Bytes> prefixes) {
+    if (!call.isAtomicFlush()) {
+      return false;
+    }
+    audit = _ -> {}; // the router records the step
+    submit(
+        CommandSteps.operation(flushStep()),
+        outcome ->
+            ifDone(
+                new StepAnswers(DataCommands.outcome(outcome)), () -> endWhenUnlocked(MOST_WAITS)));
+    return true;
+  }
+
+  /**
+   * The shards remove their keys after the commit, which may take longer than a timeout. The reply
+   * waits for that, or the client's next command would time out.
+   */
+  private void endWhenUnlocked(int waits) {
+    submit(
+        new Operation.Names(Bytes.EMPTY, Optional.empty(), 1),
+        outcome -> {
+          if (waits > 1 && outcome instanceof Outcome.Refused(Refusal.Unavailable _)) {
+            endWhenUnlocked(waits - 1);
+          } else {
+            endFlush();
+          }
+        });
+  }
+
   @Override
   public void delete(List<Key> keys, Runnable next) {
     if (keys.isEmpty()) {
@@ -135,13 +178,16 @@ final class ConnectionPages implements KeyPages {
 
   /** Passes the result of a read to {@code next}, or replies with the error. */
   void read(Operation read, Consumer<Result> next) {
-    call.router()
-        .submit(
-            call.client().options().request(read, consistency),
-            outcome -> {
-              StepAnswers answer = new StepAnswers(outcome);
-              ifDone(answer, () -> next.accept(answer.result(0)));
-            });
+    submit(
+        read,
+        outcome -> {
+          StepAnswers answer = new StepAnswers(outcome);
+          ifDone(answer, () -> next.accept(answer.result(0)));
+        });
+  }
+
+  private void submit(Operation operation, Consumer<Outcome> next) {
+    call.router().submit(call.client().options().request(operation, consistency), next);
   }
 
   private void ifDone(StepAnswers answers, Runnable next) {

@@ -89,11 +89,11 @@ public final class DataCommandRows {
   private static Plan walk(ScanCommands.OfKeys action, Call call) {
     ConnectionPages pages = new ConnectionPages(call);
     Runnable work = action.plan(call.in(), pages); // checks the words and the rights
-    if (!call.isAtomicFlush()) {
+    if (!call.isAtomicFlush() || call.client().transaction().isEmpty()) {
       return pages.later(work);
     }
     return Plan.one(
-        new Step.Script(List.of(call.word(0)), List.of(), call.database(), call.epochMillis(), 0),
+        pages.flushStep(),
         answers -> {
           ReplyValue reply = answers.replied(0);
           call.backend().tracking().flushed(call.client());
