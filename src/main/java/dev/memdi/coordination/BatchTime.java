@@ -3,6 +3,7 @@ package dev.memdi.coordination;
 import dev.memdi.store.transaction.MergedTable;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -64,7 +65,7 @@ final class BatchTime {
   private long lastLock(Set<Integer> shards) {
     long last = Long.MIN_VALUE;
     for (int shard : shards) {
-      last = Math.max(last, lockedAt.get(shard) - clocks.skewOf(shard));
+      last = Math.max(last, Objects.requireNonNull(lockedAt.get(shard)) - clocks.skewOf(shard));
     }
     return last;
   }

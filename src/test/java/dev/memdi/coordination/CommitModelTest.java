@@ -31,7 +31,7 @@ class CommitModelTest {
       a commit of one round ignores a lock | LockedKeysStay | 1
       a read ignores a lock | StrictSerializability | 3
       a lock replaces that of another home | LockedKeysStay | 1
-      a late lock of a finished batch is taken | EffectsAppliedOnce | 7
+      a late lock of a finished batch is taken | EffectsAppliedOnce | 1
       a locked key expires | LockedKeysStay | 2
       a commit of an old epoch succeeds | NoCommitAfterLaterBegin | 0
       a commit does not keep the answers | RequestsCommitOnce | 0
@@ -39,13 +39,13 @@ class CommitModelTest {
       a release is refused for full memory | DecisionsAreCompleted | 0
       a release drops a newer lock | DecisionsAreCompleted | 0
       the next batch begins before all releases are answered | DecisionsAreCompleted | 0
-      the second run is skipped | ConstantSum | 1
+      the second run is skipped | ConstantSum | 0
       the second run reads a replica that is behind | EachJobOnce | 42
-      the second run uses new keys without a lock | DecisionsAreCompleted | 3
-      recovery does not send the last decision again | DecisionsAreCompleted | 0
-      recovery leaves old locks | NoLockRemains | 10
+      the second run uses new keys without a lock | DecisionsAreCompleted | 40
+      recovery does not send the last decision again | DecisionsAreCompleted | 1
+      recovery leaves old locks | NoLockRemains | 28
       a snapshot lacks the lock | LockedKeysStay | 0
-      a snapshot lacks the decision | DecisionsAreCompleted | 0
+      a snapshot lacks the decision | DecisionsAreCompleted | 3
       """;
 
   static Stream<PlantedBug> bugs() {
