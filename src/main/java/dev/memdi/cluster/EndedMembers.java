@@ -1,5 +1,6 @@
 package dev.memdi.cluster;
 
+import dev.memdi.api.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,22 +38,24 @@ final class EndedMembers {
   private static final Duration PATIENCE = Duration.ofSeconds(1);
 
   private final TimerScheduler<Command> timers;
+  private final Clock clock;
   private final UniqueAddress self;
   private final ActorSelection daemon;
   private List<Member> members = List.of();
   private List<Member> ended = List.of();
   private int removals;
 
-  private EndedMembers(ActorSystem<?> system, TimerScheduler<Command> timers) {
+  private EndedMembers(ActorSystem<?> system, TimerScheduler<Command> timers, Clock clock) {
+    this.clock = clock;
     this.timers = timers;
     this.self = Cluster.get(system).selfUniqueAddress();
     this.daemon = Adapter.toClassic(system).actorSelection(Introduction.DAEMON);
   }
 
-  static Behavior<Command> create() {
+  static Behavior<Command> create(Clock clock) {
     return Behaviors.setup(context ->
-        Behaviors.withTimers(
-            timers -> Behaviors.receiveMessage(new EndedMembers(context.getSystem(), timers)::on)));
+        Behaviors.withTimers(timers ->
+            Behaviors.receiveMessage(new EndedMembers(context.getSystem(), timers, clock)::on)));
   }
 
   private Behavior<Command> on(Command command) {
@@ -90,7 +93,7 @@ final class EndedMembers {
       gossip = gossip.$colon$plus(member);
     }
     for (Member member : ended) {
-      gossip = gossip.remove(member.uniqueAddress(), System.currentTimeMillis());
+      gossip = gossip.remove(member.uniqueAddress(), clock.epochMillis());
     }
     removals++;
     for (int i = 0; i < removals; i++) {

@@ -1,5 +1,6 @@
 package dev.memdi.cluster;
 
+import dev.memdi.api.Clock;
 import dev.memdi.api.ClusterView;
 import dev.memdi.config.Address;
 import java.util.ArrayList;
@@ -46,7 +47,7 @@ public final class Members {
   private LinksChanged links = LinksChanged.NONE;
   private List<String> lastConflicts = List.of();
 
-  private Members(ActorContext<Command> context, ActorRef<ClusterView> receiver) {
+  private Members(ActorContext<Command> context, Clock clock, ActorRef<ClusterView> receiver) {
     this.context = context;
     this.cluster = Cluster.get(context.getSystem());
     this.receiver = receiver;
@@ -60,12 +61,13 @@ public final class Members {
     cluster.subscriptions().tell(new GetCurrentState(states));
     this.pace =
         context.spawn(GossipPace.create(Adapter.toClassic(context.getSystem())), "gossip-pace");
-    this.ended = context.spawn(EndedMembers.create(), "ended-members");
+    this.ended = context.spawn(EndedMembers.create(clock), "ended-members");
     context.spawn(Introduction.create(context.getSystem()), "introduction");
   }
 
-  public static Behavior<Command> create(ActorRef<ClusterView> receiver) {
-    return Behaviors.setup(context -> Behaviors.receiveMessage(new Members(context, receiver)::on));
+  public static Behavior<Command> create(Clock clock, ActorRef<ClusterView> receiver) {
+    return Behaviors.setup(
+        context -> Behaviors.receiveMessage(new Members(context, clock, receiver)::on));
   }
 
   private <E extends ClusterDomainEvent> void subscribe(Class<E> events) {

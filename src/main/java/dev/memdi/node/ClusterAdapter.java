@@ -182,7 +182,7 @@ final class ClusterAdapter implements MembershipActions {
     JoinCheck.logRejection(system);
     system.systemActorOf(
         DownedWhileAlive.create(membership), "memdi-taken-for-dead", Props.empty());
-    system.systemActorOf(Members.create(views), "memdi-members", Props.empty());
+    system.systemActorOf(Members.create(clock, views), "memdi-members", Props.empty());
     join(memory, findings);
   }
 

@@ -71,7 +71,7 @@ final class RealNode {
 
   /** Follows the members, and so sets the pace of gossip. */
   void follow() {
-    kit.spawn(Members.create(views.ref()));
+    kit.spawn(Members.create(new MachineClock(), views.ref()));
   }
 
   private static String role(NodeId id) {

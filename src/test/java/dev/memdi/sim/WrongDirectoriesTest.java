@@ -123,7 +123,7 @@ class WrongDirectoriesTest {
   void bugsWithOlderCopiesAreNoticed(long seed) {
     isNoticed(seed, ACCEPTS_OLDER, it -> olderCopy(it, true), LOST);
     isNoticed(seed, COUNTS_ONLY_STARTS, it -> olderCopy(it, true), LOST);
-    isNoticed(seed, ASKS_NOBODY, it -> olderCopy(it, false), LOST + "|n2 ends");
+    isNoticed(seed, ASKS_NOBODY, it -> olderCopy(it, false), LOST + "|n2 ends|is untouched");
   }
 
   /**

@@ -180,7 +180,8 @@ class DiscoveryTest {
                               "pekko.coordinated-shutdown.run-by-jvm-shutdown-hook", "off",
                               "pekko.coordinated-shutdown.run-by-actor-system-terminate", "off"))
                       .withFallback(ConfigFactory.parseResources("memdi-server.conf"))));
-      kit.spawn(Members.create(kit.system().ignoreRef())); // sets the pace of gossip
+      kit.spawn(
+          Members.create(new MachineClock(), kit.system().ignoreRef())); // sets the pace of gossip
       if (way == Way.SEEDS) {
         kit.spawn(Joining.create(new MachineClock(), addresses(), 3));
       } else {
