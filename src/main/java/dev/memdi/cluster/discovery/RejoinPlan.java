@@ -37,6 +37,7 @@ final class RejoinPlan {
 
   private final Address self;
   private final boolean holdsData;
+  private int joinRounds;
   private SortedMap<Address, Run> runs = new TreeMap<>(Address.ORDER);
 
   RejoinPlan(Address self, boolean holdsData) {
@@ -70,7 +71,11 @@ final class RejoinPlan {
             .map(Map.Entry::getKey)
             .toList();
     if (!members.isEmpty()) {
-      return isMember ? new Merge(members) : new Join(members);
+      if (isMember) {
+        return new Merge(members);
+      }
+      // A new request discards the answers to the last one, and a busy node answers late.
+      return joinRounds++ % OVERDUE == 0 ? new Join(members) : new Wait();
     }
     return !isMember && begins(outsiders.holders()) ? new Begin() : new Wait();
   }

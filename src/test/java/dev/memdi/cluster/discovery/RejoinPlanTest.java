@@ -58,6 +58,19 @@ class RejoinPlanTest {
   }
 
   @Test
+  void memberHasSeveralRoundsToAnswerARequestToJoin() {
+    RejoinPlan plan = new RejoinPlan(address(0), true);
+    Outsiders other = outsiders(List.of(1), 3);
+
+    List<RejoinPlan.Step> steps = new ArrayList<>();
+    for (int i = 0; i < 2 * RejoinPlan.OVERDUE; i++) {
+      steps.add(plan.next(false, other, Map.of(address(1), true)));
+    }
+
+    assertThat(steps).filteredOn(RejoinPlan.Join.class::isInstance).hasSize(2);
+  }
+
+  @Test
   void memberMergesWithAnotherClusterAndNamesTheNodeOnlyWhileItAnswers() {
     RejoinPlan plan = new RejoinPlan(address(0), true);
     Outsiders other = outsiders(List.of(1), 3);
