@@ -6,6 +6,13 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import dev.memdi.Memdi;
+import dev.memdi.access.FixedAccess;
+import dev.memdi.api.feature.Feature;
+import dev.memdi.routing.ForwardingRouter;
+import dev.memdi.routing.Router;
+import dev.memdi.routing.Routers;
+import dev.memdi.testing.SharedClusters;
 import dev.memdi.testing.SharesClusters;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -82,6 +89,34 @@ class ConfigCommandsTest {
       assertThat(c.call("SET", "t", "1")).isEqualTo("+OK");
       assertThat(b.read()).isEqualTo("[message, __keyevent@0__:set, t]");
       assertThat(c.call("CONFIG", "REWRITE")).isEqualTo("+OK");
+    }
+  }
+
+  @Test
+  void besideAnEarlierReleaseOnlyTheAskedNodeKeepsAParameter() {
+    Memdi node = SharedClusters.oneNode().node(0);
+    Routers mixed =
+        node.routers()
+            .with(router ->
+                new ForwardingRouter() {
+                  @Override
+                  protected Router delegate() {
+                    return router;
+                  }
+
+                  @Override
+                  public int level() {
+                    return Feature.CATALOG_PARAMETERS.level() - 1;
+                  }
+                });
+    try (RawRespClient asked =
+        new RawRespClient(RespNode.serve(node, "", mixed, FixedAccess.OPEN))) {
+      assertThat(asked.call("CONFIG", "SET", "notify-keyspace-events", "Ex")).isEqualTo("+OK");
+
+      assertThat(asked.call("CONFIG", "GET", "notify-*")).endsWith("xE]");
+      assertThat(node.administration().settings().toCompletableFuture().join()).isEmpty();
+      assertThat(asked.call("CONFIG", "SET", "requirepass", "word")).contains("upgrade all nodes");
+      assertThat(asked.call("CONFIG", "SET", "notify-keyspace-events", "")).isEqualTo("+OK");
     }
   }
 
