@@ -87,6 +87,7 @@ class CommitModelTest {
     assertThat(CommitRules.class.getDeclaredMethods())
         .extracting(Method::getName)
         .filteredOn(name -> !name.equals("pausesForBackups")) // BackupSimulationTest breaks it
+        .filteredOn(name -> !name.equals("locksBlindSets")) // PipelineSimulationTest breaks it
         .isSubsetOf(broken.toList());
   }
 }
