@@ -242,6 +242,9 @@ public final class Readiness {
             ? others.map(report -> report.shard(replica.shard()).replicas()).orElse(List.of())
             : replica.peers();
     List<Status.Peer> voters = peers.stream().filter(Status.Peer::voter).toList();
+    if (voters.isEmpty()) { // it waits for its first snapshot, and knows only the sender
+      return replica.leader().filter(leader -> isLost(leader.name(), view)).isEmpty();
+    }
     long lost = voters.stream().filter(voter -> isLost(voter.node().name(), view)).count();
     // Without links, the membership calls both ends of a broken link unreachable.
     return view.reach().silent().isEmpty() || lost == 0 || voters.size() - lost > voters.size() / 2;
@@ -270,7 +273,7 @@ public final class Readiness {
       case UNBORN -> others.flatMap(report -> report.leader(replica.shard())).isPresent();
       // an election is short, and must not take all nodes out of service at once
       case FOLLOWER, CANDIDATE, LEARNER ->
-          replica.commitIndex() > 0
+          (replica.commitIndex() > 0 || replica.leader().isPresent())
               && replica.recall() != Status.Recall.MAJORITY_LOST
               && board.leaderMissing(replica.shard()).isEmpty();
     };

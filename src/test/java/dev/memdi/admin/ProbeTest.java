@@ -152,6 +152,29 @@ class ProbeTest {
   }
 
   @Test
+  void nodeGoesOnServingWhileItsEmptyReplicaWaitsForASnapshot() {
+    Status.Replica empty =
+        new Status.Replica(
+            0,
+            Status.Role.LEARNER,
+            Status.Recall.COMPLETE,
+            1,
+            Optional.empty(),
+            Optional.of(id("b")),
+            0,
+            0,
+            0,
+            0,
+            List.of());
+    node = Reports.node("a", empty, unborn(1), unborn(2));
+    Probe probe = new Probe.KnowsLeader("default");
+
+    assertThat(passes(probe)).isTrue();
+    assertThat(serves()).isTrue();
+    assertThat(health.obstacle(probe, withSilent("b", "c"), new TreeSet<>())).isPresent();
+  }
+
+  @Test
   void startIgnoresALostMajorityButNoReplicaThatHasToCatchUp() {
     Status.Replica lost =
         new Status.Replica(
