@@ -10,9 +10,13 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
+import dev.memdi.api.codec.ByteReader;
+import dev.memdi.api.codec.ByteWriter;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -117,6 +121,35 @@ class MessageSenderTest {
     assertThat(there.receiver.receiveMessage(LONG)).isEqualTo(large);
 
     assertThat(there.nextParcel()).as("the first parcel").isEqualTo(large);
+  }
+
+  /** The link declines, so the reply goes to the relay's actor for large messages. */
+  @Test
+  void replyToAReferenceFromAMessageTakesTheRelayWhileThereIsOne() {
+    ActorRef<Answers> to = there.receiverSeenFrom(here);
+    RefCodec refs = new RefCodec((ExtendedActorSystem) here.kit.system().classicSystem());
+    ByteWriter out = new ByteWriter();
+    refs.write(to, out);
+    byte[] bytes = out.toBytes().array();
+    TestProbe<LargeMessageReceiver.Command> relay = here.kit.createTestProbe();
+    Relays relays = Relays.of(here.kit.system());
+    Answers answers = answers(100);
+
+    ActorRef<Answers> replyTo;
+    relays.use(
+        Map.of(to.path().address(), new Relays.Relay(DirectTransport.NONE, relay.ref())),
+        DirectTransport.NONE);
+    try {
+      replyTo = refs.read(new ByteReader(bytes, 0, bytes.length));
+      assertThat(replyTo).isEqualTo(to);
+      replyTo.tell(answers);
+      relay.expectMessage(LONG, new LargeMessageReceiver.LargeMessage<>(to, answers));
+    } finally {
+      relays.use(Map.of(), DirectTransport.NONE);
+    }
+
+    replyTo.tell(answers);
+    assertThat(there.receiver.receiveMessage(LONG)).isEqualTo(answers);
   }
 
   @Test
