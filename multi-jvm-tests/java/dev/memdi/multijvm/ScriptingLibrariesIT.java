@@ -26,6 +26,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class ScriptingLibrariesIT {
   private static final Pattern EXAMPLE =
       Pattern.compile("(?s)```js\n(.*?)```\\s+It prints `(.*?)`");
+  private static final String README_PORTS = "[6381, 6382, 6383]";
   private static final Map<Node, Integer> PORTS = new HashMap<>();
 
   @RegisterExtension
@@ -47,6 +48,17 @@ class ScriptingLibrariesIT {
             return Await.unless(said.contains(text) || !process.isAlive(), "it says: " + said);
           });
       assertThat(Files.readString(output)).contains(text);
+    }
+
+    /** Waits until it has printed a line that many more times. */
+    void awaitMore(String line, int times) throws IOException {
+      long wanted = count(line) + times;
+      Await.until(
+          line, () -> Await.unless(count(line) >= wanted, "it says: " + Files.readString(output)));
+    }
+
+    private long count(String line) throws IOException {
+      return Files.readAllLines(output).stream().filter(line::equals).count();
     }
   }
 
@@ -72,13 +84,21 @@ class ScriptingLibrariesIT {
   }
 
   @Test
-  void theExampleInTheReadmePrintsWhatThePageSays() throws Exception {
+  void theExampleInTheReadmeSurvivesKillsOfItsNode() throws Exception {
     Matcher example = EXAMPLE.matcher(Files.readString(Path.of("README.md")));
     assertThat(example.find()).as("an example in JavaScript").isTrue();
-    String port = "port: " + PORTS.get(CLUSTER.nodes().getFirst());
-    assertThat(example.group(1)).contains("port: 6382");
-    String source = example.group(1).replace("port: 6382", port);
-    start("readme", List.of("--input-type=module", "--eval", source)).awaitOutput(example.group(2));
+    assertThat(example.group(1)).contains(README_PORTS);
+    String source = example.group(1).replace(README_PORTS, PORTS.values().toString());
+    Program program = start("readme", List.of("--input-type=module", "--eval", source));
+    program.awaitOutput(example.group(2));
+
+    for (int kills = 0; kills < 3; kills++) {
+      Node primary = CLUSTER.awaitLeader(0, CLUSTER.nodes()); // the leaders gather there
+      primary.kill();
+      program.awaitMore(example.group(2), 2);
+      primary.start();
+      CLUSTER.awaitWhole();
+    }
   }
 
   private void runAndKillLeaderOfShardZero(String file, String success) throws Exception {
