@@ -114,12 +114,6 @@ public record CatalogActors(
             .description()
             .map(description -> Balancer.create(balancerParts(parts, description, router)))
             .map(behavior -> context.spawn(behavior, Balancer.NAME));
-    Optional<ActorRef<CatalogFileWriter.Command>> fileWriter =
-        parts
-            .catalogFiles()
-            .map(files -> CatalogFileWriter.create(files.cached(), router, parts.self().id()))
-            .map(behavior ->
-                context.spawn(behavior, "catalog-keeper", DispatcherSelector.blocking()));
     return new CatalogActors(
         shard,
         generations,
@@ -127,12 +121,20 @@ public record CatalogActors(
         removals,
         settings,
         balancer,
-        fileWriter,
+        spawnFileWriter(context, parts, router),
         PrimaryMonitor.spawn(context, monitorParts(parts, forPrimary, router)),
         forPrimary.primary(),
         router,
         new CachedCatalog(cached),
         parts);
+  }
+
+  private static Optional<ActorRef<CatalogFileWriter.Command>> spawnFileWriter(
+      ActorContext<?> context, NodeParts parts, Router router) {
+    return parts
+        .catalogFiles()
+        .map(files -> CatalogFileWriter.create(files.cached(), router, parts.self().id()))
+        .map(behavior -> context.spawn(behavior, "catalog-keeper", DispatcherSelector.blocking()));
   }
 
   private static ActorRef<Generations.Command> spawnGenerations(
