@@ -51,6 +51,13 @@ class FullMemoryCommandsTest {
     client.close();
   }
 
+  @Test
+  void infoCountsTheKeysOfShardsThatTheNodeDoesNotHold() {
+    try (RawRespClient other = nodes.raw(1)) {
+      assertThat(other.call("INFO", "keyspace")).contains("db0:keys=2,");
+    }
+  }
+
   private static void fill() {
     try (RawRespClient other = nodes.raw(0)) {
       int added = 0;

@@ -14,6 +14,7 @@ import dev.memdi.admin.GuardedAdministration;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Clock;
 import dev.memdi.api.CollectionType;
+import dev.memdi.api.Consistency;
 import dev.memdi.api.Database;
 import dev.memdi.api.ElementQuery;
 import dev.memdi.api.Key;
@@ -21,6 +22,7 @@ import dev.memdi.api.Keyspace;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.Status;
 import dev.memdi.client.protocol.SessionTicket;
@@ -51,6 +53,9 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 public final class GuardedNode {
+  /** Clients send {@code INFO} when they connect, so a shard that is down must not hold it up. */
+  private static final Duration REMOTE_COUNT = Duration.ofMillis(500);
+
   private final UnguardedNode node;
   private final Caller caller;
   private final AuditLog audit;
@@ -210,7 +215,7 @@ public final class GuardedNode {
   }
 
   /**
-   * The number of keys in each database, in this node's replicas of a keyspace with leaders. The
+   * The number of keys in each database of a keyspace with leaders, as any replicas have it. The
    * caller has checked {@link Need#STATUS}, which needs no right to the keys.
    */
   public CompletableFuture<long[]> databaseSizes(
@@ -222,12 +227,16 @@ public final class GuardedNode {
                 .toList());
     CompletableFuture<long[]> sizes = CompletableFuture.completedFuture(new long[Database.COUNT]);
     Router router = node.routers().named(keyspace.name()).orElse(null);
-    for (Status.Replica replica : replicas) {
-      if (router != null && keyspace.holds(replica.shard()) && replica.keys() > 0) {
-        CompletableFuture<Outcome> read = new CompletableFuture<>();
-        router.readOwnReplica(replica.shard() - keyspace.first(), counts, timeout, read::complete);
-        sizes = sizes.thenCombine(read, GuardedNode::addCounts);
+    for (int shard = 0; router != null && shard < router.shards(); shard++) {
+      int number = keyspace.first() + shard;
+      CompletableFuture<Outcome> read = new CompletableFuture<>();
+      if (replicas.stream().anyMatch(own -> own.shard() == number && own.keys() > 0)) {
+        router.readOwnReplica(shard, counts, timeout, read::complete);
+      } else {
+        Request ofAny = new Request(counts, keyspace.ack(), Consistency.LOCAL, REMOTE_COUNT);
+        router.submit(shard, ofAny, read::complete);
       }
+      sizes = sizes.thenCombine(read, GuardedNode::addCounts);
     }
     return sizes;
   }

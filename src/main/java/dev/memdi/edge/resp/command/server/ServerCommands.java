@@ -66,7 +66,7 @@ public final class ServerCommands {
     return Plan.now(Reply.array(Reply.bulk("master"), Reply.integer(0), Reply.array()));
   }
 
-  /** {@code INFO}: details of this node. Only the counts of clients need other nodes. */
+  /** {@code INFO}: details of this node. Only the counts of clients and keys need other nodes. */
   private static Plan info(Call call) {
     Predicate<String> wants = InfoSections.wantedBy(call.words());
     if (!call.client().node().meets(Need.STATUS)) {
@@ -145,7 +145,7 @@ public final class ServerCommands {
             });
   }
 
-  /** The number of keys in this node's replicas, and of those with a TTL. */
+  /** The number of keys, and of those with a TTL in this node's replicas. */
   private static CompletionStage<Map<String, Object>> keyspace(Call call, Status.Node node) {
     Router router = call.client().router();
     Keyspace keyspace = router.keyspace();
