@@ -18,6 +18,8 @@ public record PeerNote(Topic topic, int kind, long number, Bytes name, Bytes bod
   /** The publishers of larger messages pause while a queue is full. */
   public static final int LARGEST_UNPACED = 4096;
 
+  static final PeerNote PROBE = new PeerNote(Topic.PROBE, 0, 0, Bytes.EMPTY);
+
   /** The memory of a queued note besides its bytes. */
   private static final int OVERHEAD = 128;
 

@@ -109,6 +109,10 @@ final class PeerQueue {
 
   /** Removes a question that nobody waits for. {@code CLIENT KILL} must not act much later. */
   void withdraw(long position) {
+    if (position == sequence()) { // its batch is repeated under the same number
+      batch.set(
+          batch.size() - 1, new Queued(PeerNote.PROBE, position, batch.getLast().since, true));
+    }
     for (var notes = queue.iterator(); position > sequence() && notes.hasNext(); ) {
       Queued queued = notes.next();
       if (queued.position == position) {

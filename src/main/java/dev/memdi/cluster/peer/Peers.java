@@ -34,7 +34,6 @@ public final class Peers {
   private static final Logger LOG = LoggerFactory.getLogger(Peers.class);
   private static final Duration TICK = Duration.ofMillis(100);
   private static final int REMEMBERED_REMOVALS = 1024;
-  private static final PeerNote PROBE = new PeerNote(Topic.PROBE, 0, 0, Bytes.EMPTY);
 
   /** The surroundings of a node. A message may be lost, late or repeated. */
   public interface Network {
@@ -319,7 +318,7 @@ public final class Peers {
       }
       for (Other peer : peers.values()) {
         if (!view.reaches(peer.id) && peer.queue.isEmpty()) {
-          enqueue(peer, PROBE);
+          enqueue(peer, PeerNote.PROBE);
         }
       }
     });
@@ -423,7 +422,7 @@ public final class Peers {
       greet(peer.id, then);
     }
     if (peer.queue.lags() && peer.queue.isEmpty()) {
-      enqueue(peer, PROBE); // so that the next publisher waits for it again
+      enqueue(peer, PeerNote.PROBE); // so that the next publisher waits for it again
     }
     transmit(peer, now);
   }

@@ -101,6 +101,19 @@ class PeersTest {
   }
 
   @Test
+  void questionThatWasLostIsNotRepeatedAfterItsTime() {
+    network.showAll();
+    network.setCutOff("c", true);
+    Map<Long, List<String>> answers = new TreeMap<>();
+    ask(1, answers);
+    network.runUntil(() -> !answers.isEmpty());
+    a.sendToAll(note(2));
+    network.setCutOff("c", false);
+    network.settle();
+    assertThat(atC).containsExactly(2L);
+  }
+
+  @Test
   void nodeOfAnEarlierReleaseGetsNothing() {
     NodeId earlier = new NodeId("earlier", 1);
     a.viewChanged(new ClusterView(List.of(SimulatedPeers.member(earlier, 7))));
