@@ -149,9 +149,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     Duration linger = backend.settings().node().resp().linger();
     return backend
         .setRuns()
-        .computeIfAbsent(
-            thread,
-            _ -> new SetRuns(new ChannelLoop(thread), backend.clock(), pendingBytes, linger));
+        .computeIfAbsent(thread, _ -> new SetRuns(new ChannelLoop(thread), pendingBytes, linger));
   }
 
   private record ChannelLoop(EventExecutor thread) implements SetRuns.Loop {

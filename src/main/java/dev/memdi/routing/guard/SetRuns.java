@@ -2,7 +2,6 @@ package dev.memdi.routing.guard;
 
 import dev.memdi.api.Ack;
 import dev.memdi.api.Bytes;
-import dev.memdi.api.Clock;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Database;
 import dev.memdi.api.Outcome;
@@ -43,7 +42,6 @@ public final class SetRuns {
   }
 
   private final Loop loop;
-  private final Clock clock;
   private final long fullBytes;
   private final Duration linger;
   private final List<SetRun.Builder> builders = new ArrayList<>(); // by shard
@@ -55,9 +53,8 @@ public final class SetRuns {
    * @param pendingBytes the most bytes that may wait for one shard
    * @param linger the longest time that a group waits for the previous one
    */
-  public SetRuns(Loop loop, Clock clock, long pendingBytes, Duration linger) {
+  public SetRuns(Loop loop, long pendingBytes, Duration linger) {
     this.loop = loop;
-    this.clock = clock;
     this.linger = linger;
     this.fullBytes = Math.min(FULL_BYTES, pendingBytes / 4);
   }
@@ -130,7 +127,6 @@ public final class SetRuns {
     final Duration timeout;
     final @Nullable Run[] runs; // by shard
     @Nullable Future<?> timer; // ends its lingering
-    long sentAt;
     int unanswered; // runs
 
     Group(Router router, Ack ack, Duration timeout) {
@@ -187,12 +183,11 @@ public final class SetRuns {
     }
 
     void submit() {
-      sentAt = clock.nanos();
       for (int shard = 0; shard < runs.length; shard++) {
         Run run = runs[shard];
         if (run != null) {
           unanswered++;
-          run.submit(builders.get(shard).build(), timeout, this::answered);
+          run.submit(builders.get(shard).build(), this::answered);
         }
       }
     }
@@ -221,10 +216,10 @@ public final class SetRuns {
       this.firstPlace = firstPlace;
     }
 
-    void submit(SetRun run, Duration timeout, Runnable whenAnswered) {
+    void submit(SetRun run, Runnable whenAnswered) {
       group.router.submit(
           shard,
-          new Request(run, group.ack, Consistency.LINEARIZABLE, timeout).patiently(),
+          new Request(run, group.ack, Consistency.LINEARIZABLE, group.timeout).patiently(),
           ofAll ->
               loop.execute(() -> {
                 end(run, ofAll);
@@ -232,7 +227,7 @@ public final class SetRuns {
               }));
     }
 
-    void submitEach(List<SetRun> writes, Duration timeLeft) {
+    void submitEach(List<SetRun> writes) {
       int place = 0;
       for (int i = 0; i < writes.size(); i++) {
         Pipeline pipeline = pipelines.get(i);
@@ -240,19 +235,14 @@ public final class SetRuns {
         part.pipelines.add(pipeline);
         pipeline.runs = pipeline.runs.clone();
         pipeline.runs[shard] = part;
-        part.submit(writes.get(i), timeLeft, () -> {});
+        part.submit(writes.get(i), () -> {});
         place += writes.get(i).keys().size();
       }
     }
 
     void end(SetRun run, Outcome ofAll) {
       if (ofAll instanceof Outcome.Done done && done.result().equals(SetRun.LOCKED)) {
-        Duration timeLeft = group.timeout.minusNanos(clock.nanos() - group.sentAt);
-        if (timeLeft.isPositive()) {
-          submitEach(run.split(), timeLeft);
-        } else {
-          end(run, new Outcome.Refused(new Refusal.Unavailable("a transaction has locked a key")));
-        }
+        submitEach(run.split()); // the shard has answered, so the timeout begins again
         return;
       }
       outcome = ofAll;

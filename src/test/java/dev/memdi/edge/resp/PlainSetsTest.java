@@ -22,7 +22,6 @@ import dev.memdi.api.Result;
 import dev.memdi.api.SetRun;
 import dev.memdi.command.Words;
 import dev.memdi.config.Settings;
-import dev.memdi.edge.http.data.ManualClock;
 import dev.memdi.routing.ForwardingRouter;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.Routers;
@@ -65,8 +64,7 @@ class PlainSetsTest {
   private final ManualLoop loop = new ManualLoop();
   private final Queue<Consumer<Outcome>> unanswered = new ConcurrentLinkedQueue<>();
   private final List<Duration> timeouts = new CopyOnWriteArrayList<>();
-  private final ManualClock clock = new ManualClock();
-  private SetRuns runs = new SetRuns(loop, clock, 1 << 20, LINGER);
+  private SetRuns runs = new SetRuns(loop, 1 << 20, LINGER);
   private final List<List<Outcome>> answers = new ArrayList<>();
   private volatile int level = ClusterView.Node.LATEST;
   private volatile @Nullable Outcome scripted;
@@ -254,26 +252,13 @@ class PlainSetsTest {
   }
 
   @Test
-  void timeoutOfASplitRunBeginsAfterItsLingering() {
-    stalled = true;
-    turn(Ack.QUORUM, BUSY);
-    turn(Ack.QUORUM, "b", "b");
-    clock.advance(LINGER);
-    answerOldest(DONE);
-
-    answerOldest(new Outcome.Done(SetRun.LOCKED, new Assurance.Acknowledged(Ack.QUORUM)));
-
-    assertThat(timeouts).hasSize(4).containsOnly(TIMEOUT);
-  }
-
-  @Test
   void setsDoNotLingerBehindAnotherAckOrIfLingerIsZero() {
     stalled = true;
     turn(Ack.DISK, BUSY);
     turn(Ack.QUORUM, BUSY);
     assertThat(sent).hasSize(2);
 
-    runs = new SetRuns(loop, clock, 1 << 20, Duration.ZERO);
+    runs = new SetRuns(loop, 1 << 20, Duration.ZERO);
     turn(Ack.QUORUM, BUSY);
     turn(Ack.QUORUM, BUSY);
     assertThat(sent).hasSize(4);
@@ -329,36 +314,11 @@ class PlainSetsTest {
     loop.runAll();
 
     assertThat(sent).map(run -> run.keys().size()).containsExactly(4, 1, 3);
+    assertThat(timeouts).containsOnly(TIMEOUT);
     assertThat(answers)
         .flatMap(outcomes -> outcomes)
         .map(Outcome.Done.class::isInstance)
         .containsExactly(true, true, false, true);
-  }
-
-  @Test
-  void writesOfASplitRunGetOnlyTheTimeThatIsLeft() {
-    splitRunAfter(TIMEOUT.minusSeconds(1));
-
-    assertThat(timeouts).containsExactly(TIMEOUT, Duration.ofSeconds(1), Duration.ofSeconds(1));
-  }
-
-  @Test
-  void runThatMeetsALockWithoutTimeLeftIsRefused() {
-    splitRunAfter(TIMEOUT);
-
-    assertThat(sent).hasSize(1);
-    assertThat(answers).flatMap(one -> one).hasSize(2).hasOnlyElementsOfType(Outcome.Refused.class);
-  }
-
-  private void splitRunAfter(Duration passed) {
-    scripted = new Outcome.Done(SetRun.LOCKED, new Assurance.Acknowledged(Ack.QUORUM));
-    assertThat(submit(AuditLog.NONE, Ack.QUORUM)).isTrue();
-    assertThat(submit(AuditLog.NONE, Ack.QUORUM)).isTrue();
-    loop.tasks.remove().run();
-
-    clock.advance(passed);
-    scripted = new Outcome.Unknown("no answer");
-    loop.runAll();
   }
 
   @Test
