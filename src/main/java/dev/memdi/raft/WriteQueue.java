@@ -73,13 +73,13 @@ final class WriteQueue {
   /**
    * Adds a write. Returns false, and adds nothing, if it would exceed the limit together with
    * {@code pending} bytes in the log. One message of a coordinator may exceed it, since keys stay
-   * locked until that is applied.
+   * locked until that is applied. So may a burst that would never fit.
    */
   boolean add(Replicator.Write write, @Nullable NodeId asked, long pending, long now) {
     int bytes = write.burst().bytes().length();
-    if (pending + waitingBytes + bytes > limit
-        && (pending + waitingBytes > limit
-            || BurstContent.of(write.burst()) != BurstContent.COORDINATION)) {
+    boolean mayExceed =
+        bytes > limit || BurstContent.of(write.burst()) == BurstContent.COORDINATION;
+    if (pending + waitingBytes + (mayExceed ? 0 : bytes) > limit) {
       return false;
     }
     waiting.add(new Waiting(write.burst(), Optional.of(write), asked, now));

@@ -11,11 +11,13 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
+import dev.memdi.api.Step;
 import dev.memdi.sim.engine.RunTrace;
 import dev.memdi.sim.engine.SimNode;
 import dev.memdi.sim.engine.World;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -76,6 +78,15 @@ class OverloadSimulationTest {
 
     assertAllDone();
     assertThat(Duration.ofNanos(world.nanos() - begun)).isGreaterThan(TIMEOUT.plusSeconds(2));
+  }
+
+  @Test
+  void writeThatIsLargerThanTheLeadersQueueGetsItsTurn() {
+    Step set = new Step.Make(Operation.Set.of(Key.utf8("k"), Bytes.wrap(new byte[2000])));
+
+    submit(0, request(new Operation.Steps(List.of(), Collections.nCopies(6, set))).patiently());
+
+    assertAllDone();
   }
 
   @Test
