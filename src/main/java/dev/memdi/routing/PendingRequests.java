@@ -433,7 +433,7 @@ final class PendingRequests {
     });
     expired.addAll(remove(each -> isOverdue(each, now) && !each.needsRoom));
     if (expired.stream().anyMatch(each -> each.room != null)) {
-      expired.addAll(remove(each -> now - each.deadline >= 0));
+      expired.addAll(remove(each -> each.needsRoom && now - each.deadline >= 0));
     }
     for (PendingOperation pending : expired) {
       String why =

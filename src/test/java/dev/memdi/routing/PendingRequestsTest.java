@@ -139,6 +139,27 @@ class PendingRequestsTest {
   }
 
   @Test
+  void popKeepsItsTurnWhenALargeReadTimesOut() {
+    seeCluster(ClusterView.Node.LATEST);
+    Request get = pop().of(new Operation.Get(Key.utf8("k")));
+    List<Outcome> ofGet = new ArrayList<>();
+    List<Outcome> ofPop = new ArrayList<>();
+    write();
+    assertThat(pending.add(pop().patiently(), 0, ofPop::add)).isEmpty();
+    sent(0);
+    assertThat(pending.add(get, 0, ofGet::add)).isEmpty();
+    long read = pending.reads(0).orElseThrow().reads().getFirst().sequence();
+    answer(read, new Outcome.Refused(Allowance.refusal(500_000, Allowance.of(read))));
+    pending.granted(granted.getFirst(), 0);
+    answerAt(4000, 1, new Outcome.Unknown("any outcome"));
+
+    pending.expire(6000 * MILLI);
+
+    assertThat(ofGet).hasSize(1);
+    assertThat(ofPop).isEmpty();
+  }
+
+  @Test
   void readForARequestThatHasItsRoomHasNoAllowance() {
     PacedCallback.Exempt ofSequencer = _ -> {};
     assertThat(pending.add(pop().of(new Operation.Get(Key.utf8("k"))), 0, ofSequencer)).isEmpty();
@@ -161,7 +182,12 @@ class PendingRequestsTest {
   }
 
   private void answer(long sequence, Outcome outcome) {
-    pending.answered(new Answers(0, List.of(new Answers.Answer(sequence, outcome))), 0);
+    answerAt(0, sequence, outcome);
+  }
+
+  private void answerAt(long millis, long sequence, Outcome outcome) {
+    pending.answered(
+        new Answers(0, List.of(new Answers.Answer(sequence, outcome))), millis * MILLI);
   }
 
   private void write() {
