@@ -334,6 +334,7 @@ final class PendingRequests {
     }
     long timeout = pending.request.timeout().toNanos();
     return !progressOf(pending).movedAheadOf(pending.arrivedAt, timeout, now)
+        && !ofWrites.movedAheadOf(pending.arrivedAt, timeout, now) // reads wait for these too
         && !(pending.request.operation() instanceof Operation.Exec
             && reported.movedAheadOf(now, timeout, now));
   }

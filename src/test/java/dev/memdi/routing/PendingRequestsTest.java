@@ -160,6 +160,20 @@ class PendingRequestsTest {
   }
 
   @Test
+  void patientReadWaitsWhileOlderWritesAreAnswered() {
+    List<Outcome> outcomes = new ArrayList<>();
+    write();
+    Request get = pop().of(new Operation.Get(Key.utf8("k"))).patiently();
+    assertThat(pending.add(get, MILLI, outcomes::add)).isEmpty();
+    answerAt(4000, 1, new Outcome.Unknown("any outcome"));
+
+    pending.expire(8900 * MILLI);
+    assertThat(outcomes).isEmpty();
+    pending.expire(9000 * MILLI);
+    assertThat(outcomes).hasSize(1);
+  }
+
+  @Test
   void readForARequestThatHasItsRoomHasNoAllowance() {
     PacedCallback.Exempt ofSequencer = _ -> {};
     assertThat(pending.add(pop().of(new Operation.Get(Key.utf8("k"))), 0, ofSequencer)).isEmpty();

@@ -204,11 +204,9 @@ final class PipelineRounds {
     mustProbe = false;
     @Nullable Outcome[] found = Objects.requireNonNull(unavailable);
     Request nothing =
-        new Request(
-            new Operation.GetMany(List.of()),
-            options.ack(),
-            Consistency.LINEARIZABLE,
-            options.timeout().dividedBy(4));
+        options
+            .request(new Operation.GetMany(List.of()), Consistency.LINEARIZABLE)
+            .within(options.timeout().dividedBy(4));
     AtomicInteger missing = new AtomicInteger(found.length);
     for (int number = 0; number < found.length; number++) {
       int shard = number;

@@ -83,7 +83,8 @@ public final class SaveCommand {
     }
     Request request =
         new Request(
-            NOTHING, Ack.QUORUM, Consistency.LINEARIZABLE, call.client().options().timeout());
+                NOTHING, Ack.QUORUM, Consistency.LINEARIZABLE, call.client().options().timeout())
+            .patiently();
     return Plan.<Outcome>after(
         whenDone -> call.client().router().submit(shard, request, whenDone),
         outcome ->
