@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
@@ -39,6 +40,15 @@ public final class NodesOption {
 
   /** Nodes of one cluster, and how to sign in there. */
   public record Nodes(List<URI> urls, NodeSignIn user, Map<String, String> environment) {
+    /** The nodes of {@code memdi local}, for a client that sends no secret. */
+    public static Nodes local() {
+      return anonymous(Stream.of(DEFAULT.split(",")).map(URI::create).toList());
+    }
+
+    public static Nodes anonymous(List<URI> urls) {
+      return new Nodes(urls, NodeSignIn.NONE, Map.of());
+    }
+
     public NodeClient client() throws IOException {
       return new NodeClient(urls, user, ClusterCa.of(environment));
     }
@@ -59,6 +69,11 @@ public final class NodesOption {
       }
     }
     return text.isEmpty() ? Optional.empty() : Optional.of(text);
+  }
+
+  /** Whether the environment names nodes. */
+  public boolean isInEnvironment() {
+    return !environment().getOrDefault(VARIABLE, "").isEmpty();
   }
 
   /** Throws a {@link ParameterException} if the text names no nodes. */

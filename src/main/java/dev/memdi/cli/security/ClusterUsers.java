@@ -4,16 +4,29 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.memdi.api.admin.AdminCommand.ChangeUser;
 import dev.memdi.cli.client.ClusterCommand;
 import dev.memdi.cli.client.NodeClient;
+import dev.memdi.cli.client.NodesOption;
 import dev.memdi.json.UsersJson;
 import dev.memdi.json.VerdictJson;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** The users of a cluster, as {@code memdi user} reaches them through a node. */
 record ClusterUsers(NodeClient node) {
   private static final String ROUTE = "/cluster/users";
+
+  /** Whether a node answers that has such users. Another program or release may have the port. */
+  static boolean areAt(NodesOption.Nodes nodes) {
+    try {
+      return ClusterCommand.parse(nodes.client().send("GET", ROUTE)).has("open");
+    } catch (NodeClient.RefusedException e) {
+      return Stream.of("unauthenticated", "denied", "unavailable", "not-ready").anyMatch(e::is);
+    } catch (IOException e) {
+      return false;
+    }
+  }
 
   UsersJson list() throws IOException {
     return node.get(ROUTE, UsersJson.class);
@@ -35,7 +48,8 @@ record ClusterUsers(NodeClient node) {
     return ROUTE + "/" + ClusterCommand.escape(name) + ClusterCommand.query(Map.of());
   }
 
-  private static String message(String answer) throws IOException {
-    return ClusterCommand.parse(answer, VerdictJson.class).message();
+  private String message(String answer) throws IOException {
+    return "Cluster at %s: %s"
+        .formatted(node.reached(), ClusterCommand.parse(answer, VerdictJson.class).message());
   }
 }

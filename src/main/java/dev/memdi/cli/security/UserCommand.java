@@ -61,10 +61,22 @@ public final class UserCommand extends CommandGroup {
       paramLabel = "FILE",
       scope = ScopeType.INHERIT,
       description =
-          "A file of users (default: users.conf, if this directory has it and --at is not given).")
+          "A file of users. Without it and --at, users.conf in this directory is taken if it"
+              + " exists, or if MEMDI_URL is not set and no node of memdi local answers.")
   private Optional<Path> givenFile = Optional.empty();
 
-  private Path file = Path.of("users.conf");
+  private final NodesOption.Nodes local;
+  private Path file;
+
+  public UserCommand() {
+    this(Path.of("users.conf"), NodesOption.Nodes.local());
+  }
+
+  /** Takes the file and the nodes that count if none are named. */
+  UserCommand(Path file, NodesOption.Nodes local) {
+    this.file = file;
+    this.local = local;
+  }
 
   @Command(
       name = "add",
@@ -313,14 +325,17 @@ public final class UserCommand extends CommandGroup {
       if (keepNewest) {
         int removed = editor.keepNewestSecret(name);
         err.printf("User %s keeps its newest secret. Removed: %d.%n", name, removed);
-        return;
-      }
-      if (stdin) {
-        editor.addSecret(name, Secrets.stored(NewPassword.given()));
       } else {
-        newSecret(password, stored -> editor.addSecret(name, stored));
+        if (stdin) {
+          editor.addSecret(name, Secrets.stored(NewPassword.given()));
+        } else {
+          newSecret(password, stored -> editor.addSecret(name, stored));
+        }
+        err.println("Added a secret to user " + name + ". Its earlier ones stay valid.");
       }
-      err.println("Added a secret to user " + name + ". Its earlier ones stay valid.");
+      if (givenFile.isEmpty()) {
+        err.println("Changed the file " + file.toAbsolutePath().normalize() + ".");
+      }
     });
   }
 
@@ -344,9 +359,14 @@ public final class UserCommand extends CommandGroup {
     });
   }
 
-  /** Earlier releases took the file in this directory if none was named. */
+  /** Scripts for 0.2.0 name no file, and expect that the one in this directory is created. */
   private boolean isOfCluster(NodesOption at) {
-    return at.given().isPresent() || (givenFile.isEmpty() && !Files.exists(file));
+    if (at.given().isPresent()) {
+      return true;
+    }
+    return givenFile.isEmpty()
+        && !Files.exists(file)
+        && (at.isInEnvironment() || ClusterUsers.areAt(local));
   }
 
   private int inCluster(NodesOption at, ClusterWork work) {

@@ -3,6 +3,7 @@ package dev.memdi.cli.security;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.net.httpserver.HttpServer;
 import dev.memdi.Main;
 import dev.memdi.access.AccessControl;
 import dev.memdi.access.Grant;
@@ -10,6 +11,8 @@ import dev.memdi.access.Origin;
 import dev.memdi.access.Secrets;
 import dev.memdi.access.SignIn;
 import dev.memdi.api.Bytes;
+import dev.memdi.cli.admin.Ended;
+import dev.memdi.cli.client.NodesOption.Nodes;
 import dev.memdi.config.AccessSettings;
 import dev.memdi.node.parts.SystemClock;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -18,15 +21,21 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class UserCommandTest {
   private final StringWriter out = new StringWriter();
@@ -58,6 +67,77 @@ class UserCommandTest {
           .signIn(new Origin("http", "192.0.2.1"), name, Bytes.utf8(secret))
           .toCompletableFuture()
           .join();
+    }
+  }
+
+  /** Gives each request the same answer. */
+  private static HttpServer server(int status, String answer) throws IOException {
+    HttpServer server =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    server.createContext(
+        "/",
+        exchange -> {
+          byte[] body = answer.getBytes(UTF_8);
+          exchange.getRequestBody().readAllBytes();
+          exchange.sendResponseHeaders(status, body.length);
+          exchange.getResponseBody().write(body);
+          exchange.close();
+        });
+    server.start();
+    return server;
+  }
+
+  private static Nodes at(HttpServer server) {
+    return Nodes.anonymous(
+        List.of(URI.create("http://127.0.0.1:" + server.getAddress().getPort())));
+  }
+
+  private Ended withoutFile(Nodes local, Map<String, String> variables, String arguments) {
+    return Ended.run(Ended.with(variables, new UserCommand(file(), local)), arguments.split(" "));
+  }
+
+  @Test
+  void fileIsCreatedUnlessANodeIsNamedOrAnswers() throws IOException {
+    HttpServer node = server(200, "{\"open\":false,\"message\":\"user ada is added\"}");
+    HttpServer other = server(200, "{}");
+    try {
+      Map<String, String> named = Map.of("MEMDI_URL", at(node).toString());
+      assertThat(withoutFile(at(other), named, "add ada --role=admin").err())
+          .isEqualTo("Cluster at " + at(node) + "/: user ada is added\n");
+      assertThat(file()).doesNotExist();
+
+      // a script may set the name before it has the secret
+      Ended added = withoutFile(at(other), Map.of("MEMDI_USER", "ada"), "add ada --role=admin");
+      assertThat(added.code()).isZero();
+      assertThat(added.err()).startsWith("Added user ada to " + file());
+      assertThat(signIn("ada", added.out().strip())).isInstanceOf(SignIn.Accepted.class);
+
+      assertThat(withoutFile(at(node), named, "secret ada").err())
+          .endsWith("Changed the file " + file() + ".\n");
+      assertThat(withoutFile(at(other), Map.of(), "remove ada --at " + at(node)).err())
+          .startsWith("Cluster at ");
+      assertThat(ClusterUsers.areAt(at(node))).isTrue();
+    } finally {
+      node.stop(0);
+      other.stop(0);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "401, {\"type\":\"urn:memdi:unauthenticated\"}, true",
+    "403, {\"type\":\"urn:memdi:denied\"}, true",
+    "404, {\"type\":\"urn:memdi:no-such-route\"}, false",
+    "401, sign in, false",
+    "200, <html>, false"
+  })
+  void onlyANodeWithUsersCountsAsAnAnswer(int status, String answer, boolean counts)
+      throws IOException {
+    HttpServer server = server(status, answer);
+    try {
+      assertThat(ClusterUsers.areAt(at(server))).isEqualTo(counts);
+    } finally {
+      server.stop(0);
     }
   }
 
