@@ -43,6 +43,7 @@ public final class KeyspaceCommand extends CommandGroup {
 
   @Command(
       name = "create",
+      abbreviateSynopsis = true,
       description = {
         "Creates a keyspace. No node has to restart. Settings that are not given are those of the"
             + " keyspace default. A leaderless keyspace has defaults of its own.",

@@ -279,6 +279,7 @@ public final class UserCommand extends CommandGroup {
 
   @Command(
       name = "secret",
+      abbreviateSynopsis = true,
       description = {
         "Adds another secret to a user, and prints it. The earlier ones stay valid.",
         "",
