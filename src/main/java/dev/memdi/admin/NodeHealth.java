@@ -92,6 +92,7 @@ final class NodeHealth {
       case Probe.Serving _ when unwanted.contains(self) -> Optional.of(REMOVED);
       case Probe.Serving(Optional<String> keyspace) ->
           Readiness.servingObstacle(board, view, fresh(), keyspace);
+      case Probe.KnowsLeader _ when onlyForwards(view) -> Optional.empty();
       case Probe.KnowsLeader(String keyspace) ->
           Readiness.servingObstacle(board, view, fresh(), Optional.of(keyspace));
       case Probe.ReadyButForLostMajority() ->
@@ -100,6 +101,16 @@ final class NodeHealth {
               .filter(node -> !node.ready())
               .map(Status.Node::readiness);
     };
+  }
+
+  /**
+   * Replicas that can't use their disk know no leader, but the node still forwards requests. It
+   * must keep its clients: if it is the primary, the other nodes would send them back.
+   */
+  private boolean onlyForwards(ClusterView view) {
+    return board.logFailure().isPresent()
+        && view.nodes().size() > 1
+        && view.reach().silent().size() * 2 < view.nodes().size();
   }
 
   private Optional<ClusterReport> fresh() {

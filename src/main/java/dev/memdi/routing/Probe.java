@@ -11,7 +11,10 @@ public sealed interface Probe {
    */
   record Serving(Optional<String> keyspace) implements Probe {}
 
-  /** As {@link Serving}, but a node that is being removed passes: it still executes requests. */
+  /**
+   * As {@link Serving}, but a node passes while it is being removed, or its disk fails. It still
+   * executes requests.
+   */
   record KnowsLeader(String keyspace) implements Probe {}
 
   /**

@@ -25,6 +25,7 @@ class ProbeTest {
 
   private Status.Node node = Reports.node("a", unborn(0), unborn(1), unborn(2));
   private List<Integer> withoutLeader = List.of();
+  private Optional<String> logFailure = Optional.empty();
   private final NodeHealth health =
       new NodeHealth(
           id("a"),
@@ -44,6 +45,11 @@ class ProbeTest {
             @Override
             public Optional<String> leaderMissing(int shard) {
               return Optional.of("b and c are silent").filter(_ -> withoutLeader.contains(shard));
+            }
+
+            @Override
+            public Optional<String> logFailure() {
+              return logFailure;
             }
           });
 
@@ -115,6 +121,16 @@ class ProbeTest {
 
     assertThat(health.obstacle(new Probe.Serving(Optional.empty()), view, new TreeSet<>()))
         .isPresent();
+  }
+
+  @Test
+  void nodeWithAFullDiskKeepsItsClientsUnlessItIsCutOff() {
+    logFailure = Optional.of("No space left on device");
+    Probe probe = new Probe.KnowsLeader("default");
+
+    assertThat(serves()).isFalse();
+    assertThat(passes(probe)).isTrue();
+    assertThat(health.obstacle(probe, withSilent("b", "c"), new TreeSet<>())).isPresent();
   }
 
   private static ClusterView withSilent(String... names) {
