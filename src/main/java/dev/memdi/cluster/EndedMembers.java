@@ -4,6 +4,7 @@ import dev.memdi.api.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.apache.pekko.actor.ActorSelection;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
@@ -53,9 +54,14 @@ final class EndedMembers {
   }
 
   static Behavior<Command> create(Clock clock) {
-    return Behaviors.setup(context ->
-        Behaviors.withTimers(timers ->
-            Behaviors.receiveMessage(new EndedMembers(context.getSystem(), timers, clock)::on)));
+    return Behaviors.setup(context -> {
+      ActorSystem<?> system = context.getSystem();
+      if (PekkoMembership.hasDowningProvider(system)) {
+        return Behaviors.ignore();
+      }
+      return Behaviors.withTimers(
+          timers -> Behaviors.receiveMessage(new EndedMembers(system, timers, clock)::on));
+    });
   }
 
   private Behavior<Command> on(Command command) {
@@ -63,7 +69,8 @@ final class EndedMembers {
       case Changed(CurrentClusterState state) -> {
         members = new ArrayList<>();
         state.getMembers().forEach(members::add);
-        ended = members.stream().filter(member -> hasEnded(member, state)).toList();
+        Set<Member> unreachable = state.getUnreachable();
+        ended = members.stream().filter(member -> hasEnded(member, self, unreachable)).toList();
       }
       case Look _ -> remove();
     }
@@ -75,12 +82,17 @@ final class EndedMembers {
     return Behaviors.same();
   }
 
-  /** Another member has this node's address only if two clusters have merged. */
-  private boolean hasEnded(Member member, CurrentClusterState state) {
+  /**
+   * Another member has this node's address only if two clusters have merged. The application's own
+   * members are left to Pekko.
+   */
+  static boolean hasEnded(Member member, UniqueAddress self, Set<Member> unreachable) {
     if (member.address().equals(self.address())) {
       return !member.uniqueAddress().equals(self);
     }
-    return member.status().equals(MemberStatus.down()) && state.getUnreachable().contains(member);
+    return member.status().equals(MemberStatus.down())
+        && unreachable.contains(member)
+        && NodeRole.of(member).isPresent();
   }
 
   /**

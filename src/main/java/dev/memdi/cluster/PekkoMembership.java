@@ -24,6 +24,15 @@ public final class PekkoMembership {
     this.system = system.name();
   }
 
+  /**
+   * Whether the application has a downing provider, as singletons and sharding need. They rely on
+   * Pekko's rules, so memdi must then neither hurry a removal nor merge two memberships. Pekko
+   * checks that all members have the same provider.
+   */
+  public static boolean hasDowningProvider(ActorSystem<?> system) {
+    return !system.settings().config().getString("pekko.cluster.downing-provider-class").isEmpty();
+  }
+
   /** The address of this node. */
   public Address self() {
     return Members.address(cluster.selfMember());

@@ -191,7 +191,9 @@ final class ClusterAdapter implements MembershipActions {
     if (!discovery.joins()) {
       return;
     }
-    system.systemActorOf(Rejoining.create(holdsData, findings), "memdi-rejoining", Props.empty());
+    if (!PekkoMembership.hasDowningProvider(system)) {
+      system.systemActorOf(Rejoining.create(holdsData, findings), "memdi-rejoining", Props.empty());
+    }
     if (!discovery.findsOthers()) {
       system.systemActorOf(
           Joining.create(clock, settings.seeds(), settings.expect()),

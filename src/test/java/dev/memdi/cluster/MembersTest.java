@@ -63,6 +63,16 @@ class MembersTest {
   }
 
   @Test
+  void onlyMemdiNodesAreRemovedBeforeAllMembersAgree() {
+    UniqueAddress self = member("a", 1, 25521, MemberStatus.up()).uniqueAddress();
+    Member node = member("b", 1, 25522, MemberStatus.down());
+    Member other = member(25523, MemberStatus.down(), "backend");
+
+    assertThat(EndedMembers.hasEnded(node, self, Set.of(node, other))).isTrue();
+    assertThat(EndedMembers.hasEnded(other, self, Set.of(node, other))).isFalse();
+  }
+
+  @Test
   void aLifeThatIsOnItsWayOutIsOverWhenTheNextIsThere() {
     Member down = member("a", 1, 25521, MemberStatus.down());
     Member next = member("a", 2, 25531, MemberStatus.joining());
