@@ -112,7 +112,7 @@ public final class InfoSections {
     lines.put("memdi_node", backend.self().name());
     lines.put("memdi_incarnation", Long.toHexString(backend.self().incarnation()));
     lines.put("tcp_port", backend.settings().node().resp().port());
-    lines.put("server_time_usec", backend.clock().epochMillis() * 1000);
+    lines.put("server_time_usec", backend.clock().epochMicros());
     Duration uptime = backend.statistics().node().uptime();
     lines.put("uptime_in_seconds", uptime.toSeconds());
     lines.put("uptime_in_days", uptime.toDays());
