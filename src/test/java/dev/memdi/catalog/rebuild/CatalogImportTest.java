@@ -16,6 +16,8 @@ import dev.memdi.catalog.entry.CatalogEntry;
 import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.catalog.entry.CreatedKeyspaces;
 import dev.memdi.catalog.entry.NodeEntries;
+import dev.memdi.catalog.entry.UserEntries;
+import dev.memdi.config.UserFeed;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -71,6 +73,25 @@ class CatalogImportTest {
     assertThat(rebuilt.entry(ClusterCatalog.CLUSTER).fields())
         .containsEntry("id", "a/2")
         .containsEntry("later", "kept");
+  }
+
+  /** Without them the cluster would be open. With the same IDs, their connections stay. */
+  @Test
+  void usersStay() {
+    Map<String, UserFeed.Stored> users =
+        Map.of(
+            "default", new UserFeed.Stored("1", List.of("off")),
+            "shop", new UserFeed.Stored("2", List.of("on", "#" + "5e".repeat(32), "~a:*")));
+    TreeMap<Key, ClusterCatalog.Stored> entries = new TreeMap<>();
+    users.forEach((name, user) ->
+        entries.put(
+            UserEntries.keyOf(name),
+            new ClusterCatalog.Stored(UserEntries.entry(user), new Revision(5))));
+
+    ClusterCatalog rebuilt =
+        written(CatalogImport.writes(new ClusterCatalog(9, entries), GENERATION, "a/2", 1));
+
+    assertThat(UserEntries.all(rebuilt)).isEqualTo(users);
   }
 
   /** The cached catalog may lack the last keyspaces, and their shards still have data. */

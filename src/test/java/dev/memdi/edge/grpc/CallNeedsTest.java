@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import dev.memdi.access.Access;
 import dev.memdi.access.AuditLog;
+import dev.memdi.access.CommandRights;
 import dev.memdi.access.FixedAccess;
 import dev.memdi.access.Need;
 import dev.memdi.access.Verb;
@@ -110,6 +111,19 @@ class CallNeedsTest extends GrpcEdgeFixture {
     access.with("user", "secret", needed.word());
     assertThat(code(channelAs("user", "secret"), name))
         .isNotIn(Code.UNAUTHENTICATED, Code.PERMISSION_DENIED, Code.UNIMPLEMENTED);
+  }
+
+  @Test
+  void callNeedsTheRightToItsEqualCommand() {
+    access.withCommands("user", "secret", new CommandRights("- get "));
+    Channel channel = channelAs("user", "secret");
+    new RawCall(channel, GET, KEY).isRefused(Code.PERMISSION_DENIED, "'get' command");
+    new RawCall(channel, "memdi.v1.KeyValue/Watch", EMPTY)
+        .isRefused(Code.PERMISSION_DENIED, "'get' command");
+    assertThat(router.requests).isEmpty();
+
+    access.withCommands("user", "secret", new CommandRights("+ get "));
+    assertThat(new RawCall(channel, GET, KEY).status().isOk()).isTrue();
   }
 
   @Test

@@ -142,6 +142,44 @@ class AclSetUserTest {
     assertThat(shop.call("PSUBSCRIBE", "n?ws")).startsWith("[psubscribe");
   }
 
+  @Test
+  void flushDeletesOnlyTheUsersKeysAndNeedsNoRightToScripts() {
+    for (String database : List.of("1", "0")) {
+      admin.call("SELECT", database);
+      admin.call("MSET", "a:1", "x", "a:2", "x", "b:1", "x", "r:1", "x");
+    }
+    signInWith("~a:* %R~r:* +@transaction +flushdb");
+
+    assertThat(shop.call("FLUSHALL")).startsWith("-NOPERM");
+    assertThat(shop.call("FLUSHDB")).isEqualTo("+OK");
+    assertThat(admin.call("KEYS", "*")).isEqualTo("[b:1, r:1]");
+    admin.call("SELECT", "1");
+    assertThat(admin.call("DBSIZE")).isEqualTo(":4");
+
+    setUser("+flushall");
+    shop.call("MULTI");
+    shop.call("FLUSHALL");
+    assertThat(shop.call("EXEC")).isEqualTo("[+OK]");
+    assertThat(admin.call("KEYS", "*")).isEqualTo("[b:1, r:1]");
+  }
+
+  @Test
+  void pipelineOfPlainSetsNeedsTheCommand() {
+    signInWith("~* +@all -set");
+    shop.write("*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$1\r\nv\r\n".repeat(64));
+    assertThat(Stream.generate(shop::read).limit(64)).allMatch(it -> it.startsWith("-NOPERM"));
+  }
+
+  /** {@code SharedClusters} opens the node again. */
+  @Test
+  void requirepassClosesTheNode() {
+    assertThat(admin.call("ACL", "LIST")).isEqualTo("[user default on nopass ~* &* +@all]");
+    assertThat(admin.call("CONFIG", "SET", "requirepass", "word")).isEqualTo("+OK");
+    assertThat(shop.call("GET", "k")).startsWith("-NOAUTH");
+    assertThat(shop.call("AUTH", "word")).isEqualTo("+OK");
+    assertThat(shop.call("GET", "k")).isEqualTo("nil");
+  }
+
   private String script(String text, String arguments) {
     return shop.call(
         Stream.concat(Stream.of("EVAL", text, "0"), Stream.of(arguments.split(" ")))
