@@ -1,6 +1,7 @@
 package dev.memdi.routing;
 
 import dev.memdi.api.Clock;
+import dev.memdi.api.OperationSize;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
@@ -14,11 +15,15 @@ import java.util.function.Consumer;
  * refused. They try again in their order. They keep the refusal only if the shard has done nothing
  * for their whole timeout.
  *
- * <p>Their clients' connections bound them: each has one batch of commands under way.
+ * <p>Each connection has one batch of commands under way. But a client may close it and send the
+ * batch again, so {@link ClientMemory} bounds all backlogs of a node.
  */
 final class Backlog {
   /** A leader that has no room gets no new requests for this time. */
   private static final long PAUSE_NANOS = 50_000_000;
+
+  /** What the edge keeps for a request, apart from its operation. */
+  private static final int OVERHEAD_BYTES = 1024;
 
   private final class Entry implements Consumer<Outcome> {
     final Request request;
@@ -30,6 +35,14 @@ final class Backlog {
       this.whenDone = whenDone;
     }
 
+    long bytes() {
+      return OVERHEAD_BYTES + (long) OperationSize.of(request.operation());
+    }
+
+    Optional<Refusal> send() {
+      return pending.add(request, clock.nanos(), PacedCallback.like(whenDone, this));
+    }
+
     boolean waitsAfter(Refusal refusal) {
       long now = clock.nanos();
       long timeout = request.timeout().toNanos();
@@ -39,26 +52,36 @@ final class Backlog {
           && (now - arrivedAt < timeout || pending.hasMovedWithin(timeout, now));
     }
 
+    void refused(Refusal refusal) {
+      if (waitsAfter(refusal)) {
+        enqueue(this);
+      } else {
+        whenDone.accept(new Outcome.Refused(refusal));
+      }
+    }
+
     @Override
     public void accept(Outcome outcome) {
-      if (outcome instanceof Outcome.Refused(Refusal refusal) && waitsAfter(refusal)) {
-        waiting.add(this);
-        if (!refusal.equals(Refusal.Busy.TRANSACTIONS)) { // that one has taken seconds
-          pausedUntil = clock.nanos() + PAUSE_NANOS;
-        }
-      } else {
+      if (!(outcome instanceof Outcome.Refused(Refusal refusal))) {
         whenDone.accept(outcome);
+        return;
       }
+      if (waitsAfter(refusal) && !refusal.equals(Refusal.Busy.TRANSACTIONS)) { // that took seconds
+        pausedUntil = clock.nanos() + PAUSE_NANOS;
+      }
+      refused(refusal);
     }
   }
 
   private final PendingRequests pending;
+  private final ClientMemory memory;
   private final Clock clock;
   private final Deque<Entry> waiting = new ArrayDeque<>();
   private long pausedUntil;
 
-  Backlog(PendingRequests pending, Clock clock) {
+  Backlog(PendingRequests pending, ClientMemory memory, Clock clock) {
     this.pending = pending;
+    this.memory = memory;
     this.clock = clock;
     this.pausedUntil = clock.nanos();
   }
@@ -69,26 +92,38 @@ final class Backlog {
 
   /** Passes a request on to the pending ones, unless others wait before it. */
   void add(Request request, Consumer<Outcome> whenDone) {
-    waiting.add(new Entry(request, whenDone));
-    var _ = admit();
+    Entry entry = new Entry(request, whenDone);
+    if (waiting.isEmpty()) {
+      entry.send().ifPresent(entry::refused);
+    } else {
+      enqueue(entry);
+    }
+  }
+
+  private void enqueue(Entry entry) {
+    if (memory.addToBacklog(entry.bytes())) {
+      waiting.add(entry);
+    } else {
+      entry.whenDone.accept(new Outcome.Refused(ClientMemory.FULL));
+    }
+  }
+
+  private Entry dequeue() {
+    Entry first = waiting.removeFirst();
+    memory.removeFromBacklog(first.bytes());
+    return first;
   }
 
   /** Passes on the requests that have room now. Returns whether there were any. */
   boolean admit() {
     boolean any = false;
-    while (!waiting.isEmpty()) {
-      Entry next = waiting.getFirst();
-      long now = clock.nanos();
-      if (now - pausedUntil < 0) {
+    while (!waiting.isEmpty() && clock.nanos() - pausedUntil >= 0) {
+      Optional<Refusal> refusal = waiting.getFirst().send();
+      if (refusal.filter(waiting.getFirst()::waitsAfter).isPresent()) {
         break;
       }
-      Optional<Refusal> refusal =
-          pending.add(next.request, now, PacedCallback.like(next.whenDone, next));
-      if (refusal.filter(next::waitsAfter).isPresent()) {
-        break;
-      }
-      waiting.removeFirst();
-      refusal.ifPresent(why -> next.whenDone.accept(new Outcome.Refused(why)));
+      Entry left = dequeue();
+      refusal.ifPresent(why -> left.whenDone.accept(new Outcome.Refused(why)));
       any |= refusal.isEmpty();
     }
     return any;
@@ -96,7 +131,7 @@ final class Backlog {
 
   void refuseAll(Refusal refusal) {
     while (!waiting.isEmpty()) {
-      waiting.removeFirst().whenDone.accept(new Outcome.Refused(refusal));
+      dequeue().whenDone.accept(new Outcome.Refused(refusal));
     }
   }
 }

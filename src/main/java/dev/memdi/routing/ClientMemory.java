@@ -1,5 +1,6 @@
 package dev.memdi.routing;
 
+import dev.memdi.api.Refusal;
 import dev.memdi.config.Settings;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -29,6 +30,9 @@ public final class ClientMemory implements Extension {
   /** A client that holds less is not counted, and a smaller answer never waits. */
   public static final int SMALL = 16 << 10;
 
+  public static final Refusal FULL =
+      new Refusal.Busy("the memory for all clients (memdi.node.client-memory)");
+
   /** A client is slow if it moves less than {@link #PROGRESS} bytes in this many checks. */
   static final int SLOW_CHECKS = 8;
 
@@ -57,6 +61,7 @@ public final class ClientMemory implements Extension {
   private long used;
   private long reserved;
   private long queued; // a part of used, which may need a grant to become free
+  private long backlog; // of requests, which may take as much again
   private long closedClients;
 
   /** {@code later} runs a task after {@link #HANDOVER}. */
@@ -82,6 +87,17 @@ public final class ClientMemory implements Extension {
 
   public synchronized long used() {
     return used + reserved;
+  }
+
+  /** Counts a request that waits in a {@link Backlog}. Returns false if there is no room. */
+  synchronized boolean addToBacklog(long bytes) {
+    boolean fits = backlog < limit;
+    backlog += fits ? bytes : 0;
+    return fits;
+  }
+
+  synchronized void removeFromBacklog(long bytes) {
+    backlog -= bytes;
   }
 
   public synchronized int waitingReads() {

@@ -194,6 +194,7 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
     this.sender = sender;
     this.search = new LeaderSearch(self);
     ActorRef<Command> session = context.getSelf();
+    ClientMemory memory = ClientMemory.of(context.getSystem(), settings);
     this.pending =
         new PendingRequests(
             shard,
@@ -201,9 +202,9 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
             settings.limits(),
             settings.raft().batchBytes(),
             latencies,
-            ClientMemory.of(context.getSystem(), settings),
+            memory,
             sequence -> session.tell(new Granted(sequence)));
-    this.backlog = new Backlog(pending, clock);
+    this.backlog = new Backlog(pending, memory, clock);
     this.answersTo = context.messageAdapter(Answers.class, Answered::new);
     this.rejectionsTo = context.messageAdapter(RejectedBurst.class, Rejected::new);
     this.changesTo = context.messageAdapter(Changes.class, KeysChanged::new);

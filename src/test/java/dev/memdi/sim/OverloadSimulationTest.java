@@ -12,6 +12,7 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.Step;
+import dev.memdi.routing.ClientMemory;
 import dev.memdi.sim.engine.RunTrace;
 import dev.memdi.sim.engine.SimNode;
 import dev.memdi.sim.engine.World;
@@ -41,7 +42,7 @@ class OverloadSimulationTest {
     String settings =
         """
         memdi.limits { value = 2KiB, session-pending-bytes = 16KiB }
-        memdi.node.resp.in-flight-bytes = 4KiB
+        memdi.node { resp.in-flight-bytes = 4KiB, client-memory = 1MiB }
         memdi.raft.pending-bytes = 8KiB
         memdi.cluster.rebalance-after = 1h
         """;
@@ -87,6 +88,19 @@ class OverloadSimulationTest {
     submit(0, request(new Operation.Steps(List.of(), Collections.nCopies(6, set))).patiently());
 
     assertAllDone();
+  }
+
+  @Test
+  void theMemoryForClientsBoundsWhatWaits() {
+    delay("store", Duration.ofMillis(100));
+    Request write = request(Operation.Set.of(Key.utf8("k"), Bytes.wrap(new byte[2000])));
+
+    IntStream.range(0, 400).forEach(_ -> submit(0, write.patiently()));
+    world.run(Duration.ofMillis(10));
+
+    assertThat(outcomes)
+        .hasSizeBetween(30, 60)
+        .containsOnly(new Outcome.Refused(ClientMemory.FULL));
   }
 
   @Test

@@ -26,9 +26,6 @@ public final class PacedRouter extends ForwardingRouter {
   /** Stands for the number of unanswered reads, which nothing counts here. */
   private static final int USUAL_READS = 8;
 
-  private static final Refusal TOO_MANY_WAIT =
-      new Refusal.Busy("the memory for all clients (memdi.node.client-memory)");
-
   private final AtomicLong waitingBytes = new AtomicLong();
   private final Router router;
   private final ClientMemory memory;
@@ -86,7 +83,7 @@ public final class PacedRouter extends ForwardingRouter {
     long own = OperationSize.of(request.operation());
     if (waitingBytes.getAndAdd(own) > memory.limit() && own > ClientMemory.SMALL) {
       waitingBytes.addAndGet(-own);
-      whenDone.accept(new Outcome.Refused(TOO_MANY_WAIT));
+      whenDone.accept(new Outcome.Refused(ClientMemory.FULL));
       return;
     }
     var _ =

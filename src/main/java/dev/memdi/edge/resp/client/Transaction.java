@@ -46,7 +46,7 @@ public final class Transaction {
       throw drop(new Refusal.TooLarge("the transaction", heavier, limit));
     }
     if (heavier > ClientMemory.SMALL && !output.mayGrow(more)) {
-      throw drop(new Refusal.Busy("the memory for all clients (memdi.node.client-memory)"));
+      throw drop(ClientMemory.FULL);
     }
     weight = heavier;
     keepWritesTogether(command);
