@@ -11,6 +11,12 @@ public record Answers(int shard, List<Answer> answers) {
     answers = List.copyOf(answers);
   }
 
+  /**
+   * Tells an edge that the holder of the shard's lock still works. No operation has that number, so
+   * earlier releases ignore it.
+   */
+  public static final Answer LOCK_PROGRESS = new Answer(0, new Outcome.Unknown("locked"));
+
   /** The outcome of the operation to which the edge gave the number {@code sequence}. */
   public record Answer(long sequence, Outcome outcome) {}
 }

@@ -128,7 +128,14 @@ final class BatchPreparation {
   }
 
   private void run() {
-    context.host().offLoop(this::runOffLoop);
+    List<Integer> locked = List.copyOf(asked);
+    context.host().offLoop(this::runOffLoop, () -> locked.forEach(this::renewLock));
+  }
+
+  /** Tells a shard that the batch still runs. A lock that comes after its end has no effect. */
+  private void renewLock(int shard) {
+    var empty = TransactionCodec.operation(new CommitMessage.Lock(id, List.of(), false));
+    context.host().submit(shard, empty, CoordinatorLimits.LOCK_TIMEOUT, _ -> {});
   }
 
   private void runOffLoop() {

@@ -75,6 +75,9 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
 
   private record ReportProgress() implements Command {}
 
+  /** The holder of the shard's lock still works. This coordinator may be waiting for it. */
+  private record LockProgressed() implements Command {}
+
   /** This node's access to one shard of the keyspace. */
   public record ShardAccess(ActorRef<ShardSession.Command> session, DirectReads reads) {}
 
@@ -102,9 +105,10 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
   private @Nullable TransactionCoordinator coordinator;
   private final Queue<Command> postponed = new ArrayDeque<>();
   private @Nullable Runnable longWork; // that the present message has asked for
+  private Runnable duringLongWork = () -> {};
   private boolean lent; // only the other thread may use the coordinator
   private final Set<ActorRef<Answers>> edges = new LinkedHashSet<>(); // since it was idle
-  private volatile boolean committed; // a batch, since the last report
+  private volatile boolean progressed; // since the last report
   private boolean used;
   private boolean proceeding;
 
@@ -124,10 +128,11 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
         timers -> Behaviors.setup(context -> new CoordinatorActor(context, timers, home, setup)));
   }
 
-  /** Sends {@link Used} when it is due, and passes everything on to {@code next}. */
+  /** Tells a coordinator of its shard's locks, and passes everything on to {@code next}. */
   public static StoreListener listener(ActorRef<Command> coordinator, StoreListener next) {
     return new StoreListener() {
       private boolean told;
+      private long lockProgress;
 
       @Override
       public void applying(StateMachine state) {
@@ -137,6 +142,10 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
       @Override
       public void applied(long firstIndex, long lastIndex, StateMachine state) {
         tell(state);
+        if (lockProgress != state.lockProgress()) {
+          lockProgress = state.lockProgress();
+          coordinator.tell(new LockProgressed());
+        }
         next.applied(firstIndex, lastIndex, state);
       }
 
@@ -171,6 +180,7 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
   private Behavior<Command> receive(Command command) {
     if (command instanceof Returned returned) {
       lent = false;
+      duringLongWork = () -> {};
       Optional.ofNullable(returned.failure).ifPresent(this::failed);
     } else if (command instanceof ReportProgress) {
       reportProgress();
@@ -200,11 +210,12 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
       edges.clear();
       return;
     }
-    if (lent || committed) {
+    duringLongWork.run();
+    if (lent || progressed) {
       var nothing = new Answers(setup.firstShard + home, List.of());
       edges.forEach(edge -> setup.delivery.deliver(edge, nothing, 0));
     }
-    committed = false;
+    progressed = false;
     reportLater();
   }
 
@@ -228,6 +239,7 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
   private void failed(Throwable cause) {
     getContext().getLog().error("shard {}: the coordinator failed", setup.firstShard + home, cause);
     longWork = null;
+    duringLongWork = () -> {};
     lead(coordinator != null);
   }
 
@@ -249,6 +261,7 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
         used = true;
         recover();
       }
+      case LockProgressed _ -> progressed = true;
       case Task(Runnable task) -> task.run();
       case CheckLock _ -> Optional.ofNullable(present).ifPresent(TransactionCoordinator::checkLock);
       case Arrived _ -> {} // the edge repeats its requests at the next leader
@@ -317,7 +330,7 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
     @Override
     public void count(CoordinatorEvent event, int times) {
       if (event == CoordinatorEvent.BATCH) {
-        committed = true;
+        progressed = true;
       }
       setup.listener.coordinated(setup.firstShard + home, event, times);
     }
@@ -364,6 +377,19 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
       } else {
         longWork = task;
       }
+    }
+
+    @Override
+    public void offLoop(Runnable task, Runnable meanwhile) {
+      if (!lent) {
+        duringLongWork = meanwhile;
+      }
+      offLoop(task);
+    }
+
+    @Override
+    public void progressed() {
+      progressed = true;
     }
   }
 }

@@ -44,4 +44,12 @@ interface CoordinatorHost {
   default void offLoop(Runnable task) {
     task.run();
   }
+
+  /** Also runs {@code meanwhile} about once a second, on another thread, until the task ends. */
+  default void offLoop(Runnable task, Runnable meanwhile) {
+    offLoop(task);
+  }
+
+  /** A shard has done a part of a long message. So the requests that wait should wait on. */
+  default void progressed() {}
 }

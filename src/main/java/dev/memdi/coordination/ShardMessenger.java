@@ -103,7 +103,10 @@ final class ShardMessenger {
         reply -> {
           switch (reply.orElse(null)) {
             case null -> later(CoordinatorLimits.PAUSE, () -> send(shard, message, whenDone));
-            case CommitReply.Unfinished _ -> send(shard, message, whenDone);
+            case CommitReply.Unfinished _ -> {
+              host.progressed();
+              send(shard, message, whenDone);
+            }
             case CommitReply last -> whenDone.accept(last);
           }
         });

@@ -79,6 +79,7 @@ final class PendingRequests {
   private final QueueProgress ofWrites = new QueueProgress();
   private final QueueProgress ofReads = new QueueProgress();
   private final QueueProgress reported = new QueueProgress();
+  private final QueueProgress ofLock = new QueueProgress();
 
   /** {@code whenGranted} runs on any thread, and must lead to a call of {@link #granted}. */
   PendingRequests(
@@ -297,6 +298,9 @@ final class PendingRequests {
       PendingOperation pending =
           write == null ? reads.get(Allowance.without(answer.sequence())) : write;
       if (pending == null) {
+        if (answer.equals(Answers.LOCK_PROGRESS)) {
+          ofLock.answered(now, now);
+        }
         continue;
       }
       if (!(answer.outcome() instanceof Outcome.Refused(Refusal.Busy _))) {
@@ -324,6 +328,7 @@ final class PendingRequests {
   boolean hasMovedWithin(long nanos, long now) {
     return ofWrites.movedAheadOf(now, nanos, now)
         || ofReads.movedAheadOf(now, nanos, now)
+        || ofLock.movedAheadOf(now, nanos, now)
         || reported.movedAheadOf(now, nanos, now);
   }
 
@@ -335,6 +340,7 @@ final class PendingRequests {
     long timeout = pending.request.timeout().toNanos();
     return !progressOf(pending).movedAheadOf(pending.arrivedAt, timeout, now)
         && !ofWrites.movedAheadOf(pending.arrivedAt, timeout, now) // reads wait for these too
+        && !ofLock.movedAheadOf(now, timeout, now)
         && !(pending.request.operation() instanceof Operation.Exec
             && reported.movedAheadOf(now, timeout, now));
   }

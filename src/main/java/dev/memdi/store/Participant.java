@@ -40,6 +40,7 @@ final class Participant {
   private final WriteTransaction transaction;
   private ParticipantState state = ParticipantState.UNUSED;
   private @Nullable FlushSweep sweep;
+  private long lockProgress;
 
   Participant(
       StoreRules rules,
@@ -62,6 +63,10 @@ final class Participant {
   void restore(ParticipantState restored) {
     state = restored;
     sweep = null;
+  }
+
+  long lockProgress() {
+    return lockProgress;
   }
 
   @Nullable ShardLock lock() {
@@ -115,8 +120,11 @@ final class Participant {
     if (state.hasFinished(id) && rules.refusesLateLocks()) {
       return new CommitReply.Fenced(state.finished().getOrDefault(id.home(), id).epoch());
     }
-    ShardLock own =
-        held != null && held.id().equals(id) ? held : new ShardLock(id, List.of(), false);
+    ShardLock own = new ShardLock(id, List.of(), false);
+    if (held != null && held.id().equals(id)) {
+      own = held;
+      lockProgress++;
+    }
     List<Long> revisions = new ArrayList<>();
     for (Key key : lock.blind() ? List.<Key>of() : lock.keys()) {
       if (executor.hasDueKeys() && !own.holds(key)) {
@@ -195,6 +203,7 @@ final class Participant {
     Optional<ShardEffects> effects = release.effects().map(ShardEffects::read);
     if (effects.isPresent() && rules.appliesRelease(covers(held, id, effects.get()), room)) {
       if (!effects.get().flushed().isEmpty() && sweepPage(id, effects.get())) {
+        lockProgress++;
         return new CommitReply.Unfinished();
       }
       apply(effects.get());

@@ -8,6 +8,7 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.codec.Allowance;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /** Answers the reads of a store, and keeps those that wait for a lock or an expiry. */
@@ -75,6 +76,11 @@ final class ReadExecutor {
       replies.send();
       hurry();
     }
+  }
+
+  /** Those whose reads wait. */
+  Stream<ActorRef<Answers>> requesters() {
+    return waiting.stream().map(Waiting::replyTo);
   }
 
   /** Has the keys removed for which reads wait. */

@@ -199,6 +199,11 @@ public final class StateMachine implements WaitedKeys.Source {
     return participant.state();
   }
 
+  /** Grows whenever a batch goes on with its work and keeps its lock. It is not replicated. */
+  public long lockProgress() {
+    return participant.lockProgress();
+  }
+
   /** The use of keys. It is not replicated, so no write may depend on it. */
   KeyAccesses accesses() {
     return executor.transaction().accesses();

@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
@@ -142,6 +143,7 @@ public final class Store extends AbstractBehavior<Store.Command> {
   private final StateMachine state;
   private final AnswerBatcher replies;
   private final ReadExecutor reads;
+  private final LockProgress lockProgress;
   private final PendingWatches watches;
   private final WaitedKeys waited;
   private final ExpiryScheduler expiry;
@@ -228,6 +230,9 @@ public final class Store extends AbstractBehavior<Store.Command> {
             this::reviewEvictionSoon,
             clock);
     this.reads = new ReadExecutor(state, rules, bounds, replies, expiry);
+    this.lockProgress =
+        new LockProgress(
+            clock, replies, () -> Stream.concat(reads.requesters(), heldWrites.requesters()));
   }
 
   @Override
@@ -466,6 +471,7 @@ public final class Store extends AbstractBehavior<Store.Command> {
 
   private void changed() {
     reads.review();
+    lockProgress.review(state.lockProgress());
     if (!watches.isEmpty()) {
       watches.review(state);
     }

@@ -262,6 +262,27 @@ class ArrangedCommitsTest {
     assertThat(found(home.answers.getLast())).isEqualTo(2);
   }
 
+  @Test
+  void aLongRunRenewsItsLocksButNotAfterItsEnd() {
+    Stepped home = new Stepped(0);
+    home.add(1, script("flush"));
+    home.runUntil(sent -> sent.is(CommitMessage.Commit.class));
+    List<Sent> commit = List.copyOf(home.underWay);
+    home.underWay.clear();
+    home.duringRun.run();
+    assertThat(home.underWay)
+        .hasSize(shards.size())
+        .allMatch(it -> it.is(CommitMessage.Lock.class));
+    home.underWay.addAll(0, commit);
+    home.run();
+
+    home.duringRun.run();
+    home.run();
+
+    assertThat(home.answers).singleElement().isInstanceOf(Outcome.Done.class);
+    assertThat(IntStream.range(0, shards.size())).noneMatch(this::isLocked);
+  }
+
   /** The reader is a new coordinator, which must find the skews that the writer has used. */
   private long foundAfterOneShardHasExpiredItsKey(StoreRules rules) {
     var expiry = new Expiry.After(Duration.ofMillis(50));
@@ -401,6 +422,7 @@ class ArrangedCommitsTest {
     final List<Sent> underWay = new ArrayList<>();
     IntFunction<PublishedTable> replicas = n -> shards.get(n).atLeader();
     Consumer<Duration> passTime = _ -> fail("nothing has timed out");
+    Runnable duringRun = () -> {}; // of the last one
     int fetches;
     long millis;
     long latencyMillis;
@@ -489,6 +511,12 @@ class ArrangedCommitsTest {
     @Override
     public void answer(Map<WaitingExec, Outcome> outcomes) {
       answers.addAll(outcomes.values());
+    }
+
+    @Override
+    public void offLoop(Runnable task, Runnable meanwhile) {
+      duringRun = meanwhile;
+      task.run();
     }
 
     @Override

@@ -134,6 +134,65 @@ class OverloadSimulationTest {
     assertThat(outcomes).hasSize(submitted).noneMatch(Outcome.Done.class::isInstance);
   }
 
+  @Test
+  void patientRequestsWaitForALongFlush() {
+    beginSlowFlush(5);
+    long begun = world.nanos();
+
+    submitToFlushedShard();
+
+    assertThat(world.runUntil(() -> !outcomes.isEmpty(), Duration.ofMinutes(1))).isTrue();
+    assertThat(Duration.ofNanos(world.nanos() - begun)).isGreaterThan(TIMEOUT.plusSeconds(1));
+    delay("coordinator-0", Duration.ZERO);
+    assertAllDone();
+  }
+
+  @Test
+  void patientRequestsEndSoonIfAFlushIsStuck() {
+    beginSlowFlush(1);
+    delay("coordinator-0", Duration.ofHours(1));
+
+    submitToFlushedShard();
+    world.run(TIMEOUT.multipliedBy(2).plusSeconds(1));
+
+    assertThat(outcomes).hasSize(submitted).noneMatch(Outcome.Done.class::isInstance);
+  }
+
+  /**
+   * Returns after the commit. Shard 1 has that many pages of keys, and each takes over a second.
+   */
+  private void beginSlowFlush(int pages) {
+    String tag = "{" + TransactionClients.keyIn("k", 1, SHARDS).bytes().utf8() + "}";
+    for (int part = 0; part < 32 * pages; part++) {
+      List<Operation.Change> sets =
+          IntStream.range(128 * part, 128 * part + 128)
+              .<Operation.Change>mapToObj(i -> Operation.Set.of(Key.utf8(tag + i), Bytes.EMPTY))
+              .toList();
+      submit(0, request(new Operation.Batch(List.of(), sets)));
+      assertAllDone();
+    }
+    submit(0, exec(new Step.Script(List.of(Bytes.utf8("flushall")), List.of(), 0, 0, 0)));
+    assertAllDone();
+    delay("coordinator-0", Duration.ofMillis(400));
+    outcomes.clear();
+    submitted = 0;
+  }
+
+  private void submitToFlushedShard() {
+    Key key = TransactionClients.keyIn("k", 1, SHARDS);
+    var set = Operation.Set.of(key, Bytes.EMPTY);
+    submit(0, request(set).patiently());
+    submit(1, request(new Operation.Get(key)).patiently());
+    for (int client = 0; client < 3; client++) {
+      submit(client, exec(new Step.Make(set)).patiently());
+    }
+    submit(2, transaction().patiently());
+  }
+
+  private static Request exec(Step step) {
+    return request(new Operation.Exec(new Operation.Steps(List.of(), List.of(step)), false));
+  }
+
   private void delay(String actor, Duration forEachMessage) {
     world
         .nodes()

@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
@@ -39,6 +40,10 @@ public final class HeldWrites {
           new HeldNumber(write.incarnation(), write.sequence()),
           new Held(encoder.build(write.floor()), requester));
     }
+  }
+
+  public Stream<ActorRef<Answers>> requesters() {
+    return held.values().stream().map(Held::requester);
   }
 
   /** Proposes all writes again, in their order. */

@@ -8,7 +8,6 @@ import dev.memdi.api.Database;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
-import dev.memdi.api.Refusal;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
@@ -31,9 +30,6 @@ import java.util.function.LongConsumer;
 
 /** The pages for one command of a connection. Each is a request of its own, outside a batch. */
 final class ConnectionPages implements KeyPages {
-  /** For how many timeouts the reply to a flush waits. */
-  private static final int MOST_WAITS = 100;
-
   private final Call call;
   private Consistency consistency;
   private Consumer<AuditLog.Outcome> audit = _ -> {};
@@ -129,26 +125,13 @@ final class ConnectionPages implements KeyPages {
     audit = _ -> {}; // the router records the step
     submit(
         CommandSteps.operation(flushStep()),
-        outcome ->
-            ifDone(
-                new StepAnswers(DataCommands.outcome(outcome)), () -> endWhenUnlocked(MOST_WAITS)));
+        outcome -> ifDone(new StepAnswers(DataCommands.outcome(outcome)), this::endWhenUnlocked));
     return true;
   }
 
-  /**
-   * The shards remove their keys after the commit, which may take longer than a timeout. The reply
-   * waits for that, or the client's next command would time out.
-   */
-  private void endWhenUnlocked(int waits) {
-    submit(
-        new Operation.Names(Bytes.EMPTY, Optional.empty(), 1),
-        outcome -> {
-          if (waits > 1 && outcome instanceof Outcome.Refused(Refusal.Unavailable _)) {
-            endWhenUnlocked(waits - 1);
-          } else {
-            endFlush();
-          }
-        });
+  /** The shards remove their keys after the commit. As in Redis, the reply waits for that. */
+  private void endWhenUnlocked() {
+    submit(new Operation.Names(Bytes.EMPTY, Optional.empty(), 1), _ -> endFlush());
   }
 
   @Override
