@@ -24,6 +24,12 @@ public interface Keys {
   /** The time by which the fields of hashes expire, in milliseconds. */
   long shardTime();
 
+  /** The shard time of a Unix time at which a command arrived, by the rule of {@link Step.AsOf}. */
+  default long shardTimeAt(long epochMillis) {
+    long apart = Math.abs(epochMillis - shardTime());
+    return apart <= Step.AsOf.TOLERANCE.toMillis() ? epochMillis : shardTime();
+  }
+
   /**
    * Redis' logarithmic count of a key's accesses, or the seconds since the last one. Empty if this
    * replica does not record that.

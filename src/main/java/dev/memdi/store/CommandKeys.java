@@ -196,6 +196,13 @@ final class CommandKeys implements Keys {
   }
 
   @Override
+  public long shardTimeAt(long epochMillis) {
+    return transaction == null
+        ? Keys.super.shardTimeAt(epochMillis)
+        : transaction.shardTimeAt(epochMillis);
+  }
+
+  @Override
   public @Nullable Bytes string(Key key) {
     StoredValue stored = get(key);
     if (stored == null) {

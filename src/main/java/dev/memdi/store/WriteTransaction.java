@@ -144,12 +144,15 @@ final class WriteTransaction {
     return ttlsFrom;
   }
 
-  /** Lets TTLs count from that time, if it is near. In a batch, it is one moment for all shards. */
-  void countTtlsFrom(long millis) {
+  void countTtlsFrom(long epochMillis) {
+    ttlsFrom = shardTimeAt(epochMillis);
+  }
+
+  /** That Unix time if it is near, else the stamp. In a batch, it is one moment for all shards. */
+  long shardTimeAt(long millis) {
     long now = merged == null ? stamp : merged.moment();
     long tolerance = Step.AsOf.TOLERANCE.toMillis();
-    ttlsFrom =
-        millis >= now - tolerance && millis <= now + tolerance ? stamp + millis - now : stamp;
+    return millis >= now - tolerance && millis <= now + tolerance ? stamp + millis - now : stamp;
   }
 
   void countTtlsFromStamp() {

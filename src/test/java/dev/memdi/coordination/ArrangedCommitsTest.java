@@ -283,6 +283,28 @@ class ArrangedCommitsTest {
     assertThat(IntStream.range(0, shards.size())).noneMatch(this::isLocked);
   }
 
+  @Test
+  void oneUnixTimeIsOneMomentForFieldsToo() {
+    long start = shards.get(0).time(0);
+    shards.get(1).clockOffset = start + 500;
+    Stepped home = new Stepped(0);
+    home.add(1, onEach("hset %s f 1", start));
+    home.add(2, onEach("hpexpireat %s " + (start + 700) + " fields 1 f", start));
+    home.run();
+    shards.forEach(shard -> shard.clockOffset += 600);
+    home.add(3, each(Step.Peek::new));
+    home.run();
+
+    assertThat(found(home.answers.getLast())).isEqualTo(2);
+  }
+
+  private static Operation.Exec onEach(String command, long epochMillis) {
+    return each(key -> {
+      Stream<String> words = Stream.of(command.formatted(key.bytes().utf8()).split(" "));
+      return DataCommands.step(words.map(Bytes::utf8).toList(), 0, epochMillis, 1);
+    });
+  }
+
   /** The reader is a new coordinator, which must find the skews that the writer has used. */
   private long foundAfterOneShardHasExpiredItsKey(StoreRules rules) {
     var expiry = new Expiry.After(Duration.ofMillis(50));

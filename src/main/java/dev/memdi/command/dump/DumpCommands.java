@@ -11,7 +11,6 @@ import dev.memdi.command.DataCommand;
 import dev.memdi.command.Keys;
 import dev.memdi.command.PieceConverter;
 import dev.memdi.command.Words;
-import dev.memdi.command.hash.FieldTtlCommands;
 import dev.memdi.command.hash.HashConverter;
 import dev.memdi.command.key.Ttl;
 import dev.memdi.command.key.TtlUnit;
@@ -56,7 +55,7 @@ public final class DumpCommands {
     if (type == null) {
       return List.of(new Piece.Text(Objects.requireNonNull(keys.string(key)), true, true));
     }
-    long now = in.epochMillis() - FieldTtlCommands.arrival(in, keys) + keys.shardTime();
+    long now = in.epochMillis() - keys.shardTimeAt(in.epochMillis()) + keys.shardTime();
     return converter(type, now).read(keys, key, keys.collection(key, type));
   }
 

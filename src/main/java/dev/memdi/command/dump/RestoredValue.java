@@ -8,7 +8,6 @@ import dev.memdi.command.CollectionView;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.Keys;
 import dev.memdi.command.Words;
-import dev.memdi.command.hash.FieldTtlCommands;
 import dev.memdi.command.list.ListView;
 import dev.memdi.command.sortedset.SortedSetView;
 import dev.memdi.command.stream.StreamPieces;
@@ -106,7 +105,7 @@ final class RestoredValue implements RdbListener {
 
   private void add(List<Piece.Field> fields) {
     CollectionView hash = as(CollectionType.HASH);
-    long fromUnix = FieldTtlCommands.arrival(in, keys) - in.epochMillis();
+    long fromUnix = keys.shardTimeAt(in.epochMillis()) - in.epochMillis();
     for (Piece.Field field : fields) {
       if (field.expiresAt() == RdbKey.NEVER) {
         put(hash, field.name(), field.value());

@@ -8,7 +8,6 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Cause;
 import dev.memdi.api.CollectionType;
 import dev.memdi.api.ReplyValue;
-import dev.memdi.api.Step;
 import dev.memdi.command.CollectionView;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
@@ -44,7 +43,7 @@ public final class FieldTtlCommands {
         throw new CommandException("ERR invalid expire time in '" + in.command() + "' command");
       }
       long ttl = given * unit - (absolute ? in.epochMillis() : 0);
-      long at = (absolute ? arrival(in, keys) : keys.shardTime()) + ttl;
+      long at = (absolute ? keys.shardTimeAt(in.epochMillis()) : keys.shardTime()) + ttl;
       return new Deadline(at, keys.shardTime() + 1, ttl <= 0);
     }
 
@@ -119,7 +118,7 @@ public final class FieldTtlCommands {
 
   private static ReplyValue ttl(Words in, Keys keys, long unit, boolean absolute) {
     CollectionView hash = keys.collection(in.key(1), CollectionType.HASH);
-    long zero = absolute ? arrival(in, keys) - in.epochMillis() : keys.shardTime();
+    long zero = absolute ? keys.shardTimeAt(in.epochMillis()) - in.epochMillis() : keys.shardTime();
     return ReplyValue.array(
         each(
             hash,
@@ -152,12 +151,6 @@ public final class FieldTtlCommands {
       hash.setDeadline(field, NO_DEADLINE);
     }
     return hasTtl;
-  }
-
-  /** The shard time at which the command arrived, by the rule of {@link Step.AsOf}. */
-  public static long arrival(Words in, Keys keys) {
-    long apart = Math.abs(in.epochMillis() - keys.shardTime());
-    return apart <= Step.AsOf.TOLERANCE.toMillis() ? in.epochMillis() : keys.shardTime();
   }
 
   private static List<ReplyValue> each(
