@@ -22,6 +22,7 @@ x-environment: &environment
   MEMDI_SEED_1: memdi-1:25521
   MEMDI_SEED_2: memdi-2:25521
   MEMDI_SEED_3: memdi-3:25521
+  MEMDI_SENTINEL: "on"
   # All nodes have the same users.
   MEMDI_USERS_FILE: /access/users.conf
   # Each of the three may take a quarter of the machine's memory for its heap. Where a container has the

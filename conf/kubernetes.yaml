@@ -135,6 +135,8 @@ spec:
             # Sentinel and cluster clients connect to each node by this name, also from other namespaces.
             - name: MEMDI_RESP_ADVERTISE
               value: $(MEMDI_NODE_NAME).memdi.$(MEMDI_NAMESPACE).svc:6379
+            - name: MEMDI_SENTINEL
+              value: "on"
             - name: MEMDI_SEED_1
               value: memdi-0.memdi:25521
             - name: MEMDI_SEED_2

@@ -154,9 +154,9 @@ class ContainerTest {
 
   @Test
   void sentinelPortHasTheHostThatRedisClientsGet() {
-    assertThat(SentinelRole.encode(settings(Map.of("MEMDI_RESP_ADVERTISE", "kv.shop:6379"))))
-        .contains("memdi-sentinel/kv.shop%3A26379");
-    assertThat(SentinelRole.encode(settings(Map.of("MEMDI_SENTINEL", "off")))).isEmpty();
+    var open = Map.of("MEMDI_SENTINEL", "on", "MEMDI_RESP_ADVERTISE", "kv.shop:6379");
+    assertThat(SentinelRole.encode(settings(open))).contains("memdi-sentinel/kv.shop%3A26379");
+    assertThat(SentinelRole.encode(settings(Map.of()))).as("by default").isEmpty();
   }
 
   @Test
