@@ -11,10 +11,12 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublisher;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,6 +41,7 @@ final class Node {
   private Optional<Process> process = Optional.empty();
   private Optional<Release> release = Optional.empty();
   private HttpClient http = WITHOUT_TLS;
+  private Optional<String> authorization = Optional.empty();
   private int respPort;
   private int lives;
   private volatile boolean stopped;
@@ -79,6 +82,12 @@ final class Node {
   /** Makes the node's clients use TLS. */
   void useTls(SSLContext context) {
     http = client(HttpClient.newBuilder().sslContext(context));
+  }
+
+  /** Makes the test's HTTP requests to this node as that user. */
+  void signIn(String user, String secret) {
+    byte[] both = (user + ":" + secret).getBytes(StandardCharsets.UTF_8);
+    authorization = Optional.of("Basic " + Base64.getEncoder().encodeToString(both));
   }
 
   /** Keeps the node's log in {@code folder}, from its next start on. */
@@ -260,9 +269,10 @@ final class Node {
 
   HttpResponse<String> send(String method, String target, BodyPublisher body)
       throws IOException, InterruptedException {
-    HttpRequest request =
-        HttpRequest.newBuilder(url(target)).method(method, body).timeout(PATIENCE).build();
-    return http.send(request, HttpResponse.BodyHandlers.ofString());
+    HttpRequest.Builder request =
+        HttpRequest.newBuilder(url(target)).method(method, body).timeout(PATIENCE);
+    authorization.ifPresent(value -> request.header("Authorization", value));
+    return http.send(request.build(), HttpResponse.BodyHandlers.ofString());
   }
 
   @Override

@@ -122,11 +122,17 @@ final class RealCluster
    * sees many of them.
    */
   RealCluster on(Disks where) {
-    disks = Optional.of(where);
-    return with("memdi-journal.segment-bytes", "64KiB")
+    return withDefaultsOn(where)
+        .with("memdi-journal.segment-bytes", "64KiB")
         .with("memdi-snapshot-store.keep-free", "16KiB")
         .with("memdi.raft.snapshot.log-bytes", "64KiB")
         .with("memdi.raft.snapshot.log-entries", 250);
+  }
+
+  /** Keeps the nodes' logs on these disks, with segments and snapshots of the default sizes. */
+  RealCluster withDefaultsOn(Disks where) {
+    disks = Optional.of(where);
+    return this;
   }
 
   /** Keeps the default keyspace in RocksDB. Its replicas flush every 60 entries. */
