@@ -70,6 +70,15 @@ final class GracefulClose {
     hurries = true;
   }
 
+  /**
+   * Ends a connection of a former primary before its client does. Redisson closes its connections
+   * when it learns of the switch, and resends the commands without a reply.
+   */
+  void afterSwitch() {
+    hurries = !client.isJavaClient() && !client.isSubscribed();
+    whenIdle();
+  }
+
   /** Whether input is only read in order to drop it. */
   boolean dropsInput() {
     return dropsInput || inbox.isClosed();

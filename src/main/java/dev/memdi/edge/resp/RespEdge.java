@@ -424,30 +424,30 @@ public final class RespEdge {
     shutdown.addTask(
         CoordinatedShutdown.PhaseBeforeServiceUnbind(),
         "memdi-resp-drains",
-        () -> handOver().thenCompose(_ -> drain(listening)));
+        () -> handOver().thenCompose(switched -> drain(listening, switched)));
     // before HTTP ends, since a load balancer cuts the connections of a node without health checks
     shutdown.addTask(CoordinatedShutdown.PhaseServiceUnbind(), "memdi-resp-ends", this::end);
   }
 
-  /**
-   * A client that loses its connection asks the Sentinels, which must name another node by then.
-   */
+  /** A client that loses its connection asks the Sentinels, which must name another node. */
   private CompletionStage<Boolean> handOver() {
     return backend
         .sentinels()
-        .handOver(backend.self().name())
+        .resign()
         .toCompletableFuture()
         .completeOnTimeout(false, HANDS_OVER_WITHIN.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   /** Stops listening before it ends connections, so that clients can't reconnect to this node. */
-  private CompletionStage<Done> drain(Channel listener) {
+  private CompletionStage<Done> drain(Channel listener, boolean switched) {
     CompletableFuture<Done> shut = new CompletableFuture<>();
     listener
         .close()
         .addListener(closed -> {
           stopping = true;
-          connections.forEach(channel -> onConnection(channel, GracefulClose::whenIdle));
+          Consumer<GracefulClose> end =
+              switched ? GracefulClose::afterSwitch : GracefulClose::whenIdle;
+          connections.forEach(channel -> onConnection(channel, end));
           shut.complete(Done.getInstance());
         });
     return shut.thenCompose(done -> closed(DRAINS_WITHIN));

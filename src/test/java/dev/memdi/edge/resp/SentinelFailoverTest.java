@@ -105,8 +105,12 @@ class SentinelFailoverTest {
         assertThat(http.send(serving, HttpResponse.BodyHandlers.discarding()).statusCode())
             .as("the check of a load balancer while connections drain")
             .isEqualTo(404);
+        int afterSwitch = Integer.parseInt(other.call("GET", "n"));
 
         int last = answered.get();
+        assertThat(last)
+            .as("a former primary takes no further commands")
+            .isLessThanOrEqualTo(afterSwitch + TRANSACTIONS_IN_FLIGHT);
         sender.cancel(true);
         stopped.get();
         assertThat(other.call("GET", "n")).isEqualTo("" + last);
@@ -176,7 +180,7 @@ class SentinelFailoverTest {
       }
       Await.value("the listener's end", listener::read, "closed"::equals);
       assertThat(local.call("GET", "k")).isEqualTo("v");
-      assertThat(address(0)).startsWith("-LOADING");
+      assertThat(address(0)).isEqualTo("nil");
       for (String line : List.of("PING", "SET k w", "GET k", "CLUSTER SLOTS", "PUBLISH news x")) {
         try (RawRespClient late = nodes.raw(0)) {
           assertThat(late.call(line.split(" "))).startsWith("-LOADING");

@@ -144,6 +144,19 @@ class SentinelTest {
   }
 
   @Test
+  void sentinelPortSendsClientsOnUntilItsNodeKnowsALeader() {
+    start("");
+    try (RawRespClient client = new RawRespClient(sentinelPort)) {
+      assertThat(client.call("HELLO", "3")).startsWith("-LOADING ");
+      assertThat(client.call("PING")).startsWith("-ERR ");
+      assertThat(client.call("SENTINEL", "GET-MASTER-ADDR-BY-NAME", "mymaster")).isEqualTo("nil");
+      assertThat(client.call("SENTINEL", "MASTERS")).isEqualTo("[]");
+      join();
+      assertThat(client.call("PING")).isEqualTo("+PONG");
+    }
+  }
+
+  @Test
   void sentinelPortCanNeedASignIn() {
     start("sign-in = on");
     join();

@@ -107,6 +107,12 @@ public record Sentinels(
     return leaders.primary().handOver(from);
   }
 
+  /** Hands over for a stop. Completes with true if this node was the primary, and is no longer. */
+  public CompletionStage<Boolean> resign() {
+    boolean wasPrimary = leaders.primary().name().filter(self.name()::equals).isPresent();
+    return handOver(self.name()).thenApply(done -> done && wasPrimary);
+  }
+
   /** Passes on the messages of {@code +switch-master}. Returns the action that ends that. */
   public Runnable announceTo(Consumer<Bytes> subscribers) {
     return leaders

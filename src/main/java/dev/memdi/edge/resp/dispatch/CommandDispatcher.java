@@ -88,6 +88,7 @@ public final class CommandDispatcher {
                 .formatted(command.name()));
       }
       if (backend.outages().affect(client)
+          && !backend.sentinels().isOwnPort()
           && (!command.has(Command.Flag.LOADING) || NOT_IN_OUTAGES.contains(command.name()))) {
         throw Outages.loading();
       }

@@ -9,6 +9,7 @@ import dev.memdi.command.scan.Glob;
 import dev.memdi.edge.resp.client.ChannelKind;
 import dev.memdi.edge.resp.client.Client;
 import dev.memdi.edge.resp.client.ClientChannels;
+import dev.memdi.edge.resp.cluster.Outages;
 import dev.memdi.edge.resp.cluster.RedisNode;
 import dev.memdi.edge.resp.cluster.Sentinels;
 import dev.memdi.edge.resp.dispatch.Call;
@@ -46,6 +47,22 @@ public final class SentinelPort {
           "psubscribe",
           call -> subscribe(call, ChannelKind.PATTERN));
 
+  /**
+   * The replies that send clients to the next Sentinel at once. Lettuce goes on only if its
+   * handshake fails, and Ruby's gem only after nil. After {@code LOADING}, Redisson repeats its
+   * {@code PING}, and redis-py its question.
+   */
+  private static final Map<String, Reply> WITHOUT_PRIMARY =
+      Map.of(
+          "hello",
+          Reply.error(Outages.loading().line()),
+          "ping",
+          Reply.error("ERR this node reaches no leader: ask another Sentinel"),
+          "sentinel|get-master-addr-by-name",
+          Reply.NULL_ARRAY,
+          "sentinel|masters",
+          Reply.array());
+
   /** Clients need not sign in, so each gets little memory. Redis' Sentinel has about 40 events. */
   private static final int MOST_SUBSCRIPTIONS = 64;
 
@@ -63,10 +80,19 @@ public final class SentinelPort {
           || name.startsWith("sentinel")) {
         boolean keeps = row.needs() == Need.OPERATE || row.needs() == Need.NOTHING;
         Need need = keeps ? row.needs() : needsSignIn ? Need.USER : Need.NOTHING;
-        rows.add(row.with(need, OWN.getOrDefault(name, row.action())));
+        rows.add(row.with(need, action(row)));
       }
     }
     return new CommandTable(rows);
+  }
+
+  private static Command.Action action(Command row) {
+    Command.Action usual = OWN.getOrDefault(row.name(), row.action());
+    Reply refusal = WITHOUT_PRIMARY.get(row.name());
+    return refusal == null
+        ? usual
+        : call ->
+            SentinelCommands.knownPrimary(call).isPresent() ? usual.plan(call) : Plan.now(refusal);
   }
 
   private static Plan role(Call call) {
