@@ -72,11 +72,11 @@ final class BlindBatch {
    * The number of requests for which the next batch should linger. Busy clients return right after
    * their answers. Without a wait, they form two groups, and each pays for the rounds of both.
    *
-   * @param waiting all requests of the coordinator, with those of this batch
+   * @param all the blind requests of the coordinator, with those of this batch
    */
-  int expected(List<WaitingExec> waiting) {
-    int all = (int) waiting.stream().filter(request -> request.blind).count();
-    return all < BUSY_REQUESTS || isLarge() ? 0 : all - all / BUSY_REQUESTS;
+  int expected(int all) {
+    int most = Math.min(all, CoordinatorLimits.MOST_REQUESTS);
+    return most < BUSY_REQUESTS || isLarge() ? 0 : most - most / BUSY_REQUESTS;
   }
 
   /** Locks the keys, and then calls one of the three. */

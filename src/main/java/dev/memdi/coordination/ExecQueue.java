@@ -38,6 +38,12 @@ final class ExecQueue {
     return waiting.isEmpty();
   }
 
+  /** The number of requests for blind batches, with those of the present one. */
+  int blindRequests() {
+    return (int)
+        waiting.values().stream().filter(request -> request.blind && !request.late).count();
+  }
+
   /** A request for which there is no room is dropped. Its edge repeats it. */
   void add(WaitingExec request) {
     WaitingExec same = waiting.get(request.id);

@@ -346,8 +346,7 @@ final class TransactionCoordinator {
           reply -> {
             if (reply instanceof CommitReply.Applied(long index)) {
               context.host().count(CoordinatorEvent.BATCH, 1);
-              int expected =
-                  batch.expected(queue.next(messenger.silent(), context.host().millis()));
+              int expected = batch.expected(queue.blindRequests());
               answer(commit.answers());
               release(commit.decisionAt(index), () -> linger(expected));
             } else if (reply instanceof CommitReply.Fenced(long byEpoch)) {

@@ -11,12 +11,14 @@ import dev.memdi.api.Expiry;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
+import dev.memdi.api.Refusal;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
 import dev.memdi.command.ScriptKeys;
 import dev.memdi.command.registry.DataCommands;
 import dev.memdi.raft.environment.CoordinatorEvent;
+import dev.memdi.routing.BlindSets;
 import dev.memdi.routing.ShardCopy;
 import dev.memdi.sim.CommitBugs;
 import dev.memdi.sim.TransactionClients;
@@ -303,6 +305,22 @@ class ArrangedCommitsTest {
       Stream<String> words = Stream.of(command.formatted(key.bytes().utf8()).split(" "));
       return DataCommands.step(words.map(Bytes::utf8).toList(), 0, epochMillis, 1);
     });
+  }
+
+  @Test
+  void aLateRequestIsRefusedWhileBlindSetsKeepComing() {
+    Operation.Exec blind = BlindSets.marked(sets(A, B).steps().steps());
+    Stepped home = new Stepped(0);
+    home.add(1, blind);
+    home.runUntil(sent -> sent.is(CommitMessage.Lock.class));
+    home.add(2, sets(A, B));
+    home.millis = LIMITS.patience().toMillis() + 1;
+    home.coordinator.add(shards.get(0).burst(3, blind), 0, home.millis, CommitModel.EDGE);
+
+    home.run();
+
+    assertThat(home.answers).hasSize(3);
+    assertThat(home.answers.get(1)).isEqualTo(new Outcome.Refused(Refusal.Busy.TRANSACTIONS));
   }
 
   /** The reader is a new coordinator, which must find the skews that the writer has used. */
