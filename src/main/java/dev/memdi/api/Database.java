@@ -22,6 +22,11 @@ public final class Database {
   /** Holds the texts of scripts and functions. Clients can't select it, but backups have it. */
   public static final int SCRIPTS = COUNT;
 
+  /**
+   * The start of the names in {@link #SCRIPTS} that hold the state of clocks, and no user's data.
+   */
+  public static final String CLOCK = "clock-";
+
   /** The refusal of a key of database 0 that would be stored like one of another database. */
   public static final Refusal RESERVED =
       new Refusal.Invalid(

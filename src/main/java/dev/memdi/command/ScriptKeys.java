@@ -15,9 +15,6 @@ import java.util.OptionalLong;
  * run, and the script must not catch it.
  */
 public interface ScriptKeys {
-  /** The name of the hidden keys with the last time that a script has got in each shard. */
-  String LAST_TIME = "time";
-
   /** Runs a step on any keys, all or nothing. */
   Outcome run(Step step);
 

@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class ShardClocks {
   /** The key with the skews, if one was ever needed. Its tag is of slot 0. */
-  static final Key SKEWS = Database.key(Database.SCRIPTS, Bytes.utf8("clock-skews{06S}"));
+  static final Key SKEWS =
+      Database.key(Database.SCRIPTS, Bytes.utf8(Database.CLOCK + "skews{06S}"));
 
   /** A skew changes when it is wrong by more. A batch may wait that long for a slow clock. */
   static final long MOST_ERROR_MILLIS = 100;

@@ -117,7 +117,6 @@ final class ScriptTexts {
   void flush(ScriptKeys keys) {
     new ReservedHash(keys, ScriptCommand.LOADED).delete();
     ReservedHash.deleteAll(keys, RECENT);
-    ReservedHash.deleteAll(keys, ScriptKeys.LAST_TIME); // so that a keyspace can become empty
   }
 
   private static Element text(CompiledScript script) {

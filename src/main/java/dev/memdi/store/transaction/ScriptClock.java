@@ -5,7 +5,6 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Step;
 import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
-import dev.memdi.command.ScriptKeys;
 import dev.memdi.table.StoredValue;
 import java.util.List;
 import java.util.Map;
@@ -92,7 +91,7 @@ public final class ScriptClock {
 
   private Key keyOf(int shard) {
     return KEYS.computeIfAbsent(
-            table.shards.count(), all -> Database.hiddenInEachShard(ScriptKeys.LAST_TIME, all))
+            table.shards.count(), all -> Database.hiddenInEachShard(Database.CLOCK + "time", all))
         .get(shard);
   }
 }

@@ -41,6 +41,9 @@ class DatabaseBackupTest {
     try (RespNode target = RespNode.start(1, "memdi.cluster.shards = 5");
         RawRespClient client = target.raw(0)) {
       String url = HttpOf.url(target.cluster().node(0));
+      // the time that the shard keeps for its scripts leaves the keyspace empty
+      assertThat(client.call("EVAL", "return #redis.call('time')", "1", "k")).isEqualTo(":2");
+      assertThat(client.call("SCRIPT", "FLUSH")).isEqualTo("+OK");
       Ended restore = Ended.run(new RestoreCommand(), "--to", url, file);
       assertThat(restore.code()).as(restore.err()).isZero();
       assertThat(client.call("DBSIZE")).isEqualTo(":0");

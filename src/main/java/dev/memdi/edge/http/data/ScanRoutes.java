@@ -71,14 +71,23 @@ public final class ScanRoutes {
     CompletionStage<Outcome.Done> count = sending.submit(new Operation.Count(prefix));
     if (context.seesAllDatabases() && !sending.router().keyspace().isLeaderless()) {
       for (Bytes other : Database.hiddenUnder(prefix)) {
-        count = count.thenCombine(sending.submit(new Operation.Count(other)), ScanRoutes::sum);
+        count =
+            count.thenCombine(
+                sending.submit(new Operation.Count(other)), (all, more) -> plus(all, keys(more)));
+      }
+      Bytes clocks = Database.key(Database.SCRIPTS, Bytes.utf8(Database.CLOCK)).bytes();
+      if (Database.hiddenUnder(prefix).contains(Database.prefix(Database.SCRIPTS))) {
+        // no flush removes them, and a restore wants an empty keyspace
+        count =
+            count.thenCombine(
+                sending.submit(new Operation.Count(clocks)), (all, own) -> plus(all, -keys(own)));
       }
     }
     return count.thenApply(ScanRoutes::counted);
   }
 
-  private static Outcome.Done sum(Outcome.Done one, Outcome.Done other) {
-    return new Outcome.Done(new Result.Counted(keys(one) + keys(other)), one.assurance());
+  private static Outcome.Done plus(Outcome.Done count, long more) {
+    return new Outcome.Done(new Result.Counted(Math.max(0, keys(count) + more)), count.assurance());
   }
 
   private static long keys(Outcome.Done count) {
