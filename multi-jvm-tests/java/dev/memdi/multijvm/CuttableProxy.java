@@ -23,17 +23,19 @@ final class CuttableProxy {
 
   private final String from;
   private final String to;
-  private final ServerSocket entrance;
+  private final InetAddress host;
   private final InetSocketAddress exit;
   private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
   private final Lock lock = new ReentrantLock();
   private final Condition whole = lock.newCondition();
   private final AtomicLong carried = new AtomicLong();
+  private ServerSocket entrance;
   private boolean cut;
 
   private CuttableProxy(String from, String to, ServerSocket entrance, InetSocketAddress exit) {
     this.from = from;
     this.to = to;
+    this.host = entrance.getInetAddress();
     this.entrance = entrance;
     this.exit = exit;
   }
@@ -43,8 +45,25 @@ final class CuttableProxy {
       throws IOException {
     ServerSocket entrance = new ServerSocket(port, 50, InetAddress.getByName(host));
     CuttableProxy wire = new CuttableProxy(from, to, entrance, new InetSocketAddress(target, port));
-    Thread.ofVirtual().start(wire::accept);
+    Thread.ofVirtual().start(() -> wire.accept(entrance));
     return wire;
+  }
+
+  /** Refuses new connections until {@link #listen}. */
+  void refuse() {
+    try {
+      entrance.close();
+    } catch (IOException e) {
+      // it is no longer open, which is what was wanted
+    }
+  }
+
+  void listen() throws IOException {
+    if (entrance.isClosed()) {
+      ServerSocket opened = new ServerSocket(exit.getPort(), 50, host);
+      entrance = opened;
+      Thread.ofVirtual().start(() -> accept(opened));
+    }
   }
 
   boolean isOf(String node) {
@@ -78,10 +97,10 @@ final class CuttableProxy {
     }
   }
 
-  private void accept() {
-    while (!entrance.isClosed()) {
+  private void accept(ServerSocket listener) {
+    while (!listener.isClosed()) {
       try {
-        Socket client = entrance.accept();
+        Socket client = listener.accept();
         sockets.add(client);
         Thread.ofVirtual().start(() -> carry(client));
       } catch (IOException e) {
@@ -145,11 +164,7 @@ final class CuttableProxy {
   }
 
   void close() {
-    try {
-      entrance.close();
-    } catch (IOException e) {
-      // it is no longer open, which is what was wanted
-    }
+    refuse();
     heal();
     sockets.forEach(socket -> end(socket, socket));
   }

@@ -98,6 +98,22 @@ final class CuttableWiring implements Wiring {
     wires.forEach(CuttableProxy::heal);
   }
 
+  /**
+   * Kills a node, and refuses connections to it as its machine would. Behind proxies that still
+   * accept them, it would only look silent. Start it with {@link #start}.
+   */
+  void kill(Node node) {
+    wires.stream().filter(wire -> wire.isTo(node.name())).forEach(CuttableProxy::refuse);
+    node.kill();
+  }
+
+  void start(Node node) throws IOException {
+    for (CuttableProxy wire : wires) {
+      wire.listen();
+    }
+    node.start();
+  }
+
   /** How many bytes the others have sent to a node so far. */
   long sentTo(Node node) {
     return wires.stream()

@@ -117,9 +117,9 @@ class SentinelClientsIT {
   }
 
   private void kill(Node primary) throws IOException {
-    primary.kill();
+    WIRING.kill(primary);
     awaitWrites();
-    primary.start();
+    WIRING.start(primary);
   }
 
   /** Stops the clients' node whenever that has not had its turn. */

@@ -6,7 +6,8 @@ import time
 from redis import RedisError, Sentinel
 
 key, secret, *ports = sys.argv[1:]
-sentinel = Sentinel([("127.0.0.1", int(port)) for port in ports], sentinel_kwargs={"socket_timeout": 1})
+sentinel = Sentinel([("127.0.0.1", int(port)) for port in ports],
+    sentinel_kwargs={"socket_timeout": 1, "retry": None})
 redis = sentinel.master_for("mymaster", password=secret, socket_timeout=7)
 
 number = 0

@@ -434,8 +434,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
     if (invalidations != null) {
       push(context, invalidations);
     }
+    gracefulClose().closeIfDone();
     if (inbox.isClosed()) {
-      gracefulClose().closeIfDone();
       return;
     }
     if (client().isClosing()) {

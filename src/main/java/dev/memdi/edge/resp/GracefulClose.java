@@ -111,7 +111,8 @@ final class GracefulClose {
 
   /** Ends the connection if it starts no more commands and has answered the started ones. */
   void closeIfDone() {
-    if (inbox.isClosed() && !isBusy()) {
+    // right behind the last reply, before the client sends a command that would get none
+    if ((inbox.isClosed() || (dropsInput && inbox.isEmpty())) && !isBusy()) {
       closeOutput();
     }
   }
