@@ -94,16 +94,32 @@ class ClientMemoryIT {
           assertThat(client.read() + client.read() + client.read()).isEqualTo("+OK+QUEUED+QUEUED");
           assertReply(client.read(), "[" + LARGE + ", :0]");
         });
+    floodAnotherNodeWithMessages();
+    for (Future<?> each : work) {
+      each.get();
+    }
+  }
+
+  /** Messages go only to nodes with a subscriber, and pile up only if publishers pipeline. */
+  private void floodAnotherNodeWithMessages() {
+    RawRespClient subscriber = connect(1);
+    assertThat(subscriber.call("SUBSCRIBE", "flood")).isEqualTo("[subscribe, flood, :1]");
+    work.add(
+        threads.submit(() -> {
+          for (int i = 0; i < 4 * 40; i++) {
+            assertReply(subscriber.read(), "[message, flood, " + LARGE + "]");
+          }
+        }));
     run(
         4,
         client -> {
           for (int i = 0; i < 40; i++) {
-            assertThat(client.call("PUBLISH", "unheard", LARGE)).isEqualTo(":0");
+            client.send("PUBLISH", "flood", LARGE);
+          }
+          for (int i = 0; i < 40; i++) {
+            assertThat(client.read()).isEqualTo(":1");
           }
         });
-    for (Future<?> each : work) {
-      each.get();
-    }
   }
 
   private void floodWithLargeRepliesOfWrites() throws Exception {
