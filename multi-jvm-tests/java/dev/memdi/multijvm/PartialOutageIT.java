@@ -8,9 +8,12 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import redis.clients.jedis.Connection;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.Protocol;
@@ -23,6 +26,9 @@ class PartialOutageIT {
 
   /** Several times as long as Pekko takes to call a node unreachable. */
   private static final Duration LONG_CUT = Duration.ofSeconds(10);
+
+  /** A few seconds, and one request that waits for its timeout. */
+  private static final Duration RECOVERY = Duration.ofSeconds(15);
 
   @RegisterExtension
   static final RealCluster CLUSTER =
@@ -76,12 +82,20 @@ class PartialOutageIT {
     serveAllCommands(CLUSTER.nodes());
   }
 
-  @Test
-  void brokenLinkStopsNothingAndAllNodesNameIt() throws Exception {
+  @ParameterizedTest
+  @ValueSource(strings = {"spread", "auto"})
+  void brokenLinkStopsNothingAndAllNodesNameIt(String leaders) throws Exception {
     String named = "Not well: a and b can't reach each other: check the network between them. All";
+    placeLeadersAtTheLink(leaders);
     WIRING.cut(node(0), node(1));
+    long cut = System.nanoTime();
+    var _ = Await.success("writes and messages at all nodes", PartialOutageIT::writeAndPublish);
+    assertThat(Duration.ofNanos(System.nanoTime() - cut)).isLessThan(RECOVERY);
     for (Node node : CLUSTER.nodes()) {
-      awaitHealth(node, named);
+      Await.value(
+          "the link in the status at " + node,
+          () -> Commands.memdi(node, "status").text(),
+          status -> status.contains("a and b can't reach each other"));
     }
 
     long end = System.nanoTime() + LONG_CUT.toNanos();
@@ -103,6 +117,26 @@ class PartialOutageIT {
     for (Node node : CLUSTER.nodes()) {
       awaitHealth(node, "All is well: 3 nodes");
     }
+  }
+
+  /** Makes a the primary, and waits until it leads all shards or each node leads some. */
+  private static void placeLeadersAtTheLink(String leaders) {
+    assertThat(Commands.memdi(node(0), "set", "memdi.cluster.leaders", leaders).exitCode())
+        .isZero();
+    assertThat(Commands.memdi(node(0), "primary", "a").exitCode()).isZero();
+    Set<String> expected = leaders.equals("spread") ? Set.of("a", "b", "c") : Set.of("a");
+    Await.until(
+        "leaders at " + expected,
+        () -> {
+          List<String> found =
+              node(0)
+                  .cluster()
+                  .path("shards")
+                  .valueStream()
+                  .map(shard -> shard.path("leader").path("node").asText())
+                  .toList();
+          return Await.unless(expected.equals(Set.copyOf(found)), found.toString());
+        });
   }
 
   private static Node node(int index) {
@@ -148,6 +182,21 @@ class PartialOutageIT {
                 return redis.ping();
               }
             });
+  }
+
+  /** A command that the cut has caught may fail. */
+  private static boolean writeAndPublish() {
+    for (Node node : CLUSTER.nodes()) {
+      try (Jedis redis = new Jedis("127.0.0.1", node.respPort(), TIMEOUT_MILLIS)) {
+        for (String key : List.of("a", "b", "c", "d")) {
+          assertThat(redis.set(key, "0")).isEqualTo("OK");
+        }
+        assertThat(redis.mset("a", "1", "b", "2", "c", "3", "d", "4")).isEqualTo("OK");
+        assertThat(redis.eval("return redis.call('incr', KEYS[2])", 2, "a", "b")).isEqualTo(3L);
+        CLUSTER.nodes().forEach(other -> publish(redis, other, "first"));
+      }
+    }
+    return true;
   }
 
   /** Each node takes commands of every feature, on all shards, and publishes to all the others. */
