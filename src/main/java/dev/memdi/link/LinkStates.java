@@ -30,7 +30,14 @@ final class LinkStates {
   /** A new node gets more ticks, since it may not know this one yet. */
   static final int GRACE = 10;
 
+  /**
+   * A link that has never been open is broken only after about 20 s. A starting node may link to
+   * one peer long before another. A relay bridges that, and a broken link would move the primary.
+   */
+  static final int NEVER_OPENED = 60;
+
   private static final class State {
+    int brokenAt = NEVER_OPENED;
     boolean linked;
     boolean usesLinks; // a node with links disabled sends nothing, and is not silent for that
     int quiet = -GRACE;
@@ -56,6 +63,7 @@ final class LinkStates {
 
   void opened(NodeId node) {
     of(node).linked = true;
+    of(node).brokenAt = BROKEN;
     of(node).usesLinks = true;
     of(node).quiet = 0;
   }
@@ -84,7 +92,7 @@ final class LinkStates {
   void tick() {
     for (State state : peers.values()) {
       if (!state.linked) {
-        state.quiet = Math.min(state.quiet + 1, BROKEN);
+        state.quiet = Math.min(state.quiet + 1, state.brokenAt);
       }
     }
   }
@@ -92,7 +100,7 @@ final class LinkStates {
   /** This node's report for the others. */
   PeerLinks.Report report() {
     return new PeerLinks.Report(
-        self, nodes(state -> state.linked), nodes(state -> state.quiet >= BROKEN));
+        self, nodes(state -> state.linked), nodes(state -> state.quiet >= state.brokenAt));
   }
 
   private List<NodeId> nodes(Predicate<State> test) {

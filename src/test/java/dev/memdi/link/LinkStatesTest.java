@@ -104,6 +104,20 @@ class LinkStatesTest {
   }
 
   @Test
+  void startingNodeThatLinksToOnePeerFirstIsRelayedAndNoBrokenLinkYet() {
+    at(A).follow(List.of(C));
+    at(B).follow(List.of(C));
+    at(A).follow(List.of(B, C));
+    at(B).follow(List.of(A, C));
+
+    pass(LinkStates.GRACE + LinkStates.NEVER_OPENED - 1);
+    assertThat(at(A).relays()).isEqualTo(Map.of(B, C));
+    assertThat(at(C).summary().reach()).isEqualTo(Reach.WHOLE);
+    pass(1);
+    assertThat(at(C).summary().reach()).isEqualTo(A_AND_B);
+  }
+
+  @Test
   void nodeWithLinksDisabledIsNotSilent() {
     at(A).follow(List.of(B, C, new NodeId("d", 1)));
 
