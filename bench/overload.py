@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """What three nodes do under overload. They share one core, so each has a third of it.
 
-    bench/overload.py [--only PART[,PART...]] [--seconds 30] [--node-options '...']
+    bench/overload.py [--only PART[,PART...]] [--seconds 30] [--warm 60] [--node-options '...']
 
 parts: rate         60 connections send three times the commands that the cluster can do, and don't wait for replies
        connections  1,500 connections each wait for a script over two shards that takes milliseconds
@@ -134,6 +134,7 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawTextHelpFormatter)
     parser.add_argument("--only", default=",".join(parts))
     parser.add_argument("--seconds", type=int, default=30)
+    parser.add_argument("--warm", type=int, default=60, help="seconds of load before the nodes are confined")
     parser.add_argument("--node-options", default="")
     parser.add_argument("--root", default=ROOT, help="a built checkout, for a comparison with another commit")
     options = parser.parse_args()
@@ -145,6 +146,8 @@ def main():
             nodes.append(Node(number, HTTP, CLUSTER, "%s/%d.log" % (folder, number),
                               more + options.node_options.split(), root=options.root))
         wait("the cluster", lambda: whole(nodes))
+        commands = [mixed() for _ in range(20000)] + [slow() for _ in range(20)]
+        run(60, options.warm, refill(commands, 32))  # or the compilers would take most of the core
         core = str(max(os.sched_getaffinity(0)))
         for node in nodes:
             subprocess.run(["taskset", "-a", "-c", "-p", core, str(node.process.pid)], stdout=subprocess.DEVNULL)

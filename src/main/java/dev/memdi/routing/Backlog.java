@@ -11,9 +11,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The {@linkplain Request#patient patient} requests of a {@link ShardSession} that a full queue has
- * refused. They try again in their order. They keep the refusal only if the shard has done nothing
- * for their whole timeout.
+ * The {@linkplain Request#patient patient} requests of a {@link ShardSession} that wait for room:
+ * in the session's window, or in a queue that has refused them. They go on in their order. They are
+ * refused only if the shard has done nothing for their whole timeout.
  *
  * <p>Each connection has one batch of commands under way. But a client may close it and send the
  * batch again, so {@link ClientMemory} bounds all backlogs of a node.
@@ -21,6 +21,12 @@ import java.util.function.Consumer;
 final class Backlog {
   /** A leader that has no room gets no new requests for this time. */
   private static final long PAUSE_NANOS = 50_000_000;
+
+  /**
+   * More bytes under way would not be faster. They would only wait in the network, until the
+   * session takes them for lost and sends them again.
+   */
+  private static final long WINDOW_BYTES = 2 << 20;
 
   /** What the edge keeps for a request, apart from its operation. */
   private static final int OVERHEAD_BYTES = 1024;
@@ -37,6 +43,10 @@ final class Backlog {
 
     long bytes() {
       return OVERHEAD_BYTES + (long) OperationSize.of(request.operation());
+    }
+
+    Optional<Refusal> sendWithinWindow() {
+      return pending.clientBytes() < WINDOW_BYTES ? send() : Optional.of(pending.queueIsFull());
     }
 
     Optional<Refusal> send() {
@@ -94,7 +104,7 @@ final class Backlog {
   void add(Request request, Consumer<Outcome> whenDone) {
     Entry entry = new Entry(request, whenDone);
     if (waiting.isEmpty()) {
-      entry.send().ifPresent(entry::refused);
+      entry.sendWithinWindow().ifPresent(entry::refused);
     } else {
       enqueue(entry);
     }
@@ -103,7 +113,7 @@ final class Backlog {
   private void enqueue(Entry entry) {
     if (memory.addToBacklog(entry.bytes())) {
       waiting.add(entry);
-    } else {
+    } else if (entry.send().isPresent()) {
       entry.whenDone.accept(new Outcome.Refused(ClientMemory.FULL));
     }
   }
@@ -118,7 +128,7 @@ final class Backlog {
   boolean admit() {
     boolean any = false;
     while (!waiting.isEmpty() && clock.nanos() - pausedUntil >= 0) {
-      Optional<Refusal> refusal = waiting.getFirst().send();
+      Optional<Refusal> refusal = waiting.getFirst().sendWithinWindow();
       if (refusal.filter(waiting.getFirst()::waitsAfter).isPresent()) {
         break;
       }

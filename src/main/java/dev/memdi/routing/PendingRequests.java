@@ -49,6 +49,9 @@ final class PendingRequests {
 
   private static final int MOST_DOUBLINGS = 3;
 
+  /** Nothing is repeated before a slow cluster could have committed all pending bytes: 2 MB/s. */
+  private static final long NANOS_PER_BYTE = 500;
+
   /** With more bytes pending, repetitions would slow down a leader that holds writes back. */
   private static final long MANY_BYTES = 32 << 10;
 
@@ -137,6 +140,15 @@ final class PendingRequests {
     return writes.isEmpty() && reads.isEmpty() && refusedWrites.isEmpty();
   }
 
+  /** The size of the operations that count against the limit. */
+  long clientBytes() {
+    return bytes - coordinatorBytes;
+  }
+
+  Refusal queueIsFull() {
+    return new Refusal.Busy("this node's queue for shard " + shard);
+  }
+
   /** Adds an operation, or returns the reason why it is refused. */
   Optional<Refusal> add(Request request, long now, Consumer<Outcome> whenDone) {
     int size = OperationSize.of(request.operation());
@@ -144,8 +156,8 @@ final class PendingRequests {
       coordinatorBytes += size;
     } else if (size > limit) {
       return Optional.of(new Refusal.TooLarge("the operation", size, limit));
-    } else if (bytes - coordinatorBytes + size > limit) {
-      return Optional.of(new Refusal.Busy("this node's queue for shard " + shard));
+    } else if (clientBytes() + size > limit) {
+      return Optional.of(queueIsFull());
     }
     PendingOperation pending =
         new PendingOperation(request, whenDone, now + request.timeout().toNanos(), size);
@@ -403,7 +415,11 @@ final class PendingRequests {
       // each repetition of a large read would bring another copy of its answer
       int doublings = pending.room == null ? pending.unresolved - 1 : MOST_DOUBLINGS;
       QueueProgress queue = progressOf(pending);
-      long first = Math.clamp(2 * queue.latencyWithin(longest, now), RETRY_NANOS, longest);
+      long first =
+          Math.clamp(
+              Math.max(2 * queue.latencyWithin(longest, now), bytes * NANOS_PER_BYTE),
+              RETRY_NANOS,
+              longest);
       long retryAfter = Math.min(longest, first << Math.clamp(doublings, 0, MOST_DOUBLINGS));
       boolean queued = // and so not lost
           bytes > MANY_BYTES && queue.movedAheadOf(pending.arrivedAt, first, now);

@@ -22,6 +22,7 @@ import dev.memdi.api.codec.BurstDecoder;
 import dev.memdi.api.codec.LoggedCommand;
 import dev.memdi.command.RandomCalls;
 import dev.memdi.config.Settings;
+import dev.memdi.edge.http.data.ManualClock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -325,6 +326,23 @@ class PendingRequestsTest {
 
     assertThat(pending.sendOverdueAgain(899 * MILLI)).isFalse();
     assertThat(pending.sendOverdueAgain(900 * MILLI)).isTrue();
+  }
+
+  @Test
+  void largePatientWritesGoAFewAtATimeAndAreRepeatedLate() {
+    ClientMemory ample = new ClientMemory(1 << 30, Runnable::run);
+    Backlog backlog = new Backlog(pending, ample, new ManualClock());
+    Request large = pop().of(Operation.Set.of(Key.utf8("k"), Bytes.wrap(new byte[1 << 20])));
+    for (int i = 0; i < 10; i++) {
+      backlog.add(large.patiently(), _ -> {});
+    }
+
+    assertThat(pending.writeBursts(0)).hasSize(2);
+    assertThat(pending.sendOverdueAgain(1000 * MILLI)).isFalse();
+    assertThat(backlog.admit()).isFalse();
+    answer(1, new Outcome.Unknown("any outcome"));
+    assertThat(backlog.admit()).isTrue();
+    assertThat(pending.writeBursts(0)).hasSize(1);
   }
 
   @Test
