@@ -184,7 +184,7 @@ class PartialOutageIT {
             });
   }
 
-  /** A command that the cut has caught may fail. */
+  /** A command that the cut has caught may fail, and a new subscriber may miss its message. */
   private static boolean writeAndPublish() {
     for (Node node : CLUSTER.nodes()) {
       try (Jedis redis = new Jedis("127.0.0.1", node.respPort(), TIMEOUT_MILLIS)) {
@@ -193,7 +193,7 @@ class PartialOutageIT {
         }
         assertThat(redis.mset("a", "1", "b", "2", "c", "3", "d", "4")).isEqualTo("OK");
         assertThat(redis.eval("return redis.call('incr', KEYS[2])", 2, "a", "b")).isEqualTo(3L);
-        CLUSTER.nodes().forEach(other -> publish(redis, other, "first"));
+        CLUSTER.nodes().forEach(other -> publish(redis, other, "first", 2_000));
       }
     }
     return true;
@@ -215,15 +215,15 @@ class PartialOutageIT {
           redis.set("value", value);
           assertThat(redis.get("value").equals(value)).isTrue();
           for (Node other : nodes) {
-            publish(redis, other, value);
+            publish(redis, other, value, TIMEOUT_MILLIS);
           }
         }
       }
     }
   }
 
-  private static void publish(Jedis publisher, Node to, String message) {
-    try (Jedis subscriber = new Jedis("127.0.0.1", to.respPort(), TIMEOUT_MILLIS)) {
+  private static void publish(Jedis publisher, Node to, String message, int timeoutMillis) {
+    try (Jedis subscriber = new Jedis("127.0.0.1", to.respPort(), timeoutMillis)) {
       Connection connection = subscriber.getConnection();
       connection.sendCommand(Protocol.Command.SUBSCRIBE, message.length() + "-at-" + to);
       connection.getOne();
