@@ -5,16 +5,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import org.apache.pekko.actor.ActorSelection;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
-import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.apache.pekko.cluster.Cluster;
 import org.apache.pekko.cluster.ClusterEvent.CurrentClusterState;
-import org.apache.pekko.cluster.Gossip;
-import org.apache.pekko.cluster.GossipEnvelope;
 import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.cluster.UniqueAddress;
@@ -39,18 +35,15 @@ final class EndedMembers {
   private static final Duration PATIENCE = Duration.ofSeconds(1);
 
   private final TimerScheduler<Command> timers;
-  private final Clock clock;
   private final UniqueAddress self;
-  private final ActorSelection daemon;
+  private final GossipEdits edits;
   private List<Member> members = List.of();
   private List<Member> ended = List.of();
-  private int removals;
 
   private EndedMembers(ActorSystem<?> system, TimerScheduler<Command> timers, Clock clock) {
-    this.clock = clock;
     this.timers = timers;
     this.self = Cluster.get(system).selfUniqueAddress();
-    this.daemon = Adapter.toClassic(system).actorSelection(Introduction.DAEMON);
+    this.edits = new GossipEdits(system, clock, "memdi");
   }
 
   static Behavior<Command> create(Clock clock) {
@@ -72,7 +65,7 @@ final class EndedMembers {
         Set<Member> unreachable = state.getUnreachable();
         ended = members.stream().filter(member -> hasEnded(member, self, unreachable)).toList();
       }
-      case Look _ -> remove();
+      case Look _ -> edits.apply(members, ended);
     }
     if (ended.isEmpty()) {
       timers.cancel(Look.class);
@@ -83,8 +76,8 @@ final class EndedMembers {
   }
 
   /**
-   * Another member has this node's address only if two clusters have merged. The application's own
-   * members are left to Pekko.
+   * Another member has this node's address only if this node joined in the middle of a merge. The
+   * application's own members are left to Pekko.
    */
   static boolean hasEnded(Member member, UniqueAddress self, Set<Member> unreachable) {
     if (member.address().equals(self.address())) {
@@ -93,25 +86,5 @@ final class EndedMembers {
     return member.status().equals(MemberStatus.down())
         && unreachable.contains(member)
         && NodeRole.of(member).isPresent();
-  }
-
-  /**
-   * The gossip must be concurrent with Pekko's, or one would replace the other. So its vector clock
-   * has a single entry, which only this actor counts up.
-   */
-  private void remove() {
-    Gossip gossip = Gossip.empty();
-    for (Member member : members) {
-      gossip = gossip.$colon$plus(member);
-    }
-    for (Member member : ended) {
-      gossip = gossip.remove(member.uniqueAddress(), clock.epochMillis());
-    }
-    removals++;
-    for (int i = 0; i < removals; i++) {
-      gossip = gossip.$colon$plus("memdi-" + Long.toHexString(self.longUid()));
-    }
-    daemon.tell(
-        GossipEnvelope.apply(self, self, gossip), org.apache.pekko.actor.ActorRef.noSender());
   }
 }

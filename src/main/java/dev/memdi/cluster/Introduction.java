@@ -75,7 +75,7 @@ public final class Introduction {
   }
 
   /** Asks the node at an address to add this one to its members. */
-  public static Consumer<Address> requestToJoin(ActorSystem<?> system) {
+  private static Consumer<Address> requestToJoin(ActorSystem<?> system) {
     var classic = org.apache.pekko.cluster.Cluster.get(system);
     var request =
         new InternalClusterAction.Join(

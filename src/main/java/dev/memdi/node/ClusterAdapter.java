@@ -12,6 +12,7 @@ import dev.memdi.cluster.DownedWhileAlive;
 import dev.memdi.cluster.Downing;
 import dev.memdi.cluster.JoinCheck;
 import dev.memdi.cluster.Members;
+import dev.memdi.cluster.Merging;
 import dev.memdi.cluster.PekkoMembership;
 import dev.memdi.cluster.UnfitConfiguration;
 import dev.memdi.cluster.admission.AdmissionController;
@@ -192,7 +193,10 @@ final class ClusterAdapter implements MembershipActions {
       return;
     }
     if (!PekkoMembership.hasDowningProvider(system)) {
-      system.systemActorOf(Rejoining.create(holdsData, findings), "memdi-rejoining", Props.empty());
+      system.systemActorOf(
+          Rejoining.create(Merging.start(system, clock), holdsData, findings),
+          "memdi-rejoining",
+          Props.empty());
     }
     if (!discovery.findsOthers()) {
       system.systemActorOf(

@@ -8,13 +8,22 @@ import dev.memdi.api.Clock;
 import dev.memdi.api.NodeId;
 import dev.memdi.config.Address;
 import dev.memdi.testing.Await;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.testkit.typed.javadsl.LoggingTestKit;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.cluster.ClusterEvent.MemberEvent;
+import org.apache.pekko.cluster.Member;
 import org.apache.pekko.cluster.MemberStatus;
 import org.apache.pekko.cluster.typed.Cluster;
+import org.apache.pekko.cluster.typed.Subscribe;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -53,7 +62,7 @@ class RestartBesideSilentMemberTest {
     }
   }
 
-  /** Only one of the two restarted nodes asks, so the other meets its previous incarnation. */
+  /** Only one of the two restarted nodes merges. The other must not meet its predecessor. */
   @Test
   void oldAndNewMembershipMergeAndKeepOnlyTheLiveIncarnations() {
     Clock clock = new MachineClock();
@@ -70,19 +79,52 @@ class RestartBesideSilentMemberTest {
     RealNode c = nodes.get("c");
     a.awaitUp(2);
 
+    Map<RealNode, ActorRef<Merging.With>> merging = new HashMap<>();
+    nodes.values().forEach(node -> merging.put(node, Merging.start(node.kit.system(), clock)));
+    List<Member> predecessors = new CopyOnWriteArrayList<>();
+    nodes.values().forEach(node -> collectPredecessors(node, predecessors));
+
+    // As in Rejoining, a node asks only as long as the other one is missing from its members.
     Await.until(
-        "c to be a member at a",
+        "a and c to be members at each other",
         () -> {
-          Introduction.requestToJoin(c.kit.system()).accept(a.address());
-          return Await.unless(Cluster.get(a.kit.system()).state().members().size() == 3, "not yet");
+          List<RealNode> asking = new ArrayList<>();
+          Map.of(a, c, c, a)
+              .forEach((node, other) -> {
+                if (!hasMember(node, other)) {
+                  asking.add(node);
+                  merging.get(node).tell(new Merging.With(other.address()));
+                }
+              });
+          return Await.unless(asking.isEmpty(), "not yet");
         });
-    a.kit.spawn(Introduction.create(a.kit.system()));
 
     nodes.values().forEach(node -> node.awaitIncarnations("a2", "b2", "c1"));
     for (RealNode node : nodes.values()) {
       node.awaitUp(3);
       assertThat(Cluster.get(node.kit.system()).selfMember().status()).isEqualTo(MemberStatus.up());
     }
+    assertThat(predecessors).isEmpty();
+  }
+
+  private static boolean hasMember(RealNode node, RealNode other) {
+    Member wanted = Cluster.get(other.kit.system()).selfMember();
+    return Cluster.get(node.kit.system()).state().members().contains(wanted);
+  }
+
+  /** Notes each other incarnation at its own address that the node hears of. */
+  private static void collectPredecessors(RealNode node, List<Member> found) {
+    Cluster cluster = Cluster.get(node.kit.system());
+    Member self = cluster.selfMember();
+    ActorRef<MemberEvent> listener =
+        node.kit.spawn(
+            Behaviors.<MemberEvent>receiveMessage(event -> {
+              if (event.member().address().equals(self.address()) && !event.member().equals(self)) {
+                found.add(event.member());
+              }
+              return Behaviors.same();
+            }));
+    cluster.subscriptions().tell(Subscribe.create(listener, MemberEvent.class));
   }
 
   /** The three that restart are a majority of the seeds, and in no cluster. */

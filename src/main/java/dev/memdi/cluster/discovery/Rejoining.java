@@ -2,7 +2,7 @@ package dev.memdi.cluster.discovery;
 
 import dev.memdi.api.Finding;
 import dev.memdi.api.Findings;
-import dev.memdi.cluster.Introduction;
+import dev.memdi.cluster.Merging;
 import dev.memdi.cluster.PekkoMembership;
 import dev.memdi.cluster.admission.AdmissionStatus;
 import dev.memdi.cluster.admission.Handshake;
@@ -17,7 +17,6 @@ import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Brings the nodes whose data directories belong to one cluster into one membership, when the seeds
@@ -44,21 +43,23 @@ public final class Rejoining {
   private final PekkoMembership membership;
   private final MembershipProbe probe;
   private final RejoinPlan plan;
+  private final ActorRef<Merging.With> merging;
   private final Map<Address, Boolean> answers = new TreeMap<>(Address.ORDER);
   private Outsiders outsiders = Outsiders.NONE;
   private boolean merges;
   private int silentRounds;
-  private @Nullable ActorRef<?> introduction;
   private volatile List<Finding> findings = List.of();
 
   private Rejoining(
       ActorContext<Command> context,
       TimerScheduler<Command> timers,
+      ActorRef<Merging.With> merging,
       boolean holdsData,
       Findings health) {
     this.context = context;
     context.setLoggerName(Rejoining.class); // a timer would set a wrong name
     this.timers = timers;
+    this.merging = merging;
     this.membership = new PekkoMembership(context.getSystem());
     this.probe = new MembershipProbe(context, Answered::new);
     this.plan = new RejoinPlan(membership.self(), holdsData);
@@ -67,10 +68,12 @@ public final class Rejoining {
     AdmissionStatus.of(context.getSystem()).watchOutsiders(now -> self.tell(new Changed(now)));
   }
 
-  public static Behavior<Command> create(boolean holdsData, Findings findings) {
+  public static Behavior<Command> create(
+      ActorRef<Merging.With> merging, boolean holdsData, Findings findings) {
     return Behaviors.setup(context ->
         Behaviors.withTimers(timers ->
-            Behaviors.receiveMessage(new Rejoining(context, timers, holdsData, findings)::on)));
+            Behaviors.receiveMessage(
+                new Rejoining(context, timers, merging, holdsData, findings)::on)));
   }
 
   private Behavior<Command> on(Command command) {
@@ -118,16 +121,8 @@ public final class Rejoining {
         if (!merges) {
           context.getLog().info("merges its membership with that of {}", members);
         }
-        members.forEach(Introduction.requestToJoin(context.getSystem()));
+        members.forEach(node -> merging.tell(new Merging.With(node)));
       }
-    }
-
-    // They are members here now, but ignore this node's gossip until they know it too.
-    if (merges && !(step instanceof RejoinPlan.Merge)) {
-      if (introduction != null) {
-        context.stop(introduction);
-      }
-      introduction = context.spawnAnonymous(Introduction.create(context.getSystem()));
     }
     merges = step instanceof RejoinPlan.Merge;
   }
