@@ -1,11 +1,13 @@
 package dev.memdi.cluster;
 
 import dev.memdi.api.Clock;
+import dev.memdi.api.NodeId;
 import dev.memdi.cluster.transport.ActorLocator;
 import dev.memdi.config.Address;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorRefResolver;
@@ -31,8 +33,12 @@ import org.apache.pekko.cluster.UniqueAddress;
  * <p>On the wire, the question is the path for the answer, and the answer is Pekko's welcome.
  */
 public final class Merging {
-  /** Takes one step towards a merge with the membership of that node. */
-  public record With(Address node) {}
+  /**
+   * Takes one step towards a merge with the membership of that node.
+   *
+   * @param ended processes that are known to have a successor, which may be silent
+   */
+  public record With(Address node, List<NodeId> ended) {}
 
   /**
    * @param before this node's members when it asked
@@ -68,7 +74,10 @@ public final class Merging {
 
   private Behavior<Object> on(Object message) {
     switch (message) {
-      case With(Address node) -> ask(node, true);
+      case With(Address node, List<NodeId> ended) -> {
+        remove(member -> NodeRole.of(member).filter(role -> ended.contains(role.id())).isPresent());
+        ask(node, true);
+      }
       case String asker ->
           paths
               .resolveActorRef(asker)
@@ -94,9 +103,7 @@ public final class Merging {
     List<Member> ours = members();
     // A member that is newer than the question may be the successor of the one that answered.
     List<Member> ended = rivals(answered.before(), answered.answer().from());
-    if (ended.stream().anyMatch(ours::contains)) {
-      edits.apply(ours, ended);
-    }
+    remove(ended::contains);
     if (!answered.merges()) {
       return;
     }
@@ -112,6 +119,14 @@ public final class Merging {
     }
     if (disputed.isEmpty() && !ours.containsAll(theirs)) {
       edits.apply(Stream.concat(ours.stream(), theirs.stream()).toList(), List.of());
+    }
+  }
+
+  private void remove(Predicate<Member> hasEnded) {
+    List<Member> members = members();
+    List<Member> ended = members.stream().filter(hasEnded).toList();
+    if (!ended.isEmpty()) {
+      edits.apply(members, ended);
     }
   }
 

@@ -17,6 +17,7 @@
  *
  * {@link dev.memdi.cluster.Introduction} makes sure that all members know a node that has joined.
  * {@link dev.memdi.cluster.EndedMembers} lets a restarted node in while another member is silent.
+ * {@link dev.memdi.cluster.Merging} unites two memberships of one cluster.
  *
  * <p>The view is only a hint. A shard's members change through its log alone, so no decision of
  * this package can split a shard or lose a write.

@@ -6,6 +6,7 @@ import dev.memdi.MachineClock;
 import dev.memdi.Ports;
 import dev.memdi.api.Clock;
 import dev.memdi.api.NodeId;
+import dev.memdi.cluster.transport.ActorLocator;
 import dev.memdi.config.Address;
 import dev.memdi.testing.Await;
 import java.util.ArrayList;
@@ -66,6 +67,36 @@ class RestartBesideSilentMemberTest {
   @Test
   void oldAndNewMembershipMergeAndKeepOnlyTheLiveIncarnations() {
     Clock clock = new MachineClock();
+    restartAllButC(clock);
+    List<Member> predecessors = new CopyOnWriteArrayList<>();
+    nodes.values().forEach(node -> collectPredecessors(node, predecessors));
+
+    // Stands for b's handshake. Without any, b drops c's messages until c repeats Pekko's.
+    new ActorLocator(nodes.get("b").kit.system())
+        .actorAt(nodes.get("c").address().toString(), "/system/nobody")
+        .tell("hello");
+    mergeAWithC(clock, List.of());
+
+    nodes.values().forEach(node -> node.awaitIncarnations("a2", "b2", "c1"));
+    for (RealNode node : nodes.values()) {
+      node.awaitUp(3);
+      assertThat(Cluster.get(node.kit.system()).selfMember().status()).isEqualTo(MemberStatus.up());
+    }
+    assertThat(predecessors).isEmpty();
+  }
+
+  @Test
+  void membershipsMergeAlsoIfARestartedNodeIsSilent() {
+    Clock clock = new MachineClock();
+    restartAllButC(clock);
+    nodes.remove("b").die();
+
+    mergeAWithC(clock, List.of(new NodeId("b", 1)));
+
+    nodes.values().forEach(node -> node.awaitIncarnations("a2", "b2", "c1"));
+  }
+
+  private void restartAllButC(Clock clock) {
     for (int i = 0; i < 3; i++) {
       start(i, 1, clock);
     }
@@ -75,14 +106,14 @@ class RestartBesideSilentMemberTest {
       NodeId id = new NodeId("ab".substring(i, i + 1), 2);
       nodes.put(id.name(), RealNode.start(id, seeds.get(i).port(), seeds.subList(0, 1), clock));
     }
+    List.of("a", "b").forEach(name -> nodes.get(name).awaitUp(2));
+  }
+
+  private void mergeAWithC(Clock clock, List<NodeId> ended) {
     RealNode a = nodes.get("a");
     RealNode c = nodes.get("c");
-    a.awaitUp(2);
-
     Map<RealNode, ActorRef<Merging.With>> merging = new HashMap<>();
     nodes.values().forEach(node -> merging.put(node, Merging.start(node.kit.system(), clock)));
-    List<Member> predecessors = new CopyOnWriteArrayList<>();
-    nodes.values().forEach(node -> collectPredecessors(node, predecessors));
 
     // As in Rejoining, a node asks only as long as the other one is missing from its members.
     Await.until(
@@ -93,18 +124,11 @@ class RestartBesideSilentMemberTest {
               .forEach((node, other) -> {
                 if (!hasMember(node, other)) {
                   asking.add(node);
-                  merging.get(node).tell(new Merging.With(other.address()));
+                  merging.get(node).tell(new Merging.With(other.address(), ended));
                 }
               });
           return Await.unless(asking.isEmpty(), "not yet");
         });
-
-    nodes.values().forEach(node -> node.awaitIncarnations("a2", "b2", "c1"));
-    for (RealNode node : nodes.values()) {
-      node.awaitUp(3);
-      assertThat(Cluster.get(node.kit.system()).selfMember().status()).isEqualTo(MemberStatus.up());
-    }
-    assertThat(predecessors).isEmpty();
   }
 
   private static boolean hasMember(RealNode node, RealNode other) {

@@ -1,5 +1,6 @@
 package dev.memdi.cluster.admission;
 
+import dev.memdi.api.NodeId;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -72,7 +73,14 @@ public record Identity(
   }
 
   /** The latest version of another node's directory that this node has heard of. */
-  public record Known(String node, String directory, Version version, String address) {}
+  public record Known(String node, String directory, Version version, String address) {
+    private boolean succeeds(Known earlier) {
+      return directory.equals(earlier.directory)
+          && address.equals(earlier.address)
+          && version.count() > earlier.version.count()
+          && version.incarnation() != earlier.version.incarnation();
+    }
+  }
 
   public Identity {
     known = List.copyOf(known);
@@ -89,6 +97,17 @@ public record Identity(
   /** This directory's record of another one. */
   Optional<Known> of(Identity other) {
     return known.stream().filter(each -> each.directory().equals(other.directory)).findFirst();
+  }
+
+  /**
+   * The processes that have ended, since the witness knows a later one with the same directory at
+   * the same address.
+   */
+  List<NodeId> endedAccordingTo(Identity witness) {
+    return known.stream()
+        .filter(each -> witness.known.stream().anyMatch(later -> later.succeeds(each)))
+        .map(each -> new NodeId(each.node(), each.version().incarnation()))
+        .toList();
   }
 
   boolean knowsDirectory(String id) {

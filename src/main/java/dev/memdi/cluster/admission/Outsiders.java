@@ -1,5 +1,6 @@
 package dev.memdi.cluster.admission;
 
+import dev.memdi.api.NodeId;
 import java.util.List;
 import java.util.Map;
 
@@ -8,12 +9,14 @@ import java.util.Map;
  * view. Some may have ended since their last handshake.
  *
  * @param holders the number of nodes with data that the cluster has had, this one included
+ * @param ended processes whose successors the outsiders have met
  */
-public record Outsiders(List<Handshake> nodes, int holders) {
-  public static final Outsiders NONE = new Outsiders(List.of(), 0);
+public record Outsiders(List<Handshake> nodes, int holders, List<NodeId> ended) {
+  public static final Outsiders NONE = new Outsiders(List.of(), 0, List.of());
 
   public Outsiders {
     nodes = List.copyOf(nodes);
+    ended = List.copyOf(ended);
   }
 
   /** A directory at a new address may be a copy, so it only joins the nodes that it is given. */
@@ -32,6 +35,12 @@ public record Outsiders(List<Handshake> nodes, int holders) {
             .filter(name -> !name.equals(own.name()))
             .distinct()
             .count();
-    return nodes.isEmpty() ? NONE : new Outsiders(nodes, (int) others + (own.holdsData() ? 1 : 0));
+    List<NodeId> ended =
+        nodes.stream()
+            .flatMap(node -> own.identity().endedAccordingTo(node.identity()).stream())
+            .distinct()
+            .toList();
+    int holders = (int) others + (own.holdsData() ? 1 : 0);
+    return nodes.isEmpty() ? NONE : new Outsiders(nodes, holders, ended);
   }
 }

@@ -121,7 +121,7 @@ public final class Rejoining {
         if (!merges) {
           context.getLog().info("merges its membership with that of {}", members);
         }
-        members.forEach(node -> merging.tell(new Merging.With(node)));
+        members.forEach(node -> merging.tell(new Merging.With(node, outsiders.ended())));
       }
     }
     merges = step instanceof RejoinPlan.Merge;

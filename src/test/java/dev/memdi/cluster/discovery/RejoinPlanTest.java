@@ -37,7 +37,7 @@ class RejoinPlanTest {
   @Test
   void nodesWithoutDataMakeNoMajority() {
     RejoinPlan plan = new RejoinPlan(address(0), true);
-    Outsiders gateway = new Outsiders(List.of(handshake(1, false)), 3);
+    Outsiders gateway = new Outsiders(List.of(handshake(1, false)), 3, List.of());
 
     for (int i = 0; i < RejoinPlan.OVERDUE; i++) {
       assertThat(plan.next(false, gateway, Map.of(address(1), false)))
@@ -109,7 +109,8 @@ class RejoinPlanTest {
   }
 
   private static Outsiders outsiders(List<Integer> nodes, int holders) {
-    return new Outsiders(nodes.stream().map(node -> handshake(node, true)).toList(), holders);
+    return new Outsiders(
+        nodes.stream().map(node -> handshake(node, true)).toList(), holders, List.of());
   }
 
   private static Handshake handshake(int node, boolean holdsData) {
