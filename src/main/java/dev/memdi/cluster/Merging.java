@@ -88,15 +88,22 @@ public final class Merging {
     return Behaviors.same();
   }
 
+  /** Each question has its own receiver, so a late answer is never taken for a newer one. */
   private void ask(Address node, boolean merges) {
     List<Member> before = members();
-    ActorRef<String> other = actors.actorAt(node.toString(), "/system/" + NAME);
-    context.ask(
-        Welcome.class,
-        other,
-        TIMEOUT,
-        paths::toSerializationFormat,
-        (answer, _) -> answer == null ? new Unanswered() : new Answered(answer, before, merges));
+    ActorRef<Object> self = context.getSelf();
+    ActorRef<Object> receiver =
+        context.spawnAnonymous(
+            Behaviors.withTimers(timers -> {
+              timers.startSingleTimer(new Unanswered(), TIMEOUT);
+              return Behaviors.receiveMessage(message -> {
+                if (message instanceof Welcome answer) {
+                  self.tell(new Answered(answer, before, merges));
+                }
+                return Behaviors.stopped();
+              });
+            }));
+    actors.actorAt(node.toString(), "/system/" + NAME).tell(paths.toSerializationFormat(receiver));
   }
 
   private void take(Answered answered) {
