@@ -25,6 +25,14 @@ public interface Access {
    */
   Caller callerOf(Origin origin, Optional<String> certifiedUser);
 
+  /**
+   * As in Redis, a connection is signed in as {@code default} while that user needs no password. So
+   * it goes on when {@code default} gets one.
+   */
+  default Caller signInByDefault(Caller caller) {
+    return caller;
+  }
+
   /** All users of the file and of the cluster, by name. */
   List<User> users();
 

@@ -249,6 +249,11 @@ public final class AccessControl implements Access, AutoCloseable {
         .orElseGet(() -> anonymous(origin));
   }
 
+  @Override
+  public Caller signInByDefault(Caller caller) {
+    return new Caller(caller.origin(), users.signInByDefault(caller.current()));
+  }
+
   /**
    * The present state of a user that has signed in. A user of the file loses its rights with its
    * secret. As in Redis, one of the cluster stays signed in when its password changes.

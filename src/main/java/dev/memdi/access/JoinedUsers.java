@@ -29,6 +29,15 @@ final class JoinedUsers {
   private long lastId;
   private volatile UserList current;
   private volatile boolean isWaiting;
+  private volatile Default byDefault = new Default(User.NOBODY, false, 0);
+
+  /**
+   * The cluster's user {@code default}, for the clients that need no secret.
+   *
+   * @param isOpen whether a new connection is signed in as this user
+   * @param lockouts grows while more than a password keeps strangers out
+   */
+  private record Default(User user, boolean isOpen, long lockouts) {}
 
   JoinedUsers(
       Supplier<UserList> file,
@@ -47,6 +56,20 @@ final class JoinedUsers {
 
   boolean isWaiting() {
     return isWaiting;
+  }
+
+  /** See {@link Access#signInByDefault}. */
+  Supplier<User> signInByDefault(Supplier<User> user) {
+    Default then = byDefault;
+    if (!then.isOpen()) {
+      return user;
+    }
+    return () -> {
+      User own = user.get();
+      Default now = byDefault;
+      boolean isDefault = own.isAnonymous() && !own.isRemoved();
+      return isDefault && now.lockouts() == then.lockouts() ? now.user() : own;
+    };
   }
 
   void listen(Runnable listener) {
@@ -99,6 +122,18 @@ final class JoinedUsers {
     }
     UserList joined = new UserList(all, anonymous);
     joined.takeOver(current);
+    boolean isLockedOut =
+        stored.isEmpty()
+            || !ofFile.anonymous().equals(User.ANYBODY)
+            || ofFile.account(UserRules.DEFAULT).isPresent()
+            || !ofDefault.map(UserRules::isEnabled).orElse(true);
+    byDefault =
+        isLockedOut
+            ? new Default(User.NOBODY, false, byDefault.lockouts() + 1)
+            : new Default(
+                isOpen ? anonymous : joined.account(UserRules.DEFAULT).orElseThrow().user(),
+                isOpen,
+                byDefault.lockouts());
     current = joined;
     isWaiting = stored.isEmpty();
     listeners.forEach(Runnable::run);

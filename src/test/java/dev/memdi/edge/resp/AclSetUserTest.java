@@ -172,12 +172,23 @@ class AclSetUserTest {
 
   /** {@code SharedClusters} opens the node again. */
   @Test
-  void requirepassClosesTheNode() {
+  void requirepassClosesTheNodeToNewConnections() {
     assertThat(admin.call("ACL", "LIST")).isEqualTo("[user default on nopass ~* &* +@all]");
     assertThat(admin.call("CONFIG", "SET", "requirepass", "word")).isEqualTo("+OK");
+    assertThat(admin.call("ACL", "WHOAMI")).isEqualTo("default");
+    assertThat(admin.call("GET", "k")).isEqualTo("nil");
+    assertThat(shop.call("RESET")).isEqualTo("+RESET");
     assertThat(shop.call("GET", "k")).startsWith("-NOAUTH");
     assertThat(shop.call("AUTH", "word")).isEqualTo("+OK");
     assertThat(shop.call("GET", "k")).isEqualTo("nil");
+  }
+
+  @Test
+  void connectionThatWasLockedOutDoesNotGetInWithALaterPassword() {
+    signInWith("~* &* +@all");
+    assertThat(shop.call("ACL", "SETUSER", "default", "off")).isEqualTo("+OK");
+    assertThat(shop.call("ACL", "SETUSER", "default", "on", ">word")).isEqualTo("+OK");
+    assertThat(admin.call("GET", "k")).startsWith("-NOAUTH");
   }
 
   private String script(String text, String arguments) {

@@ -68,7 +68,7 @@ public final class Client {
     this.settings = settings;
     this.anonymous = anonymous;
     this.home = home;
-    this.node = anonymous;
+    this.node = anonymous.signedInByDefault();
     this.router = node.router(home).orElseThrow().allDatabases();
     this.pushes = pushes;
     this.answers = answers;
@@ -80,7 +80,7 @@ public final class Client {
     name = "";
     version = 2;
     database = 0;
-    node = anonymous;
+    node = anonymous.signedInByDefault();
     selectKeyspace(node.router(home).orElseThrow());
     readAtLeaders();
     stats.set(ClientFlag.MONITOR, false);

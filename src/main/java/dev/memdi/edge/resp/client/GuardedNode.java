@@ -137,6 +137,11 @@ public final class GuardedNode {
     return new GuardedNode(node, caller, node.access().audit());
   }
 
+  /** See {@link dev.memdi.access.Access#signInByDefault}. */
+  GuardedNode signedInByDefault() {
+    return of(node.access().signInByDefault(caller));
+  }
+
   /** Returns the access of another caller to this node. */
   GuardedNode of(Caller other) {
     return new GuardedNode(node, other, audit);

@@ -69,7 +69,7 @@ public final class SignInCommands {
                 + " Are you sure your configuration is correct?");
       }
       return new Plan.Now(() -> {
-        client.signIn(access.anonymous(client.node().caller().origin()));
+        client.signIn(access.signInByDefault(access.anonymous(client.node().caller().origin())));
         return then.reply().get();
       });
     }
