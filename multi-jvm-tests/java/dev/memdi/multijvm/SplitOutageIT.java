@@ -15,8 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Three nodes with disks are stopped one after the other. When they return, two of them find each
- * other, and the third finds nobody.
+ * Three nodes with disks are stopped one after the other. They return apart, or without their data.
  */
 @Tag("long")
 class SplitOutageIT {
@@ -43,15 +42,19 @@ class SplitOutageIT {
     List<Node> most = nodes.subList(0, 2);
     Node alone = nodes.getLast();
     nodes.forEach(node -> node.set("memdi.cluster.expect", 1));
-    start(most);
     start(List.of(alone));
-    awaitMembers(most);
     Await.until(
         "the reason why " + alone + " waits",
         () ->
             Await.unless(
                 alone.said().contains("vote in the catalog are needed, a, b, c; not found: a, b"),
                 alone.said()));
+
+    Node.killAtOnce(List.of(alone));
+    start(most);
+    awaitMembers(most);
+    start(List.of(alone)); // its registry lacks the others, but its directory has their addresses
+    awaitMembers(nodes);
 
     Node.killAtOnce(nodes);
     alone.set("memdi.cluster.others-lost", "on");
