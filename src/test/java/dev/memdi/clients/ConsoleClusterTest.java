@@ -226,6 +226,7 @@ class ConsoleClusterTest {
     browser.text("#nodes tr:nth-child(2) .state", "drained"::equals);
     browser.text("#operation-rows", text -> text.contains("drain-node node-1"));
 
+    browser.click("#answer-close"); // in a low window, it lies over the end of the page
     browser.click("#drains button");
     assertThat(confirm()).startsWith("node-1 keeps its replicas");
     browser.text("#nodes tr:nth-child(2) .state", "up"::equals);
