@@ -6,9 +6,14 @@ package dev.memdi.api;
  *
  * @param value the longest value in bytes that an append may produce
  * @param operation the total bytes of all values that a batch may write
+ * @param memory the heap in bytes that the write may use while it runs; {@link #BY_WORK} if a node
+ *     of memdi 0.2 or before may apply it
  * @param room whether there is room for more data; if not, no write may add to it
  */
-public record WriteBounds(long value, long operation, Room room) {
+public record WriteBounds(long value, long operation, long memory, Room room) {
+  /** In place of a bound on memory: the fixed limits on work of memdi 0.2 and before hold. */
+  public static final long BY_WORK = 0;
+
   /** Whether there is room for more data. */
   public enum Room {
     FREE,
@@ -37,15 +42,29 @@ public record WriteBounds(long value, long operation, Room room) {
     this(value, operation, Room.FREE);
   }
 
+  public WriteBounds(long value, long operation, Room room) {
+    this(value, operation, BY_WORK, room);
+  }
+
+  /** Whether all nodes had {@code Feature.LARGE_DATA}, so that no limit on work applies. */
+  public boolean allowsLargeData() {
+    return memory != BY_WORK;
+  }
+
+  public WriteBounds with(Room other) {
+    return other == room ? this : new WriteBounds(value, operation, memory, other);
+  }
+
   /** Why no write may add data; call it only without room. */
   public Refusal.Busy lackOfRoom() {
     return room.refusal();
   }
 
   public WriteBounds {
-    if (value < 1 || operation < value) {
+    if (value < 1 || operation < value || memory < 0) {
       throw new IllegalArgumentException(
-          "a bound of %d bytes for a value and %d for all".formatted(value, operation));
+          "a bound of %d bytes for a value, %d for all and %d for memory"
+              .formatted(value, operation, memory));
     }
   }
 }

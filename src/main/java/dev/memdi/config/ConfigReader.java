@@ -128,6 +128,11 @@ final class ConfigReader {
         });
   }
 
+  /** Whether a setting is {@code auto}. */
+  boolean isAuto(String key) {
+    return has(key) && "auto".equals(config.getValue(key).unwrapped());
+  }
+
   /** Reads a size that fits into an array. */
   int arrayBytes(String key) {
     return read(

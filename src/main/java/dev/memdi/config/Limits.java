@@ -2,14 +2,32 @@ package dev.memdi.config;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
+import dev.memdi.api.WriteBounds;
+import dev.memdi.api.feature.Feature;
 
 /**
- * The limits for client requests and for the memory of a node's data. {@code key} and {@code value}
- * are in bytes, {@code batchOperations} and {@code scan} in entries. {@code sessionPendingBytes}
- * limits the pending requests and answers of one connection.
+ * The limits for client requests and for the memory of a node's data. {@code batchOperations} and
+ * {@code scan} are in entries, all others in bytes.
+ *
+ * @param sessionPendingBytes from here on, a connection waits for its pending requests and answers
+ * @param message the largest request or reply, and the most that one transaction may write
+ * @param commandMemory the heap that one command, script or transaction may use while it runs
  */
 public record Limits(
-    int key, int value, int batchOperations, int scan, long sessionPendingBytes, long memory) {
+    int key,
+    int value,
+    int batchOperations,
+    int scan,
+    long sessionPendingBytes,
+    long memory,
+    long message,
+    long commandMemory,
+    boolean valueIsAuto,
+    boolean messageIsAuto) {
+  public static final String VALUE = "memdi.limits.value";
+  public static final String MESSAGE = "memdi.limits.message";
+  public static final String COMMAND_MEMORY = "memdi.limits.command-memory";
+
   static final String TOO_SMALL_FOR_WRITE =
       "is less than the largest write (memdi.limits.value, and up to 1KiB for the key), which would"
           + " always be refused";
@@ -23,23 +41,117 @@ public record Limits(
   /** Space in a message for everything but the values, such as keys and revisions. */
   private static final int ALONG = 4 * 1024 * 1024;
 
-  private static final int LARGEST_VALUE = 512 * 1024 * 1024;
+  public static final int LARGEST_VALUE = 512 * 1024 * 1024;
 
   /** The heap that a node needs without any data. */
   private static final long OWN_NEEDS = 32 << 20;
 
-  private static long heap() {
-    return Runtime.getRuntime().maxMemory();
+  private static final long LARGEST_MESSAGE = 1 << 30;
+  private static final long MIB = 1 << 20;
+
+  // The defaults of memdi 0.2. No heap gets less, so the data of that release stay in reach.
+  private static final int EARLIER_VALUE = 16 << 20;
+  private static final long EARLIER_MESSAGE = 32 << 20;
+
+  /** Fixed limits, with messages as large as what a connection may have pending. */
+  public Limits(
+      int key, int value, int batchOperations, int scan, long sessionPendingBytes, long memory) {
+    this(
+        key,
+        value,
+        batchOperations,
+        scan,
+        sessionPendingBytes,
+        memory,
+        sessionPendingBytes,
+        Math.max(EARLIER_MESSAGE, memory),
+        false,
+        false);
   }
 
   static Limits read(ConfigReader reader) {
+    return read(reader, Runtime.getRuntime().maxMemory());
+  }
+
+  static Limits read(ConfigReader reader, long heap) {
+    long usable = Math.max(1, heap - OWN_NEEDS);
+    long memory = reader.bytesOrShare("memdi.limits.memory", "the heap").of(usable);
+    long commandMemory =
+        reader.isAuto(COMMAND_MEMORY)
+            ? Math.max(EARLIER_MESSAGE, Math.min(usable, 2 * (usable - memory)) / 3 / MIB * MIB)
+            : reader.bytesOrShare(COMMAND_MEMORY, "the heap").of(usable);
+    boolean valueIsAuto = reader.isAuto(VALUE);
+    boolean messageIsAuto = reader.isAuto(MESSAGE);
     return new Limits(
-        reader.arrayBytes("memdi.limits.key"),
-        reader.arrayBytes("memdi.limits.value"),
-        reader.integer("memdi.limits.batch-operations"),
-        reader.integer("memdi.limits.scan"),
-        reader.bytes("memdi.limits.session-pending-bytes"),
-        reader.bytesOrShare("memdi.limits.memory", "the heap").of(Math.max(1, heap() - OWN_NEEDS)));
+            reader.arrayBytes("memdi.limits.key"),
+            valueIsAuto ? 0 : reader.arrayBytes(VALUE),
+            reader.integer("memdi.limits.batch-operations"),
+            reader.integer("memdi.limits.scan"),
+            reader.bytes("memdi.limits.session-pending-bytes"),
+            memory,
+            messageIsAuto ? 0 : reader.bytes(MESSAGE),
+            commandMemory,
+            valueIsAuto,
+            messageIsAuto)
+        .within(commandMemory);
+  }
+
+  /** These limits with at most that memory for a command. Those that are {@code auto} follow. */
+  public Limits within(long memoryOfCommand) {
+    long least = Math.min(commandMemory, memoryOfCommand);
+    long largest = message;
+    if (messageIsAuto) {
+      // memdi 0.2 had session-pending-bytes in this role, so a lowered one still has it.
+      largest =
+          sessionPendingBytes < EARLIER_MESSAGE
+              ? sessionPendingBytes
+              : Math.max(sessionPendingBytes, Math.min(LARGEST_MESSAGE, least / 3 / MIB * MIB));
+    }
+    // The largest message of a large heap allows the largest value.
+    long share = Math.max(largest / 4, largest - LARGEST_VALUE) / MIB * MIB;
+    long longest =
+        Math.min(
+            Math.clamp(share, EARLIER_VALUE, LARGEST_VALUE), largest - Math.min(key, USUAL_KEY));
+    return new Limits(
+        key,
+        valueIsAuto ? Math.clamp(longest, 1, LARGEST_VALUE) : value,
+        batchOperations,
+        scan,
+        sessionPendingBytes,
+        memory,
+        largest,
+        least,
+        valueIsAuto,
+        messageIsAuto);
+  }
+
+  /** The limits in force if that is the lowest feature level of all nodes. */
+  public Limits at(int level) {
+    if (Feature.LARGE_DATA.isIn(level)) {
+      return this;
+    }
+    long largest = Math.min(message, sessionPendingBytes);
+    return new Limits(
+        key,
+        (int) Math.min(largest, valueIsAuto ? Math.min(value, EARLIER_VALUE) : value),
+        batchOperations,
+        scan,
+        sessionPendingBytes,
+        memory,
+        largest,
+        commandMemory,
+        false,
+        false);
+  }
+
+  /** The bounds of writes if that is the lowest feature level of all nodes. */
+  public WriteBounds bounds(int level) {
+    Limits limits = at(level);
+    return new WriteBounds(
+        Math.min(limits.value, limits.message),
+        limits.message,
+        Feature.LARGE_DATA.isIn(level) ? commandMemory : WriteBounds.BY_WORK,
+        WriteBounds.Room.FREE);
   }
 
   /**
@@ -83,9 +195,9 @@ public record Limits(
     return Math.min(DEFAULT_PAGE, scan);
   }
 
-  /** The size of the largest value with a key of usual length. Every queue must hold that. */
+  /** The size of a large value with a key of usual length. Every queue must hold that. */
   long usualLargestWrite() {
-    return (long) value + Math.min(key, USUAL_KEY);
+    return (long) Math.min(value, EARLIER_VALUE) + Math.min(key, USUAL_KEY);
   }
 
   void check(Problems problems) {
@@ -98,13 +210,18 @@ public record Limits(
         "must be from 1 byte to 512MiB");
     problems.expectCount("memdi.limits.batch-operations", batchOperations);
     problems.expectCount("memdi.limits.scan", scan);
+    problems.expectSize("memdi.limits.session-pending-bytes", sessionPendingBytes);
     problems.expect(
-        sessionPendingBytes >= usualLargestWrite(),
-        "memdi.limits.session-pending-bytes",
-        sessionPendingBytes,
+        messageIsAuto || message <= LARGEST_MESSAGE, MESSAGE, message, "must be at most 1GiB");
+    problems.expect(
+        message >= (long) value + Math.min(key, USUAL_KEY),
+        messageIsAuto && message < EARLIER_MESSAGE ? "memdi.limits.session-pending-bytes" : MESSAGE,
+        message,
         TOO_SMALL_FOR_WRITE,
         "memdi.limits.key",
-        "memdi.limits.value");
+        "memdi.limits.session-pending-bytes",
+        VALUE);
+    problems.expect(commandMemory >= MIB, COMMAND_MEMORY, commandMemory, "must be at least 1MiB");
     problems.expectSize("memdi.limits.memory", memory);
   }
 }

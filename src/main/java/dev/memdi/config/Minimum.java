@@ -24,10 +24,11 @@ public record Minimum(
   /** Why the cluster can't have the value that the valid {@code config} has. */
   Optional<String> problem(Config config, String key) {
     Config ofLeast = ConfigFactory.parseMap(Map.of(key, least));
-    if (reader.applyAsLong(config, key) >= reader.applyAsLong(ofLeast, key)) {
+    String given = config.getString(key).strip();
+    if (given.equals("auto")
+        || reader.applyAsLong(config, key) >= reader.applyAsLong(ofLeast, key)) {
       return Optional.empty();
     }
-    String given = config.getString(key).strip();
     boolean lacksUnit = !unit.isEmpty() && given.matches("[0-9.]+");
     return Optional.of(
         "%s = \"%s\": must be at least %s, as in %s".formatted(key, given, least, example)

@@ -124,9 +124,7 @@ final class BatchRun implements MergedTable.Shards {
     Outcome outcome =
         executor.execute(
             request.exec.steps(),
-            room == WriteBounds.Room.FREE
-                ? bounds
-                : new WriteBounds(bounds.value(), bounds.operation(), room),
+            room == WriteBounds.Room.FREE ? bounds : bounds.with(room),
             request.allowance);
     long bytes = table.bytes() - bytesAtStart + SizeEstimate.of(outcome);
     long limit = context.limits().requestBytes();

@@ -10,7 +10,6 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.Step;
-import dev.memdi.api.WriteBounds;
 import dev.memdi.api.codec.Allowance;
 import dev.memdi.api.codec.BurstContent;
 import dev.memdi.api.codec.BurstEncoder;
@@ -68,6 +67,8 @@ final class PendingRequests {
   private final LongConsumer whenGranted;
   private final int shard;
   private final long limit;
+  private final Limits limits;
+  private final BurstEncoder encoder;
   private final WriteBursts bursts;
   private final SequencedMap<Long, PendingOperation> writes = new LinkedHashMap<>(); // as arrived
   private final SequencedMap<Long, PendingOperation> reads = new LinkedHashMap<>();
@@ -98,12 +99,9 @@ final class PendingRequests {
     this.latencies = latencies;
     this.shard = shard;
     this.limit = limits.sessionPendingBytes();
-    this.bursts =
-        new WriteBursts(
-            new BurstEncoder(
-                incarnation, new WriteBounds(limits.value(), limits.sessionPendingBytes())),
-            burstBytes,
-            () -> ++lastBurst);
+    this.limits = limits;
+    this.encoder = new BurstEncoder(incarnation, limits.bounds(level));
+    this.bursts = new WriteBursts(encoder, burstBytes, () -> ++lastBurst);
   }
 
   /**
@@ -199,6 +197,7 @@ final class PendingRequests {
   /** Releases or refuses the operations that have waited for a view. Returns whether any had. */
   boolean viewChanged(ClusterView view) {
     level = ClusterLimits.levelOf(view);
+    encoder.within(limits.bounds(level));
     boolean any = false;
     Map<PendingOperation, Refusal> refused = new LinkedHashMap<>();
     for (PendingOperation pending : all()) {

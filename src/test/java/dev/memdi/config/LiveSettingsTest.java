@@ -228,6 +228,7 @@ class LiveSettingsTest {
           memdi.placement.balance         | off     |
           memdi.placement.rate            | 100 mib |
           memdi.limits.value              | 1MiB    |
+          memdi.limits.value              | auto    |
           memdi.cluster.rebalance-after   | 1m      |
           memdi.keyspaces.cache.ack       | quorum  |
           memdi.log.level                 | DEBUG   |
@@ -280,7 +281,7 @@ class LiveSettingsTest {
     assertEquals(2, problems.size(), problems::toString);
     assertEquals(16 << 20, settings.get().limits().value());
     assertEquals(Duration.ofSeconds(9), settings.get().requests().timeout());
-    assertEquals("16MiB", settings.differing().get("memdi.limits.value"));
+    assertEquals("auto", settings.differing().get("memdi.limits.value"));
   }
 
   @Test

@@ -128,16 +128,6 @@ class SettingsTest {
                 settings.engines()),
         () ->
             assertEquals(
-                new Limits(
-                    64 * 1024,
-                    16 << 20,
-                    1000,
-                    1000,
-                    32 << 20,
-                    (Runtime.getRuntime().maxMemory() - (32 << 20)) / 2),
-                settings.limits()),
-        () ->
-            assertEquals(
                 new RequestDefaults(Duration.ofSeconds(5), Ack.QUORUM, Consistency.LINEARIZABLE),
                 settings.requests()),
         () -> assertEquals(new AccessSettings("", false, "", false, false), settings.access()),

@@ -27,11 +27,12 @@ public final class BurstDecoder implements Iterator<LoggedCommand> {
   public BurstDecoder(Burst burst) {
     this.in = new ByteReader(burst.bytes());
     int version = in.takeByte();
-    this.whole = version == BurstEncoder.WHOLE_VERSION;
-    if (version != BurstEncoder.VERSION && !whole) {
+    int latest = BurstEncoder.WHOLE_VERSION + BurstEncoder.WITH_MEMORY;
+    this.whole = version == BurstEncoder.WHOLE_VERSION || version == latest;
+    if (version < BurstEncoder.VERSION || version > latest) {
       throw new MalformedBytesException(
           "the burst has format version %d; this node reads versions up to %d"
-              .formatted(version, BurstEncoder.WHOLE_VERSION));
+              .formatted(version, latest));
     }
     this.kind = in.takeByte();
     if (kind < BurstEncoder.CLIENT || kind > BurstEncoder.EVICT) {
@@ -46,7 +47,7 @@ public final class BurstDecoder implements Iterator<LoggedCommand> {
     }
     this.incarnation = client ? in.takeLong() : 0;
     this.floor = client ? in.takeLong() : 0;
-    this.bounds = bounded ? readBounds(in, room(kind)) : WriteBounds.WIDEST;
+    this.bounds = bounded ? readBounds(in, version, room(kind)) : WriteBounds.WIDEST;
     this.left = burst.count();
   }
 
@@ -59,14 +60,18 @@ public final class BurstDecoder implements Iterator<LoggedCommand> {
     };
   }
 
-  private static WriteBounds readBounds(ByteReader in, WriteBounds.Room room) {
+  private static WriteBounds readBounds(ByteReader in, int version, WriteBounds.Room room) {
     long value = in.takeVarint();
     long operation = in.takeVarint();
     if (value < 1 || operation < value) {
       throw new MalformedBytesException(
           "invalid bounds: %d bytes for a value, %d for the operation".formatted(value, operation));
     }
-    return new WriteBounds(value, operation, room);
+    long memory =
+        version > BurstEncoder.WHOLE_VERSION
+            ? in.takeUpTo(Long.MAX_VALUE, "a bound of memory")
+            : WriteBounds.BY_WORK;
+    return new WriteBounds(value, operation, memory, room);
   }
 
   /**

@@ -25,7 +25,8 @@ import java.util.Map;
  * </pre>
  *
  * <p>In version 2, one byte with its {@link Allowance} follows each write. Its writes are {@link
- * LoggedCommand.Client#whole}.
+ * LoggedCommand.Client#whole}. Versions 3 and 4 are like 1 and 2, with the bound of memory behind
+ * that of an operation.
  *
  * <p>While the memory for data is full, a leader turns BOUNDED into FULL; into OVER_QUOTA while the
  * quota of the keyspace is used up, or DISK_FULL while an engine's disk is full. Versions of memdi
@@ -34,6 +35,7 @@ import java.util.Map;
 public final class BurstEncoder {
   static final int VERSION = 1;
   static final int WHOLE_VERSION = 2;
+  static final int WITH_MEMORY = 2; // added to one of these versions
   static final int CLIENT = 1;
   static final int EXPIRE = 2;
   static final int FORGET = 3;
@@ -48,8 +50,8 @@ public final class BurstEncoder {
   private static final int KEPT_CAPACITY = 1 << 20;
 
   private final long home;
-  private final WriteBounds bounds;
-  private final boolean bounded;
+  private WriteBounds bounds;
+  private boolean whole;
   private ByteWriter out = new ByteWriter(1024);
   private int count;
   private long previous;
@@ -65,7 +67,12 @@ public final class BurstEncoder {
     this.home = incarnation;
     this.incarnation = incarnation;
     this.bounds = bounds;
-    this.bounded = !bounds.equals(WriteBounds.WIDEST);
+    begin();
+  }
+
+  /** Sets the bounds of the next burst, which must be empty so far, and of all later ones. */
+  public void within(WriteBounds others) {
+    bounds = others;
     begin();
   }
 
@@ -83,7 +90,7 @@ public final class BurstEncoder {
   public void add(long sequence, Operation.Write write, long allowance) {
     out.putSigned(sequence - previous);
     OperationCodec.writeWrite(write, out);
-    if (out.array()[0] == WHOLE_VERSION) {
+    if (whole) {
       out.putByte(Allowance.exponent(allowance));
     }
     previous = sequence;
@@ -95,7 +102,13 @@ public final class BurstEncoder {
     if (count > 0) {
       throw new IllegalStateException("the burst has writes of version 1");
     }
-    out.array()[0] = WHOLE_VERSION;
+    whole = true;
+    out.array()[0] = version();
+  }
+
+  private byte version() {
+    return (byte)
+        ((whole ? WHOLE_VERSION : VERSION) + (bounds.allowsLargeData() ? WITH_MEMORY : 0));
   }
 
   public int count() {
@@ -186,14 +199,19 @@ public final class BurstEncoder {
     if (out.array().length > KEPT_CAPACITY) {
       out = new ByteWriter(1024); // release the buffer after a giant value
     }
+    boolean bounded = !bounds.equals(WriteBounds.WIDEST);
+    whole = false;
     out.truncate(0);
-    out.putByte(VERSION);
+    out.putByte(version());
     out.putByte(bounded ? kindOf(bounds.room()) : CLIENT);
     out.putLong(incarnation);
     out.putLong(0); // replaced by the floor in build()
     if (bounded) {
       out.putVarint(bounds.value());
       out.putVarint(bounds.operation());
+    }
+    if (bounds.allowsLargeData()) {
+      out.putVarint(bounds.memory());
     }
     count = 0;
     previous = 0;

@@ -9,6 +9,7 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Step;
 import dev.memdi.cli.terminal.ProgressPrinter;
+import dev.memdi.config.Limits;
 import dev.memdi.json.ImportLimitsJson;
 import dev.memdi.rdb.Piece;
 import dev.memdi.rdb.RdbKey;
@@ -42,10 +43,10 @@ final class LimitCheck implements ImportTarget {
     this.limits = limits;
   }
 
+  /** Without a node its heap is unknown, so a value may be as large as any node allows. */
   static ImportLimitsJson defaults() {
     Config reference = ConfigFactory.defaultReference();
-    return new ImportLimitsJson(
-        reference.getBytes("memdi.limits.key"), reference.getBytes("memdi.limits.value"));
+    return new ImportLimitsJson(reference.getBytes("memdi.limits.key"), Limits.LARGEST_VALUE);
   }
 
   @Override

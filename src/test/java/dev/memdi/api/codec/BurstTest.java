@@ -147,8 +147,8 @@ class BurstTest {
 
   @Example
   void anotherVersionIsNamed() {
-    Bytes later = Bytes.wrap(new byte[] {3, 1});
-    malformed("version 3; this node reads versions up to 2", new Burst(1, later));
+    Bytes later = Bytes.wrap(new byte[] {5, 1});
+    malformed("version 5; this node reads versions up to 4", new Burst(1, later));
     malformed("kind 9", new Burst(1, Bytes.wrap(new byte[] {1, 9})));
   }
 
