@@ -273,16 +273,19 @@ final class Participant {
     }
   }
 
+  /** Effects are never undone, so their elements bypass the transaction and its undo log. */
   private void apply(ShardEffects.ElementWrite write, Bytes prefix) {
-    ElementChanges elements = transaction.elements();
-    int after = transaction.size();
+    Elements elements = table.elements();
     switch (write) {
-      case ShardEffects.ElementWrite.Put(Bytes place, Bytes value) ->
-          elements.put(after, prefix.concat(place).array(), value);
+      case ShardEffects.ElementWrite.Put(Bytes place, Bytes value) -> {
+        Bytes key = prefix.concat(place);
+        elements.put(key.array(), StoredValue.of(key, value, 0, StoredValue.NO_DEADLINE));
+      }
       case ShardEffects.ElementWrite.Remove(Bytes place) ->
-          elements.remove(after, prefix.concat(place).array());
+          elements.remove(prefix.concat(place).array());
       case ShardEffects.ElementWrite.RemoveRange(Bytes from, Bytes to) ->
-          elements.removeRange(after, prefix.concat(from).array(), prefix.concat(to).array());
+          elements.removeRange(prefix.concat(from).array(), prefix.concat(to).array());
+      case ShardEffects.ElementWrite.Packed packed -> packed.forEach(one -> apply(one, prefix));
     }
   }
 

@@ -8,6 +8,7 @@ import dev.memdi.table.Elements;
 import dev.memdi.table.MemoryTable;
 import dev.memdi.table.OrderedCells;
 import dev.memdi.table.StoredValue;
+import dev.memdi.table.Table;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -16,13 +17,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The elements of a {@link MergedTable}. Two shards may use the same number, so each of their
- * collections gets another one here. It notes all changes, for the effects.
+ * collections gets another one here. The effects have the final state of each changed element.
  */
 final class MergedElements extends Elements implements OrderedCells {
   /** The first number for a collection of a shard. New collections have lower ones. */
   private static final long FIRST_OF_SHARDS = 1L << 60;
-
-  private static final int BYTES_PER_WRITE = 16;
 
   /** Where the elements of a collection are, and their number there. */
   private record Origin(Elements elements, long number) {
@@ -42,10 +41,13 @@ final class MergedElements extends Elements implements OrderedCells {
     }
   }
 
-  private final Elements created = new MemoryTable().elements();
+  /** The elements of new collections, and the names of the changed elements of the others. */
+  private final Table changed = new MemoryTable();
+
+  private final Elements created = changed.elements();
   private final List<Origin> ofShards = new ArrayList<>();
-  private final Map<Long, List<ElementWrite>> writes = new HashMap<>();
-  private long bytes;
+  private final Map<Long, List<ElementWrite.RemoveRange>> ranges = new HashMap<>();
+  private long bytes; // of these ranges, and of the values for these names
 
   /** Returns the number that a collection of a shard has here. */
   long add(Elements ofShard, long number) {
@@ -54,34 +56,56 @@ final class MergedElements extends Elements implements OrderedCells {
   }
 
   /** The write for the key of a collection, with the number that its shard knows. */
-  ShardEffects.KeyWrite writeOf(StoredValue stored, List<Cause> causes) {
+  ShardEffects.KeyWrite writeOf(StoredValue stored, List<Cause> causes, boolean packs) {
     long number = stored.number();
+    Origin origin = origin(number);
+    ElementPacker writes = new ElementPacker(packs);
+    ranges
+        .getOrDefault(number, List.of())
+        .forEach(range -> writes.add(range, range.from().length() + range.to().length()));
+    created
+        .cells()
+        .scan(
+            prefix(number),
+            prefix(number + 1),
+            noted -> {
+              byte[] key = noted.key().array();
+              StoredValue last =
+                  number < FIRST_OF_SHARDS ? noted : origin.cells().get(origin.key(key));
+              writes.add(
+                  last == null
+                      ? new ElementWrite.Remove(place(key))
+                      : new ElementWrite.Put(place(key), last.value()),
+                  key.length - Long.BYTES + length(last));
+              return true;
+            });
     return new ShardEffects.KeyWrite(
-        stored.withNumber(origin(number).number),
-        causes,
-        number < FIRST_OF_SHARDS,
-        writes.getOrDefault(number, List.of()));
+        stored.withNumber(origin.number), causes, number < FIRST_OF_SHARDS, writes.finish());
   }
 
-  /** An upper bound for the size of all changes. */
+  /** About the heap that the changes take, and an upper bound for their encoded size. */
   long writtenBytes() {
-    return bytes;
+    return changed.footprint() + bytes;
   }
 
   @Override
   public @Nullable StoredValue put(StoredValue stored) {
     byte[] key = stored.key().array();
-    var _ = note(key, new ElementWrite.Put(place(key), stored.value()), stored.length());
+    if (numberOf(key) < FIRST_OF_SHARDS) {
+      return created.put(key, stored);
+    }
     Origin origin = origin(key);
-    return merged(origin.elements.put(withNumber(stored, origin.number)), key);
+    StoredValue before = origin.elements.put(withNumber(stored, origin.number));
+    note(key, before, stored);
+    return merged(before, key);
   }
 
   @Override
   public @Nullable StoredValue remove(byte[] key) {
     Origin origin = origin(key);
     StoredValue before = origin.elements.remove(origin.key(key));
-    if (before != null) {
-      var _ = note(key, new ElementWrite.Remove(place(key)), 0);
+    if (before != null && numberOf(key) >= FIRST_OF_SHARDS) {
+      note(key, before, null);
     }
     return merged(before, key);
   }
@@ -90,27 +114,26 @@ final class MergedElements extends Elements implements OrderedCells {
   public Removed removeRange(byte[] from, byte[] to) {
     Origin origin = origin(from);
     Removed removed = origin.elements.removeRange(origin.key(from), origin.key(to));
-    if (removed.count() == 0) {
+    if (removed.count() == 0 || numberOf(from) < FIRST_OF_SHARDS) {
       return removed;
     }
-    var all = note(from, new ElementWrite.RemoveRange(place(from), place(to)), to.length);
-    int at = all.size() - 1;
+    var all = ranges.computeIfAbsent(numberOf(from), _ -> new ArrayList<>());
+    all.add(new ElementWrite.RemoveRange(place(from), place(to)));
+    bytes += from.length + to.length;
     return new Removed(
         removed.count(),
         removed.weight(),
         () -> {
           removed.undo().run();
-          all.subList(at, all.size()).clear(); // the later changes were undone before
+          all.removeLast(); // the later changes were undone before
         });
   }
 
   /** A shard removes the elements by itself, when it applies the removal of their key. */
   @Override
   public void removeAll(long number) {
-    writes.remove(number);
-    if (number < FIRST_OF_SHARDS) {
-      created.removeAll(number);
-    }
+    ranges.remove(number);
+    created.removeAll(number);
   }
 
   @Override
@@ -166,11 +189,14 @@ final class MergedElements extends Elements implements OrderedCells {
     origin.cells().select(origin.key(prefix), ranks, merging(visitor, prefix));
   }
 
-  private List<ElementWrite> note(byte[] key, ElementWrite write, int valueBytes) {
-    bytes += BYTES_PER_WRITE + key.length + valueBytes;
-    List<ElementWrite> all = writes.computeIfAbsent(numberOf(key), _ -> new ArrayList<>());
-    all.add(write);
-    return all;
+  /** An element counts once, with its last value. */
+  private void note(byte[] key, @Nullable StoredValue before, @Nullable StoredValue after) {
+    var name = StoredValue.of(Bytes.wrap(key), Bytes.EMPTY, 0, StoredValue.NO_DEADLINE);
+    bytes += length(after) - (created.put(key, name) == null ? 0 : length(before));
+  }
+
+  private static long length(@Nullable StoredValue stored) {
+    return stored == null ? 0 : stored.length();
   }
 
   private Origin origin(byte[] key) {

@@ -41,6 +41,11 @@ public final class MergedTable implements WritableTable {
     long epochMicros();
 
     CommitRules rules();
+
+    /** Whether all nodes can read the effects of {@code Feature.LARGE_DATA}. */
+    default boolean allowsLargeData() {
+      return false;
+    }
   }
 
   /**
@@ -129,14 +134,19 @@ public final class MergedTable implements WritableTable {
 
   /** An upper bound for the size of the touched keys and of all changes. */
   public long bytes() {
-    return bytes + elements.writtenBytes();
+    return bytes + elementBytes();
+  }
+
+  /** The part of these for changed elements, which the effects may compress. */
+  public long elementBytes() {
+    return elements.writtenBytes();
   }
 
   /** The write that gives a key in its shard the state that it has here. */
   public ShardEffects.KeyWrite writeOf(Key key, List<Cause> causes) {
     StoredValue stored = Objects.requireNonNull(touched.get(key));
     return !stored.isRemoval() && stored.isCollection()
-        ? elements.writeOf(stored, causes)
+        ? elements.writeOf(stored, causes, shards.allowsLargeData())
         : new ShardEffects.KeyWrite(stored, causes, false, List.of());
   }
 
@@ -257,8 +267,14 @@ public final class MergedTable implements WritableTable {
     Key key = new Key(Bytes.wrap(name));
     StoredValue before = get(key);
     touched.put(key, stored);
-    bytes += BYTES_PER_KEY + stored.length();
+    bytes += writtenBytes(stored) - writtenBytes(before); // a key counts once
     return before;
+  }
+
+  private static long writtenBytes(@Nullable StoredValue stored) {
+    return stored == null || stored.revision() < PendingRevisions.FIRST
+        ? 0
+        : BYTES_PER_KEY + stored.length();
   }
 
   @Override

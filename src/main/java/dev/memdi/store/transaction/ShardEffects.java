@@ -9,6 +9,7 @@ import dev.memdi.api.codec.MalformedBytesException;
 import dev.memdi.table.StoredValue;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * What a batch changes in one shard. A shard can always apply it, since it holds results and no
@@ -31,6 +32,7 @@ public record ShardEffects(
   private static final int PUT = 0;
   private static final int REMOVE = 1;
   private static final int REMOVE_RANGE = 2;
+  private static final int PACKED = 3;
 
   /**
    * The final state of a key.
@@ -54,6 +56,13 @@ public record ShardEffects(
     record Remove(Bytes place) implements ElementWrite {}
 
     record RemoveRange(Bytes from, Bytes to) implements ElementWrite {}
+
+    /** Many changes, whose encoding has that length: see {@link ElementPacker}. */
+    record Packed(int length, Bytes deflated) implements ElementWrite {
+      public void forEach(Consumer<ElementWrite> each) {
+        ElementPacker.unpack(this, each);
+      }
+    }
   }
 
   public ShardEffects(long shardTime, List<KeyWrite> writes) {
@@ -109,7 +118,7 @@ public record ShardEffects(
     TransactionCodec.putAll(write.elements, out, element -> put(element, out));
   }
 
-  private static void put(ElementWrite write, ByteWriter out) {
+  static void put(ElementWrite write, ByteWriter out) {
     switch (write) {
       case ElementWrite.Put(Bytes place, Bytes value) -> {
         out.putByte(PUT);
@@ -124,6 +133,11 @@ public record ShardEffects(
         out.putByte(REMOVE_RANGE);
         out.putBytes(from);
         out.putBytes(to);
+      }
+      case ElementWrite.Packed(int length, Bytes deflated) -> {
+        out.putByte(PACKED);
+        out.putVarint(length);
+        out.putBytes(deflated);
       }
     }
   }
@@ -153,11 +167,15 @@ public record ShardEffects(
     return Cause.of(code).orElseThrow(() -> new MalformedBytesException("unknown cause " + code));
   }
 
-  private static ElementWrite takeElement(ByteReader in) {
-    return switch ((int) in.takeUpTo(REMOVE_RANGE, "the kind of a change")) {
+  static ElementWrite takeElement(ByteReader in) {
+    return switch ((int) in.takeUpTo(PACKED, "the kind of a change")) {
       case PUT -> new ElementWrite.Put(in.takeBytes(), in.takeBytes());
       case REMOVE -> new ElementWrite.Remove(in.takeBytes());
-      default -> new ElementWrite.RemoveRange(in.takeBytes(), in.takeBytes());
+      case REMOVE_RANGE -> new ElementWrite.RemoveRange(in.takeBytes(), in.takeBytes());
+      default ->
+          new ElementWrite.Packed(
+              (int) in.takeUpTo(ElementPacker.MOST_BLOCK_BYTES, "the length of a block"),
+              in.takeBytes());
     };
   }
 }
