@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Answers queries about one part of a collection, from a tree of {@link Elements} or its view. */
 public final class ElementReader {
-  /** The most elements of a sample that one pass over the collection finds. */
+  /** The most elements of a sample that one pass over a small collection finds. */
   private static final int SAMPLED_AT_ONCE = 1 << 14;
 
   private final OrderedCells cells;
@@ -150,7 +150,8 @@ public final class ElementReader {
     Set<Long> taken = new HashSet<>();
     long bytes = 0;
     while (found.size() < sample.count()) {
-      long[] ranks = new long[Math.min(SAMPLED_AT_ONCE, sample.count() - found.size())];
+      long atOnce = Math.max(SAMPLED_AT_ONCE, size / 4); // or the passes would take quadratic time
+      long[] ranks = new long[(int) Math.min(atOnce, sample.count() - found.size())];
       for (int i = 0; i < ranks.length; i++) {
         ranks[i] = rank(sample, found.size() + i, size, taken);
       }

@@ -6,6 +6,7 @@ import dev.memdi.table.StoredValue;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The elements of a {@link LayeredTable}. Each collection also has a row with its size. */
@@ -19,17 +20,28 @@ final class LayeredElements extends Elements {
   private final LayeredTree rows;
   private final LayeredTree sizes;
   private final EmptyRangeCache gaps;
+  private final RankCache ranks;
   private Size total = Size.NONE;
 
-  LayeredElements(LayeredStore store) {
+  LayeredElements(LayeredStore store, Function<OrderedCells, RankCache> newRanks) {
     this.store = store;
     this.rows = store.tree(RowKind.ELEMENT);
     this.sizes = store.tree(RowKind.SIZE);
     this.gaps = new EmptyRangeCache(rows, PREFIX);
+    this.ranks = newRanks.apply(gaps);
+  }
+
+  static boolean isPart(byte[] prefix) {
+    return prefix.length == PREFIX;
   }
 
   /** Elements whose total size, and that of each collection, is known without a scan. */
   static SizedCells cells(OrderedCells rows, OrderedCells sizes, Size total) {
+    return cells(rows, sizes, total, null);
+  }
+
+  private static SizedCells cells(
+      OrderedCells rows, OrderedCells sizes, Size total, @Nullable RankCache ranks) {
     return new SizedCells(
         rows,
         prefix ->
@@ -38,7 +50,8 @@ final class LayeredElements extends Elements {
               case Long.BYTES -> ofParts(sizes, prefix);
               case PREFIX -> Size.of(sizes.get(prefix));
               default -> null;
-            });
+            },
+        ranks);
   }
 
   private static Size ofParts(OrderedCells sizes, byte[] collection) {
@@ -57,20 +70,22 @@ final class LayeredElements extends Elements {
   void restore(Size restored) {
     total = restored;
     gaps.forget(KeyRange.of(ALL, null));
+    ranks.forget(KeyRange.of(ALL, null));
   }
 
   @Override
   public SizedCells cells() {
-    return cells(gaps, sizes, total);
+    return cells(gaps, sizes, total, ranks);
   }
 
   @Override
   public @Nullable StoredValue put(StoredValue stored) {
     byte[] key = stored.key().array();
     StoredValue before = rows.put(key, stored);
-    count(key, before, stored);
+    Size size = count(key, before, stored);
     if (before == null) {
       gaps.added(key);
+      ranks.added(partOf(key), size, key);
     }
     return before;
   }
@@ -85,8 +100,9 @@ final class LayeredElements extends Elements {
   public @Nullable StoredValue remove(byte[] key) {
     StoredValue before = rows.remove(key);
     if (before != null) {
-      count(key, before, null);
-      gaps.removed(new KeyRange(key, OrderedCells.after(key)), 1);
+      KeyRange range = new KeyRange(key, OrderedCells.after(key));
+      gaps.removed(range, 1);
+      countRange(range, Size.NONE.replacing(before, null));
     }
     return before;
   }
@@ -94,21 +110,21 @@ final class LayeredElements extends Elements {
   @Override
   public Removed removeRange(byte[] from, byte[] to) {
     KeyRange range = new KeyRange(from, to);
-    Size size = cells().measure(Arrays.copyOf(from, PREFIX), range);
+    Size size = cells().measure(partOf(from), range);
     if (size.weight() <= MOST_REMOVED_BY_KEY) {
       return super.removeRange(from, to);
     }
     Runnable back = store.markElements();
     store.removeRange(range);
     gaps.removed(range, size.count());
-    grow(from, Size.NONE.minus(size));
+    countRange(range, Size.NONE.minus(size));
     return new Removed(
         size.count(),
         size.weight(),
         () -> {
           back.run();
           gaps.forget(range);
-          grow(from, size);
+          countRange(range, size);
         });
   }
 
@@ -123,21 +139,34 @@ final class LayeredElements extends Elements {
     if (!parts.isEmpty()) {
       store.removeCollection(number);
     }
-    gaps.forget(new KeyRange(prefix(number), prefix(number + 1)));
+    KeyRange all = new KeyRange(prefix(number), prefix(number + 1));
+    gaps.forget(all);
+    ranks.forget(all);
   }
 
-  private void count(byte[] key, @Nullable StoredValue before, @Nullable StoredValue after) {
-    grow(key, Size.NONE.replacing(before, after));
+  private Size count(byte[] key, @Nullable StoredValue before, @Nullable StoredValue after) {
+    return grow(key, Size.NONE.replacing(before, after));
   }
 
-  private void grow(byte[] key, Size growth) {
+  private void countRange(KeyRange range, Size growth) {
+    grow(range.from(), growth);
+    ranks.changed(partOf(range.from()), range, growth.count());
+  }
+
+  private static byte[] partOf(byte[] key) {
+    return Arrays.copyOf(key, PREFIX);
+  }
+
+  /** Returns the new size of the key's part. */
+  private Size grow(byte[] key, Size growth) {
     total = total.plus(growth);
-    byte[] collection = Arrays.copyOf(key, PREFIX);
+    byte[] collection = partOf(key);
     Size size = Size.of(sizes.get(collection)).plus(growth);
     if (size.count() == 0) {
       sizes.delete(collection);
     } else {
       sizes.write(size.toRow(collection));
     }
+    return size;
   }
 }

@@ -9,6 +9,7 @@ import dev.memdi.table.StoredValue;
 import dev.memdi.table.Table;
 import dev.memdi.table.TableBuilder;
 import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,10 +27,14 @@ public final class LayeredTable extends Table {
   }
 
   LayeredTable(LayeredStore store) {
+    this(store, RankCache::new);
+  }
+
+  LayeredTable(LayeredStore store, Function<OrderedCells, RankCache> newRanks) {
     super(new Deadlines(new LayeredDeadlines(store)));
     this.store = store;
     this.keys = store.tree(RowKind.KEY);
-    this.elements = new LayeredElements(store);
+    this.elements = new LayeredElements(store, newRanks);
   }
 
   /** Fills a new store. What {@code build} returns is durable, but no snapshot names it yet. */

@@ -43,7 +43,8 @@ public final class LayeredView implements Table.View {
 
   @Override
   public OrderedCells keys() {
-    return new SizedCells(rows.rows(RowKind.KEY), prefix -> prefix.length == 0 ? keySize() : null);
+    return new SizedCells(
+        rows.rows(RowKind.KEY), prefix -> prefix.length == 0 ? keySize() : null, null);
   }
 
   @Override

@@ -10,8 +10,10 @@ import org.jspecify.annotations.Nullable;
  * Rows whose size is known for some prefixes, so that these need no scan.
  *
  * @param sizes the size of the rows with a prefix, or null if it is not known
+ * @param ranks null for a view, whose ranks take a scan
  */
-record SizedCells(OrderedCells rows, Function<byte[], @Nullable Size> sizes)
+record SizedCells(
+    OrderedCells rows, Function<byte[], @Nullable Size> sizes, @Nullable RankCache ranks)
     implements OrderedCells {
   @Override
   public @Nullable StoredValue get(byte[] key) {
@@ -30,12 +32,31 @@ record SizedCells(OrderedCells rows, Function<byte[], @Nullable Size> sizes)
 
   @Override
   public long rank(byte[] prefix, byte[] key) {
-    return measure(prefix, new KeyRange(prefix, key)).count();
+    return ranks != null && LayeredElements.isPart(prefix)
+        ? ranks.rank(prefix, count(prefix), key)
+        : measure(prefix, new KeyRange(prefix, key)).count();
   }
 
-  /** Scans from the nearer end. */
+  @Override
+  public void select(byte[] prefix, long[] wanted, BPlusTree.Visitor visitor) {
+    long size = LayeredElements.isPart(prefix) ? count(prefix) : 0;
+    if (ranks == null || size == 0 || ranks.prefersScan(wanted.length, size)) {
+      rows.select(prefix, wanted, visitor);
+      return;
+    }
+    for (long rank : wanted) {
+      StoredValue found = ranks.at(prefix, size, rank);
+      if (found == null || !visitor.visit(found)) {
+        return;
+      }
+    }
+  }
+
   @Override
   public @Nullable StoredValue at(byte[] prefix, long rank) {
+    if (ranks != null && LayeredElements.isPart(prefix)) {
+      return ranks.at(prefix, count(prefix), rank);
+    }
     Size size = sizes.apply(prefix);
     if (size == null || rank < size.count() / 2) {
       return rows.at(prefix, rank);

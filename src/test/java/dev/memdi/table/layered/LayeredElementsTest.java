@@ -3,7 +3,10 @@ package dev.memdi.table.layered;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.ElementQuery;
+import dev.memdi.api.Result;
 import dev.memdi.engine.SimEngine;
+import dev.memdi.table.ElementReader;
 import dev.memdi.table.Elements;
 import dev.memdi.table.MemoryTable;
 import dev.memdi.table.OrderedCells;
@@ -100,6 +103,38 @@ class LayeredElementsTest {
   }
 
   @Test
+  void drainingAtRandomTouchesFewRowsForEachElement() {
+    int size = MANY / 2;
+    fill(0, size);
+    long all = 0;
+    for (int i = 0; i < size; i++) {
+      long one = touched(this::popAtRandom);
+      assertThat(one).as("pop %d", i).isLessThan(600);
+      all += one;
+      if (i % 1000 == 0) {
+        flush();
+      }
+    }
+    assertThat(cells().count(START)).isZero();
+    assertThat(all / size).isLessThan(FEW);
+  }
+
+  @Test
+  void afterARestartAllRanksTogetherPassThePartOnce() {
+    fill(0, MANY);
+    LayeredView view = table.view(++index);
+    table = new LayeredTable(stores);
+    table.restore(view);
+    long all = 0;
+    for (int i = 0; i < 200; i++) {
+      int rank = random.nextInt(MANY);
+      all += touched(() -> assertThat(cells().rank(START, key(1, rank))).isEqualTo(rank));
+      all += touched(() -> assertThat(text(cells().at(START, rank))).isEqualTo(rank + ":1"));
+    }
+    assertThat(all).isLessThan(MANY + 400 * FEW);
+  }
+
+  @Test
   void aLargeRangeTakesNoHeapAndComesBack() {
     fill(0, MANY);
     long bytes = table.bytes();
@@ -114,8 +149,10 @@ class LayeredElementsTest {
   }
 
   /** Deltas are captured before earlier ones are dropped, and reads go on during a flush. */
-  @Test
-  void randomChangesAgreeWithATableInMemory() {
+  @ParameterizedTest
+  @ValueSource(ints = {900, 1 << 20})
+  void randomChangesAgreeWithATableInMemory(int rankBytes) {
+    table = new LayeredTable(new LayeredStore(stores), rows -> new RankCache(rows, rankBytes, 1));
     Elements model = new MemoryTable().elements();
     Queue<Runnable> pending = new ArrayDeque<>();
     engine.setFaults((call, _) -> {
@@ -204,6 +241,12 @@ class LayeredElementsTest {
     List<StoredValue> found = new ArrayList<>();
     new KeyRange(START, END).scan(cells(), backward, row -> !found.add(row));
     table.elements().remove(found.getFirst().key().array());
+  }
+
+  private void popAtRandom() {
+    var sample = new ElementQuery.Sample(random.nextLong(), 1, true);
+    var found = (Result.Elements) new ElementReader(cells(), 1).read(sample, 0, Long.MAX_VALUE);
+    table.elements().remove(Elements.key(1, 0, found.elements().getFirst().name()));
   }
 
   private long touched(Runnable operation) {
