@@ -156,6 +156,9 @@ public final class Outages {
     Set<String> next = new HashSet<>(down);
     if (isDown && next.add(keyspace)) {
       LOG.warn("keyspace {}: this node reaches no leader, and disconnects Redis clients", keyspace);
+      if (keyspace.equals(home.name())) {
+        var _ = leaders.primary().handOver(self.name()); // or Sentinels would send them back
+      }
     } else if (!isDown && next.remove(keyspace)) {
       LOG.info("keyspace {}: this node serves Redis clients again", keyspace);
     }

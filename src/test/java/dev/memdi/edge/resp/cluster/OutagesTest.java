@@ -65,6 +65,18 @@ class OutagesTest {
   }
 
   @Test
+  void nodeAsksOnceThatAnotherBecomesThePrimary() {
+    List<String> asking = new ArrayList<>();
+    leaders.primary().follow(request -> asking.add(request.from()));
+    ledBy(OTHER);
+    answer(1, true);
+    answer(Outages.FAILURES - 1, false);
+    assertThat(asking).isEmpty();
+    answer(3, false);
+    assertThat(asking).containsExactly(SELF.name());
+  }
+
+  @Test
   void nodeThatRestartsAloneHasNoOutage() {
     answer(1, true);
     answer(2 * Outages.FAILURES_WITHOUT_REPLICA, false);
