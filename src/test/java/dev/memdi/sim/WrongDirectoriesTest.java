@@ -123,6 +123,7 @@ class WrongDirectoriesTest {
   void bugsWithOlderCopiesAreNoticed(long seed) {
     isNoticed(seed, ACCEPTS_OLDER, it -> olderCopy(it, true), LOST);
     isNoticed(seed, COUNTS_ONLY_STARTS, it -> olderCopy(it, true), LOST);
+    // a copy that asks nobody may be refused later, when it has already written to its directory
     isNoticed(seed, ASKS_NOBODY, it -> olderCopy(it, false), LOST + "|n2 ends|is untouched");
   }
 
