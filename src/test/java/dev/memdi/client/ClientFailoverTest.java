@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Test;
 /** Nodes fail while a client works: its callers wait a little longer, and see no errors. */
 @Tag("cluster")
 @SharesClusters
+@Tag("long")
 class ClientFailoverTest {
   private static final int CALLERS = 8;
   private static final Key KEY = Key.utf8("{one}read");

@@ -30,6 +30,7 @@ import org.slf4j.event.Level;
 /** Real actor systems, with the server's settings, that join each other over real connections. */
 @Timeout(180)
 @Tag("cluster")
+@Tag("long")
 class RealClusterTest {
   private static final NodeId A = new NodeId("a", 1);
   private static final NodeId B = new NodeId("b", 1);

@@ -17,10 +17,12 @@ import dev.memdi.store.StoreRules;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** A client's write comes a second time when no shard remembers the client any more. */
+@Tag("long")
 class ForgottenClientTest {
   private static final Key KEY = Key.utf8("visits");
   private static final Duration LONG = ClientSession.USED_FOR.multipliedBy(3);

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Partitions without a leader that keep their data on disk. A kill is a loss of power. */
+@Tag("long")
 class LeaderlessDiskTest {
   private static final Key KEPT = Key.utf8("a");
   private static final Key DELETED = Key.utf8("b");

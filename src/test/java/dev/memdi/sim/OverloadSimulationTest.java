@@ -23,9 +23,11 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Slow nodes get more requests than they can answer within the timeout. */
+@Tag("long")
 class OverloadSimulationTest {
   private static final int SHARDS = 2;
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
