@@ -3,10 +3,14 @@ package dev.memdi.api.codec;
 import dev.memdi.api.Bytes;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
+import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Writes numbers, text and byte strings into an array that grows. */
 public final class ByteWriter {
@@ -17,8 +21,16 @@ public final class ByteWriter {
   private static final int LARGEST_ARRAY = Integer.MAX_VALUE - 8;
   private static final int LONGEST_VARINT = 10;
 
+  /** Below half of G1's smallest region, so that a piece is an ordinary object. */
+  private static final int PIECE = 256 << 10;
+
+  /** A large byte string is often followed by a few fields, which must not double the array. */
+  private static final int SLACK = 1024;
+
   private byte[] buffer;
   private int size;
+  private boolean divides;
+  private @Nullable List<ByteBuffer> earlier; // they come before the buffer
 
   public ByteWriter() {
     this(64);
@@ -26,6 +38,43 @@ public final class ByteWriter {
 
   public ByteWriter(int capacity) {
     this.buffer = new byte[capacity];
+  }
+
+  /**
+   * Creates a writer that continues in a new array when one is large, and refers to large byte
+   * strings in place of a copy. Take its content only with {@link #pieces}.
+   */
+  static ByteWriter inPieces() {
+    ByteWriter out = new ByteWriter(256);
+    out.divides = true;
+    return out;
+  }
+
+  /** Whether {@link #array} lacks the beginning. */
+  boolean isDivided() {
+    return earlier != null;
+  }
+
+  /** All that was written, without a copy. */
+  List<ByteBuffer> pieces() {
+    List<ByteBuffer> all = new ArrayList<>();
+    if (earlier != null) {
+      earlier.forEach(piece -> all.add(piece.duplicate()));
+    }
+    all.add(ByteBuffer.wrap(buffer, 0, size));
+    return all;
+  }
+
+  /** The size of all {@link #pieces}. */
+  long totalSize() {
+    return size + (earlier == null ? 0 : earlier.stream().mapToLong(ByteBuffer::remaining).sum());
+  }
+
+  private List<ByteBuffer> endPiece() {
+    earlier = earlier == null ? new ArrayList<>() : earlier;
+    earlier.add(ByteBuffer.wrap(Arrays.copyOf(buffer, size)));
+    size = 0;
+    return earlier;
   }
 
   public int size() {
@@ -101,13 +150,25 @@ public final class ByteWriter {
 
   public void putBytes(Bytes bytes) {
     putVarint(bytes.length());
-    putRaw(bytes.array(), 0, bytes.length());
+    if (bytes.length() >= PIECE / 4 && divides) {
+      endPiece().add(ByteBuffer.wrap(bytes.array()));
+    } else {
+      putRaw(bytes.array(), 0, bytes.length());
+    }
   }
 
   /** Writes bytes without their length. */
   public void putRaw(byte[] source, int offset, int length) {
     reserve(length);
     System.arraycopy(source, offset, buffer, size, length);
+    size += length;
+  }
+
+  /** Writes a frame without its length. */
+  public void putFrame(FrameWriter frame) {
+    int length = Math.toIntExact(frame.sizeInBytes());
+    reserve(length);
+    frame.writeTo(ByteBuffer.wrap(buffer, size, length));
     size += length;
   }
 
@@ -130,11 +191,17 @@ public final class ByteWriter {
   }
 
   private void grow(int more) {
+    if (divides && size >= PIECE / 2) {
+      endPiece();
+      if (more <= buffer.length) {
+        return;
+      }
+    }
     long needed = (long) size + more;
     if (needed > LARGEST_ARRAY) {
       throw new IllegalStateException("an array can't hold " + needed + " bytes");
     }
-    long doubled = Math.max(needed, 2L * buffer.length);
+    long doubled = Math.max(more < PIECE ? needed : needed + SLACK, 2L * buffer.length);
     buffer = Arrays.copyOf(buffer, (int) Math.min(doubled, LARGEST_ARRAY));
   }
 }

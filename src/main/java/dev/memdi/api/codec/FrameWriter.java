@@ -15,7 +15,7 @@ import java.util.List;
  * </pre>
  */
 public final class FrameWriter {
-  private final ByteWriter head = new ByteWriter(256);
+  private final ByteWriter head = ByteWriter.inPieces();
   private final List<Bytes> bulk = new ArrayList<>();
   private long bulkBytes;
 
@@ -32,7 +32,19 @@ public final class FrameWriter {
 
   /** The size of the frame if it were written now. */
   public long sizeInBytes() {
-    return varintBytes(head.size()) + head.size() + bulkBytes;
+    long headBytes = head.totalSize();
+    return varintBytes(Math.toIntExact(headBytes)) + headBytes + bulkBytes;
+  }
+
+  /** The frame, without a copy of its large parts. */
+  public List<ByteBuffer> pieces() {
+    checkedSize();
+    ByteBuffer length = ByteBuffer.allocate(Integer.BYTES + 1);
+    putVarint((int) head.totalSize(), length);
+    List<ByteBuffer> all = new ArrayList<>(List.of(length.flip()));
+    all.addAll(head.pieces());
+    bulk.forEach(bytes -> all.add(ByteBuffer.wrap(bytes.array())));
+    return all;
   }
 
   /**
@@ -40,6 +52,10 @@ public final class FrameWriter {
    * java.nio.BufferOverflowException} if there is not enough room.
    */
   public void writeTo(ByteBuffer out) {
+    if (head.isDivided()) {
+      pieces().forEach(out::put);
+      return;
+    }
     putVarint(head.size(), out);
     out.put(head.array(), 0, head.size());
     for (Bytes bytes : bulk) {
@@ -48,13 +64,17 @@ public final class FrameWriter {
   }
 
   public byte[] toArray() {
+    byte[] array = new byte[checkedSize()];
+    writeTo(ByteBuffer.wrap(array));
+    return array;
+  }
+
+  private int checkedSize() {
     long size = sizeInBytes();
     if (size > Integer.MAX_VALUE - 8) {
       throw new IllegalStateException("an array can't hold " + size + " bytes");
     }
-    byte[] array = new byte[(int) size];
-    writeTo(ByteBuffer.wrap(array));
-    return array;
+    return (int) size;
   }
 
   // Byte by byte, since the caller may have set any byte order on the buffer.

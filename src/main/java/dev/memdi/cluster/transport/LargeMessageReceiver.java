@@ -1,17 +1,34 @@
 package dev.memdi.cluster.transport;
 
 import com.typesafe.config.Config;
+import dev.memdi.api.codec.FrameSerializer;
+import java.io.NotSerializableException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorRefResolver;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.ActorContext;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.apache.pekko.serialization.Serialization;
+import org.apache.pekko.serialization.SerializationExtension;
+import org.apache.pekko.serialization.Serializer;
+import org.apache.pekko.serialization.Serializers;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Receives messages that are too large for an ordinary frame, and passes them to their actors. The
  * transport has a separate stream for large messages, and selects it by the path of the receiver.
- * That is this actor, at {@link #PATH} on every node.
+ * That is this actor, at {@link #PATH} on every node. It also runs both ends of {@link Transfers}.
  */
 public final class LargeMessageReceiver {
   /** The actor's name. Its parent is the system actor {@code memdi}. */
@@ -21,8 +38,11 @@ public final class LargeMessageReceiver {
 
   private static final String DESTINATIONS = "pekko.remote.artery.large-message-destinations";
 
+  private static final Duration TICK = Duration.ofMillis(250);
+  private static final Logger LOG = LoggerFactory.getLogger(LargeMessageReceiver.class);
+
   /** Messages to this actor. */
-  public sealed interface Command {}
+  public sealed interface Command permits LargeMessage, Fragment, FragmentSender.Send, Tick, Run {}
 
   /** A message for an actor of the receiving node. */
   public record LargeMessage<T>(ActorRef<T> to, T message) implements Command {
@@ -37,26 +57,122 @@ public final class LargeMessageReceiver {
     }
   }
 
-  private LargeMessageReceiver() {}
+  private record Tick() implements Command {}
+
+  private record Run(Runnable task) implements Command {}
+
+  private final ActorSystem<?> system;
+  private final ActorRef<Command> self;
+  private final TimerScheduler<Command> timers;
+  private final ActorRefResolver resolver;
+  private final Serialization serialization;
+  private final Transfers transfers;
+  private final FragmentSender sender;
+  private final FragmentReceiver receiver;
+
+  private LargeMessageReceiver(ActorContext<Command> context, TimerScheduler<Command> timers) {
+    this.system = context.getSystem();
+    this.self = context.getSelf();
+    this.timers = timers;
+    this.resolver = ActorRefResolver.get(system);
+    this.serialization = SerializationExtension.get(Adapter.toClassic(system));
+    this.transfers = Transfers.of(system);
+    Host host = new Host();
+    this.sender =
+        new FragmentSender(
+            host, self, MessageSender.largestOrdinary(system), system.startTime() << 20);
+    this.receiver = new FragmentReceiver(host, Runtime.getRuntime().maxMemory());
+    transfers.runBy(self);
+  }
 
   public static Behavior<Command> create() {
     return Behaviors.setup(context -> {
       if (!isConfigured(context.getSystem().settings().config())) {
-        context
-            .getLog()
-            .warn(
-                "{} lacks {}, so large values do not reach other nodes: include"
-                    + " memdi-pekko.conf in the configuration",
-                DESTINATIONS,
-                PATH);
+        LOG.warn(
+            "{} lacks {}, so large values do not reach other nodes: include"
+                + " memdi-pekko.conf in the configuration",
+            DESTINATIONS,
+            PATH);
       }
-      return Behaviors.receiveMessage(command -> {
-        switch (command) {
-          case LargeMessage<?> large -> large.deliver(ActorRefResolver.get(context.getSystem()));
-        }
-        return Behaviors.same();
-      });
+      return Behaviors.withTimers(
+          timers -> Behaviors.receiveMessage(new LargeMessageReceiver(context, timers)::on));
     });
+  }
+
+  private Behavior<Command> on(Command command) {
+    switch (command) {
+      case LargeMessage<?> large -> large.deliver(resolver);
+      case FragmentSender.Send send -> sender.add(send);
+      case Fragment.Data data -> receiver.received(data);
+      case Fragment.Probe probe -> receiver.received(probe);
+      case Fragment.Receipt receipt -> sender.received(receipt);
+      case Run(Runnable task) -> task.run();
+      case Tick _ -> {
+        sender.tick();
+        receiver.tick();
+      }
+    }
+    if (!(sender.isIdle() && receiver.isIdle()) && !timers.isTimerActive(Tick.class)) {
+      timers.startSingleTimer(Tick.class, new Tick(), TICK);
+    }
+    return Behaviors.same();
+  }
+
+  private final class Host implements FragmentHost {
+    @Override
+    public void send(ActorRef<?> onNode, Fragment fragment) {
+      ActorRef<Command> there = at(onNode.path().address(), resolver);
+      if (!Relays.of(system).send(there, fragment, 0, true)) {
+        there.tell(fragment);
+      }
+    }
+
+    @Override
+    public void encode(Object message, Consumer<Optional<Encoded>> then) {
+      transfers.onWorker(() -> {
+        Optional<Encoded> encoded = encoded(message);
+        self.tell(new Run(() -> then.accept(encoded)));
+      });
+    }
+
+    private Optional<Encoded> encoded(Object message) {
+      try {
+        Serializer serializer = serialization.findSerializerFor(message);
+        return Optional.of(
+            new Encoded(
+                serializer.identifier(),
+                Serializers.manifestFor(serializer, message),
+                serializer instanceof FrameSerializer framed
+                    ? framed.frame(message).pieces()
+                    : List.of(ByteBuffer.wrap(serializer.toBinary(message)))));
+      } catch (Exception e) { // Pekko throws checked ones too, without declaring them
+        LOG.warn("a large message can't be written and is dropped", e);
+        return Optional.empty();
+      }
+    }
+
+    @Override
+    public void deliver(Fragment.Header header, byte[] message, Runnable then) {
+      transfers.onWorker(() -> {
+        try {
+          ByteBuffer bytes = ByteBuffer.wrap(message).order(ByteOrder.LITTLE_ENDIAN);
+          header
+              .to()
+              .unsafeUpcast()
+              .tell(
+                  serialization.deserializeByteBuffer(
+                      bytes, header.serializer(), header.manifest()));
+        } catch (NotSerializableException | RuntimeException e) {
+          LOG.warn("a message for {} can't be read and is dropped", header.to().path(), e);
+        }
+        self.tell(new Run(then));
+      });
+    }
+
+    @Override
+    public void count(ActorRef<?> to, long more) {
+      transfers.count(to, more);
+    }
   }
 
   /** The actor on the node at that address. */

@@ -1,6 +1,7 @@
 package dev.memdi.cluster.transport;
 
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorRefResolver;
@@ -9,9 +10,9 @@ import org.apache.pekko.actor.typed.ActorSystem;
 /**
  * Sends messages of any size to actors of any node. Messages that take more than three quarters of
  * an ordinary frame (192 of 256 KiB) go through the receiving node's {@link LargeMessageReceiver}.
- * Others use the {@link DirectTransport} if that accepts them, and {@link Relays} if a link is
- * broken. Two messages to one actor may arrive in any order if they take different routes.
- * Thread-safe.
+ * Those above 16 times that size go in fragments ({@link Transfers}). Others use the {@link
+ * DirectTransport} if that accepts them, and {@link Relays} if a link is broken. Two messages to
+ * one actor may arrive in any order if they take different routes. Thread-safe.
  */
 public final class MessageSender {
   private static final String FRAME = "pekko.remote.artery.advanced.maximum-frame-size";
@@ -19,6 +20,7 @@ public final class MessageSender {
   private final ActorRefResolver resolver;
   private final DirectTransport direct;
   private final Relays relays;
+  private final Transfers transfers;
   private final long largestOrdinary;
   private final Predicate<String> admitted;
 
@@ -37,8 +39,33 @@ public final class MessageSender {
     this.relays = Relays.of(system);
     this.admitted = admitted;
     this.resolver = ActorRefResolver.get(system);
-    // leaves room for the envelope, and for estimates that are slightly too low
-    this.largestOrdinary = system.settings().config().getBytes(FRAME) / 4 * 3;
+    this.transfers = Transfers.of(system);
+    this.largestOrdinary = largestOrdinary(system);
+  }
+
+  /** Leaves room for the envelope, and for estimates that are slightly too low. */
+  static int largestOrdinary(ActorSystem<?> system) {
+    return (int) (system.settings().config().getBytes(FRAME) / 4 * 3);
+  }
+
+  /**
+   * The approximate size of the messages that are on their way to that actor in fragments. Above 0
+   * also for an actor of this node, while such a message arrives.
+   */
+  public long bytesUnderWay(ActorRef<?> to) {
+    return transfers.bytesUnderWay(to);
+  }
+
+  /** Builds a large message on another thread, and sends it. It counts as under way from now on. */
+  public <T> void buildAndSend(ActorRef<T> to, Supplier<T> message, int sizeEstimate) {
+    transfers.count(to, sizeEstimate);
+    transfers.onWorker(() -> {
+      try {
+        send(to, message.get(), sizeEstimate);
+      } finally {
+        transfers.count(to, -sizeEstimate);
+      }
+    });
   }
 
   /** Whether admission allows replicas to send to the node at that address. */
@@ -51,7 +78,10 @@ public final class MessageSender {
     Address node = to.path().address();
     boolean remote = node.hasGlobalScope();
     if (remote && sizeEstimate > largestOrdinary) {
-      if (!relays.send(to, message, sizeEstimate, true)) {
+      boolean inFragments = // also if it would overtake another large message
+          sizeEstimate > FragmentSender.WINDOW * largestOrdinary || bytesUnderWay(to) > 0;
+      if (!(inFragments && transfers.send(to, message, sizeEstimate))
+          && !relays.send(to, message, sizeEstimate, true)) {
         LargeMessageReceiver.at(node, resolver)
             .tell(new LargeMessageReceiver.LargeMessage<>(to, message));
       }

@@ -244,6 +244,13 @@ public final class FileDisk implements Disk {
   }
 
   record ChannelFile(String name, FileChannel channel) implements DiskFile {
+    /** A channel copies each buffer whole into direct memory, which its thread then keeps. */
+    private static final int PIECE = 1 << 20;
+
+    private static ByteBuffer firstPiece(ByteBuffer all) {
+      return all.slice(all.position(), Math.min(PIECE, all.remaining()));
+    }
+
     @Override
     public long size() throws IOException {
       return channel.size();
@@ -253,10 +260,11 @@ public final class FileDisk implements Disk {
     public int read(ByteBuffer into, long position) throws IOException {
       int read = 0;
       while (into.hasRemaining()) {
-        int more = channel.read(into, position + read);
+        int more = channel.read(firstPiece(into), position + read);
         if (more < 0) {
           break;
         }
+        into.position(into.position() + more);
         read += more;
       }
       return read;
@@ -265,7 +273,9 @@ public final class FileDisk implements Disk {
     @Override
     public void write(ByteBuffer from, long position) throws IOException {
       for (long at = position; from.hasRemaining(); ) {
-        at += channel.write(from, at);
+        int written = channel.write(firstPiece(from), at);
+        from.position(from.position() + written);
+        at += written;
       }
     }
 

@@ -1,6 +1,8 @@
 package dev.memdi.durable.journal;
 
 import dev.memdi.api.codec.ByteWriter;
+import dev.memdi.api.codec.FrameSerializer;
+import dev.memdi.api.codec.FrameWriter;
 import dev.memdi.durable.disk.DiskSetup;
 import dev.memdi.durable.disk.Stamps;
 import dev.memdi.durable.journal.StoredEvent.StoredObject;
@@ -79,7 +81,11 @@ final class EventsCodec {
     Serializer serializer = serialization.findSerializerFor(object);
     out.putSigned(serializer.identifier());
     out.putText(Serializers.manifestFor(serializer, object));
-    if (serializer instanceof ByteBufferSerializer direct) {
+    if (serializer instanceof FrameSerializer framed) { // an entry may have hundreds of MB
+      FrameWriter frame = framed.frame(object);
+      out.putVarint(frame.sizeInBytes());
+      out.putFrame(frame);
+    } else if (serializer instanceof ByteBufferSerializer direct) {
       Serialization$.MODULE$.withTransportInformation(system, () -> fillScratch(direct, object));
       out.putVarint(scratch.position());
       out.putRaw(scratch.array(), 0, scratch.position());

@@ -1,6 +1,7 @@
 package dev.memdi.raft.wire;
 
 import dev.memdi.api.codec.FrameReader;
+import dev.memdi.api.codec.FrameSerializer;
 import dev.memdi.api.codec.FrameWriter;
 import dev.memdi.api.codec.MalformedBytesException;
 import dev.memdi.raft.core.DurableState;
@@ -16,7 +17,7 @@ import org.apache.pekko.serialization.SerializerWithStringManifest;
  * readable: a new format gets a new manifest.
  */
 public final class LogSerializer extends SerializerWithStringManifest
-    implements ByteBufferSerializer {
+    implements ByteBufferSerializer, FrameSerializer {
   /** Stored in every journal, so it must never change. */
   public static final int IDENTIFIER = 4103;
 
@@ -77,7 +78,8 @@ public final class LogSerializer extends SerializerWithStringManifest
     }
   }
 
-  private static FrameWriter frame(Object kept) {
+  @Override
+  public FrameWriter frame(Object kept) {
     FrameWriter out = new FrameWriter();
     switch (kept) {
       case LogEvent event -> LogCodec.write(event.change(), out);

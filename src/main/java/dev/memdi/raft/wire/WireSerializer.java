@@ -6,6 +6,7 @@ import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
 import dev.memdi.api.codec.ChangesCodec;
 import dev.memdi.api.codec.FrameReader;
+import dev.memdi.api.codec.FrameSerializer;
 import dev.memdi.api.codec.FrameWriter;
 import dev.memdi.api.codec.MalformedBytesException;
 import dev.memdi.api.codec.OutcomeCodec;
@@ -27,7 +28,7 @@ import org.apache.pekko.serialization.SerializerWithStringManifest;
  * the codecs of this package. Registered in {@code reference.conf}.
  */
 public final class WireSerializer extends SerializerWithStringManifest
-    implements ByteBufferSerializer {
+    implements ByteBufferSerializer, FrameSerializer {
   /** Identifies this serializer on every node, so it must never change. */
   public static final int IDENTIFIER = 4100;
 
@@ -120,7 +121,8 @@ public final class WireSerializer extends SerializerWithStringManifest
     };
   }
 
-  private FrameWriter frame(Object message) {
+  @Override
+  public FrameWriter frame(Object message) {
     FrameWriter out = new FrameWriter();
     switch (message) {
       case RemoteMessage remote -> write(remote, out);

@@ -1,0 +1,129 @@
+package dev.memdi.cluster.transport;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.apache.pekko.actor.ActorPath;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Joins the fragments of messages. A sender waits while other messages take too much memory. */
+final class FragmentReceiver {
+  private static final Logger LOG = LoggerFactory.getLogger(FragmentReceiver.class);
+
+  /** More than a sender waits, so that no late fragment begins its message again. */
+  private static final int SILENT_TICKS = 2 * FragmentSender.SILENT_TICKS;
+
+  private record Source(ActorPath sender, long id) {}
+
+  private static final class Arrival {
+    final Fragment.Header first;
+    byte @Nullable [] message;
+    int received;
+    int silentTicks;
+    boolean decoding;
+    boolean ended;
+
+    Arrival(Fragment.Header first) {
+      this.first = first;
+    }
+  }
+
+  private final FragmentHost host;
+  private final long heap;
+  private final Map<Source, Arrival> arrivals = new LinkedHashMap<>();
+  private long held;
+
+  FragmentReceiver(FragmentHost host, long heap) {
+    this.host = host;
+    this.heap = heap;
+  }
+
+  boolean isIdle() {
+    return arrivals.isEmpty();
+  }
+
+  void received(Fragment.Data data) {
+    Arrival arrival = arrival(data.header());
+    byte[] message = arrival.message;
+    int length = data.bytes().length();
+    if (message != null
+        && !arrival.decoding
+        && data.offset() == arrival.received
+        && length <= message.length - arrival.received) {
+      System.arraycopy(data.bytes().array(), 0, message, arrival.received, length);
+      arrival.received += length;
+      if (arrival.received == message.length) {
+        arrival.decoding = true;
+        host.deliver(
+            data.header(),
+            message,
+            () -> {
+              end(arrival);
+              answer(arrival, 0);
+            });
+      }
+    }
+    answer(arrival, 0);
+  }
+
+  void received(Fragment.Probe probe) {
+    Arrival arrival = arrival(probe.header());
+    answer(arrival, arrival.message != null && arrival.received < probe.sent() ? probe.round() : 0);
+  }
+
+  private Arrival arrival(Fragment.Header header) {
+    Arrival arrival =
+        arrivals.computeIfAbsent(
+            new Source(header.from().path(), header.id()),
+            _ -> {
+              host.count(header.to(), 1);
+              return new Arrival(header);
+            });
+    arrival.silentTicks = 0;
+    int length = header.length();
+    if (length == 0 || arrival.message != null || arrival.ended) {
+      return arrival;
+    }
+    if (length > heap / 3) { // it is there twice while it is decoded
+      LOG.warn(
+          "dropped a message of {} bytes from {}, since the heap is too small: raise -Xmx, or lower"
+              + " memdi.limits.message on all nodes",
+          length,
+          header.from().path().address());
+      end(arrival);
+    } else if (held == 0 || length <= heap / 64 || held + length <= heap / 8) {
+      arrival.message = new byte[length];
+      held += length;
+    }
+    return arrival;
+  }
+
+  private void answer(Arrival arrival, int lossIn) {
+    int received =
+        arrival.ended
+            ? Fragment.Receipt.ENDED
+            : arrival.message == null ? Fragment.Receipt.WAIT : arrival.received;
+    host.send(arrival.first.from(), new Fragment.Receipt(arrival.first.id(), received, lossIn));
+  }
+
+  void tick() {
+    arrivals
+        .values()
+        .removeIf(arrival -> {
+          if (++arrival.silentTicks > FragmentSender.SILENT_TICKS && !arrival.decoding) {
+            end(arrival);
+          }
+          return arrival.ended && arrival.silentTicks > SILENT_TICKS;
+        });
+  }
+
+  private void end(Arrival arrival) {
+    if (!arrival.ended) {
+      arrival.ended = true;
+      held -= arrival.message == null ? 0 : arrival.message.length;
+      arrival.message = null;
+      host.count(arrival.first.to(), -1);
+    }
+  }
+}

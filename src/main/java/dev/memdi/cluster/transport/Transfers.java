@@ -1,0 +1,71 @@
+package dev.memdi.cluster.transport;
+
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.pekko.actor.ActorPath;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.apache.pekko.actor.typed.Extension;
+import org.apache.pekko.actor.typed.ExtensionId;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The messages that this node sends or receives in fragments. Actors ask for these, so that they
+ * repeat no message whose first copy is under way. Thread-safe.
+ */
+public final class Transfers implements Extension {
+  private static final ExtensionId<Transfers> ID =
+      new ExtensionId<>() {
+        @Override
+        public Transfers createExtension(ActorSystem<?> system) {
+          return new Transfers(system);
+        }
+      };
+
+  private final ActorSystem<?> system;
+  private final Map<ActorPath, Long> bytesByReceiver = new ConcurrentHashMap<>();
+  private volatile @Nullable ActorRef<LargeMessageReceiver.Command> actor;
+  private volatile boolean allowed;
+
+  private Transfers(ActorSystem<?> system) {
+    this.system = system;
+  }
+
+  public static Transfers of(ActorSystem<?> system) {
+    return ID.apply(system);
+  }
+
+  /** Sets whether all nodes can join fragments. */
+  public void allow(boolean allNodesCan) {
+    allowed = allNodesCan;
+  }
+
+  void runBy(ActorRef<LargeMessageReceiver.Command> started) {
+    actor = started;
+  }
+
+  /** Returns false if the message must be sent whole. */
+  <T> boolean send(ActorRef<T> to, T message, int sizeEstimate) {
+    ActorRef<LargeMessageReceiver.Command> sender = actor;
+    if (sender == null || !allowed) {
+      return false;
+    }
+    count(to, sizeEstimate);
+    sender.tell(new FragmentSender.Send(to, message, sizeEstimate));
+    return true;
+  }
+
+  long bytesUnderWay(ActorRef<?> to) {
+    return bytesByReceiver.isEmpty() ? 0 : bytesByReceiver.getOrDefault(to.path(), 0L);
+  }
+
+  void count(ActorRef<?> to, long more) {
+    bytesByReceiver.merge(to.path(), more, (a, b) -> a + b == 0 ? null : a + b);
+  }
+
+  /** Runs work that takes too long for an event loop. */
+  void onWorker(Runnable work) {
+    system.dispatchers().lookup(DispatcherSelector.blocking()).execute(work);
+  }
+}
