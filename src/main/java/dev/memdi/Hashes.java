@@ -75,7 +75,7 @@ public final class Hashes {
 
   /**
    * Reads all fields, in the order of their bytes. Refused if they are too many for one answer
-   * ({@code memdi.limits.session-pending-bytes}); {@link #scan} reads those.
+   * ({@code memdi.limits.message}); {@link #scan} reads those.
    */
   public CompletionStage<Map<Bytes, Bytes>> getAll(Key key) {
     return hashes.elements(key, new ElementQuery.All(true)).thenApply(Hashes::values);

@@ -129,7 +129,7 @@ public final class Memdi implements Extension {
                 settings.cluster().keyspaces(),
                 parts.inOrder(),
                 parts.reads(),
-                settings.limits().sessionPendingBytes(),
+                settings.limits().message(),
                 board.limits())
             .and(parts.created())
             .beside(parts.leaderless())

@@ -64,7 +64,7 @@ public final class Sets {
 
   /**
    * Reads all members, in the order of their bytes. Refused if they are too many for one answer
-   * ({@code memdi.limits.session-pending-bytes}); {@link #scan} reads those.
+   * ({@code memdi.limits.message}); {@link #scan} reads those.
    */
   public CompletionStage<Set<Bytes>> members(Key key) {
     return sets.elements(key, new ElementQuery.All(false)).thenApply(Sets::names);

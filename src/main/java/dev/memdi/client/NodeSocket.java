@@ -28,6 +28,8 @@ final class NodeSocket {
   /** A node hashes a password slowly, and after the other attempts from the same address. */
   private static final int PASSWORD_TIMEOUT_MILLIS = (int) Duration.ofSeconds(10).toMillis();
 
+  private static final int SOCKET_BUFFERS = 1 << 20;
+
   private static final String GENERATED_SECRET = "mdi_";
   private static final byte[] END = {'\r', '\n'};
 
@@ -148,6 +150,9 @@ final class NodeSocket {
     word("DO".getBytes(StandardCharsets.US_ASCII), 0, 2);
     for (int at = 0; at < length; at += longestWord) {
       word(requests, at, Math.min(longestWord, length - at));
+      if (at >= SOCKET_BUFFERS) { // the node reads, and can't answer a PING before the end
+        input.at = System.nanoTime();
+      }
     }
   }
 

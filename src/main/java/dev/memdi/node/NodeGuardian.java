@@ -9,6 +9,7 @@ import dev.memdi.api.Keyspaces;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.Quota;
 import dev.memdi.api.Seats;
+import dev.memdi.api.feature.Feature;
 import dev.memdi.catalog.CatalogWriter;
 import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.catalog.entry.CreatedKeyspaces;
@@ -18,6 +19,7 @@ import dev.memdi.cluster.peer.PeerReceiver;
 import dev.memdi.cluster.peer.Peers;
 import dev.memdi.cluster.transport.LargeMessageReceiver;
 import dev.memdi.cluster.transport.MessageSender;
+import dev.memdi.cluster.transport.Transfers;
 import dev.memdi.node.catalog.CatalogActors;
 import dev.memdi.node.catalog.CatalogReplica;
 import dev.memdi.node.partition.LeaderlessPartitions;
@@ -278,6 +280,7 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
     switch (command) {
       case ViewChanged changed -> {
         view = changed.view();
+        Transfers.of(getContext().getSystem()).allow(Feature.LARGE_DATA.isOnAll(view));
         withoutData.viewChanged(view);
         leaders.viewChanged(view);
         catalog.ifPresent(present -> present.viewChanged(view));

@@ -6,6 +6,7 @@ import dev.memdi.durable.DurableLog;
 import dev.memdi.raft.core.Effect;
 import dev.memdi.raft.core.Input;
 import dev.memdi.raft.core.Message;
+import dev.memdi.raft.core.Progress;
 import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.core.Role;
 import dev.memdi.raft.core.ShardBootstrap;
@@ -37,6 +38,9 @@ import org.slf4j.Logger;
  * are durable.
  */
 final class CoreDriver {
+  /** A window of chunks with large values would not fit into the heap. */
+  private static final long MOST_CHUNK_BYTES = 32 << 20;
+
   private final ReplicaEnvironment environment;
   private final int shard;
   private final long lineage;
@@ -165,6 +169,27 @@ final class CoreDriver {
     if (pressure.isDeltaFull()) {
       compact();
     }
+  }
+
+  /** Tells the core of the large messages that are on their way. Returns whether there are any. */
+  boolean noteTransfers() {
+    boolean any = false;
+    if (core.role() instanceof Role.Leader leader) {
+      for (NodeId peer : leader.peers().keySet()) {
+        if (bytesUnderWay(peer) > 0) {
+          any = true;
+          step(new Input.InTransit(peer));
+        }
+      }
+    }
+    return any;
+  }
+
+  private long bytesUnderWay(NodeId to) {
+    return addresses
+        .peer(to)
+        .map(peer -> environment.sender().bytesUnderWay(refs.replicator(peer)))
+        .orElse(0L);
   }
 
   /** A step changes nothing by itself, so it can be tried. */
@@ -317,9 +342,10 @@ final class CoreDriver {
 
   private void execute(Effect effect) {
     switch (effect) {
-      case Effect.Send(NodeId _, Message.SnapshotChunk _) when retention.waitsForTurn() -> {}
+      case Effect.Send(NodeId to, Message.SnapshotChunk _)
+          when retention.waitsForTurn() || bytesUnderWay(to) > MOST_CHUNK_BYTES -> {}
       case Effect.Send(NodeId to, Message.SnapshotChunk chunk) ->
-          snapshots.send(to, chunk, isPaced(to), whole -> send(to, whole));
+          snapshots.send(to, chunk, isPaced(to), whole -> sendChunk(to, chunk.chunk(), whole));
       case Effect.Send send when holdback.drops(send.message(), core) -> {}
       case Effect.Send send -> send(send.to(), send.message());
       case Effect.Commit commit -> {
@@ -456,6 +482,18 @@ final class CoreDriver {
     return !configuration.isVoter(to)
         && configuration.voterCount() >= environment.cluster().replicas()
         && retention.room() > environment.caches().share().log().memoryLogBytes() / 2;
+  }
+
+  /** A member ignores a chunk while it lacks an earlier one, so a huge one waits for its turn. */
+  private void sendChunk(NodeId to, int number, Message chunk) {
+    if (MessageSize.of(chunk) <= MOST_CHUNK_BYTES
+        || (bytesUnderWay(to) == 0
+            && core.role() instanceof Role.Leader leader
+            && leader.peers().get(to) instanceof Progress progress
+            && progress.mode() instanceof Progress.Mode.Installing installing
+            && installing.acknowledged() == number)) {
+      send(to, chunk);
+    }
   }
 
   private void send(NodeId to, Message message) {

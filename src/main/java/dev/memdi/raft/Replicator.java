@@ -282,6 +282,7 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
       case SendDeferred m -> batcher.sendDeferred();
       case Readmit m -> batcher.readmit();
       case Heartbeat m -> {
+        batcher.reportLargeEntries(driver.noteTransfers());
         maintenance.heartbeat();
         batcher.reviewEviction();
       }

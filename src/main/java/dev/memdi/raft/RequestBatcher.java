@@ -46,6 +46,12 @@ final class RequestBatcher {
 
   private static final Duration READMIT_AFTER = Duration.ofMillis(2);
 
+  /** Entries of that size may take longer to commit than an edge waits. */
+  private static final long LARGE_ENTRIES = 3 << 20;
+
+  /** The disks get that long for a large entry, after it has arrived: 20 MB/s. */
+  private static final long NANOS_PER_STORED_BYTE = 50;
+
   private record Delayed(Replicator.Write write, long since) {}
 
   private final ActorContext<Replicator.Command> context;
@@ -67,6 +73,7 @@ final class RequestBatcher {
   private long delayedBytes;
   private long appliedAtRejection = -1;
   private long movedAt; // when a rejection first saw that index
+  private long largeMovedAt; // when large entries were last in transit, or absent
   private boolean readmitting;
   private boolean evicted; // whether the policy did so at the last heartbeat
   private boolean flushing;
@@ -145,6 +152,19 @@ final class RequestBatcher {
             || environment.memory().room(shard) == WriteBounds.Room.DISK_FULL
         ? markIfNoRoom(write)
         : write;
+  }
+
+  /** Tells the waiting edges that large entries move, so that they repeat nothing and wait on. */
+  void reportLargeEntries(boolean areInTransit) {
+    long now = environment.clock().nanos();
+    long bytes = core().isLeader() ? core().log().bytesAfter(core().commit()) : 0;
+    if (areInTransit || bytes < LARGE_ENTRIES) {
+      largeMovedAt = now;
+    }
+    if (bytes >= LARGE_ENTRIES && now - largeMovedAt < bytes * NANOS_PER_STORED_BYTE) {
+      movedAt = now;
+      writes.reportProgress();
+    }
   }
 
   /** Lets an idle store notice a new policy, a smaller quota, or the growth of other shards. */

@@ -4,16 +4,12 @@ import dev.memdi.api.Ack;
 import dev.memdi.api.Answers;
 import dev.memdi.api.Assurance;
 import dev.memdi.api.Burst;
-import dev.memdi.api.Bytes;
 import dev.memdi.api.NodeId;
-import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
 import dev.memdi.api.codec.BurstContent;
-import dev.memdi.api.codec.BurstDecoder;
 import dev.memdi.api.codec.BurstEncoder;
-import dev.memdi.api.codec.LoggedCommand;
 import dev.memdi.cluster.transport.MessageSender;
 import dev.memdi.raft.core.DurableChange;
 import dev.memdi.raft.core.Input;
@@ -27,9 +23,11 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.LongFunction;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
@@ -56,6 +54,7 @@ final class WriteQueue {
   private final Map<Long, List<Requester>> requesters = new HashMap<>();
   private final PublishedTable table;
   private long waitingBytes;
+  private long oversized; // the last burst above the limit, while it may be pending
   private long mayLockUntil; // no later entry of the log can have a lock
   private long releaseAt; // the last entry that releases a lock or evicts, until it is committed
 
@@ -73,15 +72,19 @@ final class WriteQueue {
   /**
    * Adds a write. Returns false, and adds nothing, if it would exceed the limit together with
    * {@code pending} bytes in the log. One message of a coordinator may exceed it, since keys stay
-   * locked until that is applied. So may a burst that would never fit.
+   * locked until that is applied. So may a burst that would never fit. Smaller ones then have the
+   * limit beside it.
    */
   boolean add(Replicator.Write write, @Nullable NodeId asked, long pending, long now) {
     int bytes = write.burst().bytes().length();
     boolean mayExceed =
         bytes > limit || BurstContent.of(write.burst()) == BurstContent.COORDINATION;
-    if (pending + waitingBytes + (mayExceed ? 0 : bytes) > limit) {
+    long used = pending + waitingBytes;
+    oversized = used < oversized ? 0 : oversized;
+    if (used - (bytes > limit ? 0 : oversized) + (mayExceed ? 0 : bytes) > limit) {
       return false;
     }
+    oversized = bytes > limit ? bytes : oversized;
     waiting.add(new Waiting(write.burst(), Optional.of(write), asked, now));
     waitingBytes += bytes;
     return true;
@@ -174,9 +177,16 @@ final class WriteQueue {
   }
 
   private static boolean isRelease(Burst burst) {
-    return new BurstDecoder(burst).next() instanceof LoggedCommand.Client client
-        && client.write() instanceof Operation.Coordination(Bytes message)
-        && TransactionCodec.isRelease(message);
+    return TransactionCodec.isRelease(BurstContent.startOfMessage(burst));
+  }
+
+  /** Tells the edges whose writes wait here that the shard works. */
+  void reportProgress() {
+    Set<ActorRef<Answers>> edges = new LinkedHashSet<>();
+    requesters.values().forEach(all -> all.forEach(one -> one.edge().ifPresent(edges::add)));
+    waiting.forEach(one -> one.write().ifPresent(write -> edges.add(write.replyTo())));
+    Answers report = new Answers(shard, List.of(Answers.LOCK_PROGRESS));
+    edges.forEach(edge -> sender.send(edge, report, MessageSize.of(report)));
   }
 
   /** Whether the last release of a lock, or eviction, was committed since the last call. */

@@ -27,6 +27,7 @@ import java.util.SequencedMap;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The unanswered operations of a {@link ShardSession}. It numbers them, unless a client has, and
@@ -79,6 +80,7 @@ final class PendingRequests {
   private long lastSequence;
   private long lastBurst;
   private long bytes;
+  private @Nullable PendingOperation oversized; // the others have the limit beside it
   private long coordinatorBytes; // a part of these
   private final QueueProgress ofWrites = new QueueProgress();
   private final QueueProgress ofReads = new QueueProgress();
@@ -152,9 +154,14 @@ final class PendingRequests {
     int size = OperationSize.of(request.operation());
     if (isOfCoordinator(request)) {
       coordinatorBytes += size;
-    } else if (size > limit) {
-      return Optional.of(new Refusal.TooLarge("the operation", size, limit));
-    } else if (clientBytes() + size > limit) {
+    } else if (size > limit && size > limits.at(level).message()) {
+      return Optional.of(
+          level == ClusterLimits.UNKNOWN && size <= limits.message()
+              ? ClusterLimits.NOT_JOINED
+              : new Refusal.TooLarge("the operation", size, limits.at(level).message()));
+    } else if (size > limit
+        ? oversized != null
+        : clientBytes() - (oversized == null ? 0 : oversized.bytes) + size > limit) {
       return Optional.of(queueIsFull());
     }
     PendingOperation pending =
@@ -172,6 +179,8 @@ final class PendingRequests {
         return Optional.of(new Refusal.Busy("the place of another client's write"));
       }
       same.join(pending);
+    } else if (size > limit && !isOfCoordinator(request)) {
+      oversized = pending;
     }
     bytes += size;
     return Optional.empty();
@@ -377,6 +386,7 @@ final class PendingRequests {
 
   private void conclude(PendingOperation pending, Outcome outcome) {
     bytes -= pending.bytes;
+    oversized = pending.equals(oversized) ? null : oversized;
     coordinatorBytes -= isOfCoordinator(pending.request) ? pending.bytes : 0;
     Popped.withTickets(pending.steps, outcome).forEach(whenTicketed);
     pending.end(outcome);

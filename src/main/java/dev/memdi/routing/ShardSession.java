@@ -38,6 +38,7 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
@@ -407,11 +408,15 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
     pollsOfFirstShard.send(search.leader().get(), refs);
     ActorRef<Replicator.Command> replicator = refs.replicator(search.leader().get());
     for (WriteBursts.WriteBurst burst : pending.writeBursts(now)) {
-      sender.send(
-          replicator,
-          new Replicator.Write(
-              burst.number(), burst.burst(), burst.ackLeader(), answersTo, rejectionsTo),
-          burst.burst().bytes().length());
+      Supplier<Replicator.Command> write =
+          () ->
+              new Replicator.Write(
+                  burst.number(), burst.burst(), burst.ackLeader(), answersTo, rejectionsTo);
+      if (burst.isLarge()) {
+        sender.buildAndSend(replicator, write, burst.bytes());
+      } else {
+        sender.send(replicator, write.get(), burst.bytes());
+      }
     }
     pending
         .reads(now)

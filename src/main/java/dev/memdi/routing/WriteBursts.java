@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * Groups the writes that are to be sent. A burst has writes of one edge: this node, or a client
@@ -20,7 +21,19 @@ import java.util.function.LongSupplier;
  */
 final class WriteBursts {
   /** Writes that are sent in one message. */
-  record WriteBurst(long number, Burst burst, List<Long> ackLeader) {}
+  record WriteBurst(long number, Supplier<Burst> encoding, int bytes, List<Long> ackLeader) {
+    /** Encodes a large write, so call it only once. */
+    Burst burst() {
+      return encoding.get();
+    }
+
+    /** Whether it takes too long to encode on an event loop. */
+    boolean isLarge() {
+      return bytes > LARGE;
+    }
+  }
+
+  private static final int LARGE = 32 << 20;
 
   private record Group(
       long session, boolean ackLeader, List<Map.Entry<Long, PendingOperation>> writes) {}
@@ -99,19 +112,34 @@ final class WriteBursts {
       if (group.session() != PendingOperation.OWN) {
         floor = pending.request.number().map(WriteNumber::loggedFloor).orElse(floor);
       }
-      encoder.add(
-          write.getKey(),
-          (Operation.Write) pending.request.operation(),
-          pending.allowance(allowance));
-      sequences.add(write.getKey());
+      Operation.Write operation = (Operation.Write) pending.request.operation();
+      if (pending.bytes > LARGE && encoder.count() == 0) {
+        Supplier<Burst> later =
+            encoder.buildLater(write.getKey(), operation, pending.allowance(allowance), floor);
+        bursts.add(
+            new WriteBurst(
+                number,
+                later,
+                pending.bytes,
+                group.ackLeader() ? List.of(write.getKey()) : List.of()));
+      } else {
+        encoder.add(write.getKey(), operation, pending.allowance(allowance));
+        sequences.add(write.getKey());
+      }
       pending.sent(number, now);
     }
-    bursts.add(finish(number, sequences, floor, group.ackLeader()));
+    if (encoder.count() > 0) {
+      bursts.add(finish(number, sequences, floor, group.ackLeader()));
+    }
   }
 
   private WriteBurst finish(long number, List<Long> sequences, long floor, boolean ackLeader) {
+    Burst burst = encoder.build(floor);
     return new WriteBurst(
-        number, encoder.build(floor), ackLeader ? List.copyOf(sequences) : List.of());
+        number,
+        () -> burst,
+        burst.bytes().length(),
+        ackLeader ? List.copyOf(sequences) : List.of());
   }
 
   /**

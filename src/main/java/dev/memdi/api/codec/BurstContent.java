@@ -1,6 +1,7 @@
 package dev.memdi.api.codec;
 
 import dev.memdi.api.Burst;
+import dev.memdi.api.Bytes;
 import dev.memdi.api.Operation;
 
 /**
@@ -23,6 +24,11 @@ public enum BurstContent {
   /** The incarnation of the edge that has sent a burst of plain writes; 0 for any other burst. */
   public static long edgeOfPlain(Burst burst) {
     return of(burst) == PLAIN ? new BurstDecoder(burst).incarnation() : 0;
+  }
+
+  /** The first bytes of the first message of a coordinator's burst. The rest may be huge. */
+  public static Bytes startOfMessage(Burst burst) {
+    return new BurstDecoder(burst).startOfMessage();
   }
 
   public static BurstContent of(Burst burst) {

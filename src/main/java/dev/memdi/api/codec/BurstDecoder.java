@@ -1,6 +1,7 @@
 package dev.memdi.api.codec;
 
 import dev.memdi.api.Burst;
+import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.WriteBounds;
@@ -101,6 +102,18 @@ public final class BurstDecoder implements Iterator<LoggedCommand> {
     }
     sequence = in.takeSigned();
     return in.takeByte();
+  }
+
+  /** Enough of a coordinator's message for its kind and IDs. Nothing can be read afterwards. */
+  Bytes startOfMessage() {
+    if (firstTag() != OperationCodec.COORDINATION) {
+      throw new IllegalArgumentException("the burst is not that of a coordinator");
+    }
+    byte[] start = new byte[Math.min(in.takeCount("bytes"), 64)];
+    for (int i = 0; i < start.length; i++) {
+      start[i] = (byte) in.takeByte();
+    }
+    return Bytes.wrap(start);
   }
 
   @Override

@@ -6,7 +6,9 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.SetRun;
 import dev.memdi.api.WriteBounds;
+import java.nio.ByteBuffer;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /**
  * Encodes writes from one edge to one shard as a {@link Burst}. {@link #build} empties the encoder,
@@ -134,6 +136,30 @@ public final class BurstEncoder {
     incarnation = home;
     begin();
     return burst;
+  }
+
+  /**
+   * Like {@link #add} and {@link #build} for a burst with one large write. The result encodes it on
+   * any thread, and copies its values only once.
+   */
+  public Supplier<Burst> buildLater(
+      long sequence, Operation.Write write, long allowance, long floor) {
+    if (count > 0) {
+      throw new IllegalStateException("the burst has other writes");
+    }
+    out.setLong(FLOOR_OFFSET, floor);
+    BurstEncoder own = new BurstEncoder(incarnation);
+    own.whole = whole;
+    own.out = ByteWriter.inPieces();
+    own.out.putRaw(out.array(), 0, out.size());
+    incarnation = home;
+    begin();
+    return () -> {
+      own.add(sequence, write, allowance);
+      ByteBuffer all = ByteBuffer.allocate(Math.toIntExact(own.out.totalSize()));
+      own.out.pieces().forEach(all::put);
+      return new Burst(own.count, Bytes.wrap(all.array()));
+    };
   }
 
   /**

@@ -199,9 +199,7 @@ public final class HttpEdge {
   private static long uploads(Settings settings) {
     return Math.max(
         settings.raft().pendingBytes(),
-        Math.max(
-            settings.limits().sessionPendingBytes(),
-            PlainTextRoutes.longestForm(settings.limits())));
+        Math.max(settings.limits().message(), PlainTextRoutes.longestForm(settings.limits())));
   }
 
   /** Creates the table of all routes. */

@@ -10,10 +10,11 @@ import io.netty.channel.ChannelOutboundBuffer;
 import io.netty.channel.ChannelPromise;
 import java.nio.channels.ClosedChannelException;
 import java.util.ArrayDeque;
-import java.util.Queue;
+import java.util.Deque;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,8 +23,8 @@ import org.slf4j.LoggerFactory;
  * rest in {@link ClientMemory}. Netty alone would copy all of it to direct memory at once. The
  * channel is not writable while output waits here.
  *
- * <p>It takes a {@link ByteBuf}, or a {@code byte[]} that other connections may share. Runs on the
- * channel's thread.
+ * <p>It takes a {@link ByteBuf}, a {@code byte[]} that other connections may share, or a {@link
+ * Source}. Runs on the channel's thread.
  */
 public final class PacedOutput extends ChannelDuplexHandler {
   private static final Logger LOG = LoggerFactory.getLogger(PacedOutput.class);
@@ -37,12 +38,32 @@ public final class PacedOutput extends ChannelDuplexHandler {
   /** The memory of a waiting piece beside its bytes. */
   private static final int OVERHEAD = 128;
 
-  private record Piece(ByteBuf bytes, ChannelPromise promise, boolean shared, long ownBytes) {}
+  /** The thread serves its other work after this many bytes, also if the client reads at once. */
+  private static final int TURN = 4 << 20;
+
+  // the reasons why the channel is not writable
+  private static final int PROBE = 1;
+  private static final int YIELD = 2;
+
+  /** Output that is encoded only as the socket takes it. */
+  public interface Source {
+    long sizeEstimate();
+
+    /** The next bytes; null at the end. */
+    @Nullable ByteBuf next();
+  }
+
+  private record Piece(
+      ByteBuf bytes,
+      ChannelPromise promise,
+      boolean shared,
+      long ownBytes,
+      @Nullable Source source) {}
 
   private final Channel channel;
   private final String protocol;
   private final ClientMemory.Account account;
-  private final Queue<Piece> queue = new ArrayDeque<>(0);
+  private final Deque<Piece> queue = new ArrayDeque<>(0);
   private volatile long unsent; // of the queue
   private long ownBytes; // of the queue
   private long elsewhere;
@@ -50,6 +71,8 @@ public final class PacedOutput extends ChannelDuplexHandler {
   private long counted;
   private long countedQueued;
   private long moved;
+  private long turnBegin; // a value of moved
+  private long fromSource; // by the first in the queue, up to its estimate
   private BooleanSupplier isBusy = () -> false;
   private boolean sending;
   private boolean checking;
@@ -76,6 +99,11 @@ public final class PacedOutput extends ChannelDuplexHandler {
   private long inChannel() {
     ChannelOutboundBuffer buffer = channel.unsafe().outboundBuffer();
     return buffer == null ? 0 : buffer.totalPendingWriteBytes(); // null once it is closed
+  }
+
+  /** The bytes that the client has read or queued so far. */
+  public long moved() {
+    return moved;
   }
 
   /** A client that waits for the node, as in {@code EXEC}, is not slow. */
@@ -114,20 +142,34 @@ public final class PacedOutput extends ChannelDuplexHandler {
 
   private void pauseAfterProbe() {
     probing = false;
-    setWritable(false);
-    var _ =
-        channel.eventLoop().schedule(() -> setWritable(true), PROBE_MILLIS, TimeUnit.MILLISECONDS);
+    pause(PROBE, PROBE_MILLIS);
   }
 
-  private void setWritable(boolean writable) {
+  private void pause(int reason, int millis) {
+    setWritable(reason, false);
+    var _ =
+        channel
+            .eventLoop()
+            .schedule(() -> setWritable(reason, true), millis, TimeUnit.MILLISECONDS);
+  }
+
+  private void setWritable(int reason, boolean writable) {
     ChannelOutboundBuffer buffer = channel.unsafe().outboundBuffer();
     if (buffer != null) {
-      buffer.setUserDefinedWritability(1, writable);
+      buffer.setUserDefinedWritability(reason, writable);
     }
   }
 
   @Override
   public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
+    if (message instanceof Source source) {
+      if (channel.isOpen()) {
+        long size = source.sizeEstimate();
+        add(new Piece(Unpooled.EMPTY_BUFFER, promise, false, OVERHEAD + size, source), size);
+        send(context);
+      }
+      return;
+    }
     ByteBuf bytes =
         message instanceof byte[] array ? Unpooled.wrappedBuffer(array) : (ByteBuf) message;
     int size = bytes.readableBytes();
@@ -138,14 +180,17 @@ public final class PacedOutput extends ChannelDuplexHandler {
       return;
     }
     boolean shared = message instanceof byte[];
-    Piece piece = new Piece(bytes, promise, shared, OVERHEAD + (shared ? 0L : size));
-    queue.add(piece);
-    ownBytes += piece.ownBytes;
-    addUnsent(size);
+    add(new Piece(bytes, promise, shared, OVERHEAD + (shared ? 0L : size), null), size);
     if (shared) {
       account.retain((byte[]) message);
     }
     send(context);
+  }
+
+  private void add(Piece piece, long size) {
+    queue.add(piece);
+    ownBytes += piece.ownBytes;
+    addUnsent(size);
   }
 
   @Override
@@ -169,7 +214,14 @@ public final class PacedOutput extends ChannelDuplexHandler {
     sending = true;
     try {
       while (!queue.isEmpty() && channel.isWritable()) {
-        sendSlice(context, queue.element());
+        Piece first = queue.element();
+        if (first.source == null || !encodeNext(first.source)) {
+          sendSlice(context, first);
+        }
+        if (moved - turnBegin >= TURN && !queue.isEmpty()) {
+          turnBegin = moved;
+          pause(YIELD, 0);
+        }
         if (queue.isEmpty() || !channel.isWritable()) {
           context.flush();
         }
@@ -178,6 +230,22 @@ public final class PacedOutput extends ChannelDuplexHandler {
       sending = false;
     }
     count();
+  }
+
+  /** Puts the next bytes of a source before it. Returns false at its end. */
+  private boolean encodeNext(Source source) {
+    ByteBuf next = source.next();
+    long left = source.sizeEstimate() - fromSource;
+    if (next == null) {
+      addUnsent(-left);
+      fromSource = 0;
+      return false;
+    }
+    long estimated = Math.min(left, next.readableBytes());
+    fromSource += estimated;
+    addUnsent(next.readableBytes() - estimated);
+    queue.addFirst(new Piece(next, channel.voidPromise(), false, 0, null));
+    return true;
   }
 
   private void sendSlice(ChannelHandlerContext context, Piece piece) {

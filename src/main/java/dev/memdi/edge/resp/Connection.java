@@ -17,6 +17,7 @@ import dev.memdi.edge.resp.protocol.ConnectionActivity;
 import dev.memdi.edge.resp.protocol.Reply;
 import dev.memdi.edge.resp.protocol.ReplyWriter;
 import dev.memdi.edge.resp.protocol.RequestQueue;
+import dev.memdi.routing.ClientMemory;
 import dev.memdi.routing.guard.SetRuns;
 import dev.memdi.tls.ClientTls;
 import io.netty.buffer.ByteBuf;
@@ -286,13 +287,20 @@ final class Connection extends ChannelInboundHandlerAdapter {
             advance(context);
           });
     } else if (stall == null) {
-      stall =
-          context
-              .executor()
-              .schedule(
-                  () -> disconnectIfStalled(context), slowReaderMillis(), TimeUnit.MILLISECONDS);
+      watchStall(context);
     }
     super.channelWritabilityChanged(context);
+  }
+
+  private void watchStall(ChannelHandlerContext context) {
+    long moved = output().moved();
+    stall =
+        context
+            .executor()
+            .schedule(
+                () -> disconnectIfStalled(context, moved),
+                slowReaderMillis(),
+                TimeUnit.MILLISECONDS);
   }
 
   private void endStall() {
@@ -352,8 +360,14 @@ final class Connection extends ChannelInboundHandlerAdapter {
     var _ = context.close();
   }
 
-  private void disconnectIfStalled(ChannelHandlerContext context) {
-    if (context.channel().isActive() && !context.channel().isWritable()) {
+  /** The output stays full for the whole of a large reply, also while the client reads it. */
+  private void disconnectIfStalled(ChannelHandlerContext context, long movedBefore) {
+    if (!context.channel().isActive() || context.channel().isWritable()) {
+      return;
+    }
+    if (output().moved() - movedBefore >= ClientMemory.PROGRESS) {
+      watchStall(context);
+    } else {
       disconnect(
           context,
           "has not read its replies for %d ms, and %d bytes of its requests are waiting"

@@ -353,7 +353,7 @@ public final class CreatedShards {
                   created.keyspace(),
                   shards.stream().map(ShardSpawner.ShardActors::session).toList(),
                   shards.stream().map(ShardSpawner.ShardActors::reads).toList(),
-                  parts.settings().limits().sessionPendingBytes(),
+                  parts.settings().limits().message(),
                   parts.limits()));
     }
   }

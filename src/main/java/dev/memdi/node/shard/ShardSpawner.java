@@ -288,7 +288,7 @@ public final class ShardSpawner {
     Limits limits = parts.settings().limits();
     StoreBounds bounds =
         StoreBounds.DEFAULT
-            .withAnswerBytes(limits.sessionPendingBytes())
+            .withAnswerBytes(limits.message())
             .withHistoryBytes(parts.settings().store().historyBytes())
             .withChunkBytes(parts.settings().raft().snapshot().chunkBytes());
     return (shard, proposer, publishedTable) -> {

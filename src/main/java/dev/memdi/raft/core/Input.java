@@ -48,6 +48,9 @@ public sealed interface Input {
   /** A timer: a leader sends heartbeats, and every replica checks its timeouts. */
   record Heartbeat() implements Input {}
 
+  /** A large message is still on its way to {@code peer}, so nothing that it lacks is lost yet. */
+  record InTransit(NodeId peer) implements Input {}
+
   /** Sends the commit index to all followers, also to those whose acknowledgement is under way. */
   record AnnounceCommit() implements Input {}
 

@@ -95,6 +95,23 @@ final class LeaderReplication {
     sendToAll(s, true);
   }
 
+  static void inTransit(StepBuilder s, NodeId peer) {
+    Progress progress = s.leads() ? s.leader().peers().get(peer) : null;
+    if (progress != null) {
+      s.progress(
+          peer,
+          progress.in(
+              switch (progress.mode()) {
+                case Progress.Mode.Probing probing -> probing;
+                case Progress.Mode.Streaming it ->
+                    new Progress.Mode.Streaming(s.now, it.deferred());
+                case Progress.Mode.Installing it ->
+                    new Progress.Mode.Installing(
+                        it.snapshotIndex(), it.acknowledged(), it.sent(), s.now);
+              }));
+    }
+  }
+
   static void announceCommit(StepBuilder s) {
     if (s.leads()) {
       List.copyOf(s.leader().peers().keySet()).forEach(peer -> askAfterAll(s, peer));

@@ -35,6 +35,9 @@ public record Parameters(
   /** 4 MB/s: on slower connections, entries count as lost while they still arrive */
   private static final long NANOS_PER_BYTE = 250; // 4 MB/s
 
+  /** Larger entries travel in fragments, and {@link Input.InTransit} reports on them. */
+  private static final long MOST_BYTES = 32 << 20;
+
   /** How long a follower may take to store a snapshot before the leader gives up. */
   public long storingNanos() {
     return quorumNanos * 30;
@@ -50,6 +53,6 @@ public record Parameters(
    * Large messages use a separate stream, so heartbeats may overtake them.
    */
   long overdueNanos(long bytes) {
-    return leaseNanos / 4 + bytes * NANOS_PER_BYTE;
+    return leaseNanos / 4 + Math.min(bytes, MOST_BYTES) * NANOS_PER_BYTE;
   }
 }

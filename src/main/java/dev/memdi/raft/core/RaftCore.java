@@ -248,6 +248,7 @@ public record RaftCore(
       case Input.SkipTo skip -> LeaderReplication.skipTo(builder, skip.index());
       case Input.Read read -> LinearizableReads.read(builder, read);
       case Input.Heartbeat heartbeat -> heartbeat(builder);
+      case Input.InTransit(NodeId peer) -> LeaderReplication.inTransit(builder, peer);
       case Input.AnnounceCommit announce -> LeaderReplication.announceCommit(builder);
       case Input.Persisted persisted -> {
         LeaderReplication.persisted(builder, persisted.index(), persisted.entryTerm());

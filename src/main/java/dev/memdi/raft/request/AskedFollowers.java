@@ -3,10 +3,8 @@ package dev.memdi.raft.request;
 import dev.memdi.api.Burst;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
-import dev.memdi.api.Operation;
 import dev.memdi.api.codec.BurstContent;
 import dev.memdi.api.codec.BurstDecoder;
-import dev.memdi.api.codec.LoggedCommand;
 import dev.memdi.api.feature.Feature;
 import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.core.log.Member;
@@ -50,9 +48,7 @@ public final class AskedFollowers {
 
   private static long edgeOfCommit(Burst burst) {
     return BurstContent.of(burst) == BurstContent.COORDINATION
-            && new BurstDecoder(burst).next() instanceof LoggedCommand.Client client
-            && client.write() instanceof Operation.Coordination(var message)
-        ? TransactionCodec.edgeOf(message)
+        ? TransactionCodec.edgeOf(BurstContent.startOfMessage(burst))
         : 0;
   }
 

@@ -121,6 +121,9 @@ public final class GuardedRouter implements Router {
   /** The refusal for a key or a value that nobody may use here. */
   private @Nullable Refusal unfit(Operation operation, Limits inForce) {
     Refusal tooLarge = SizeCheck.operation(operation, inForce);
+    if (tooLarge == null && operation instanceof Operation.Write && keyspace().isLeaderless()) {
+      tooLarge = SizeCheck.leaderless(operation, inForce);
+    }
     return tooLarge != null || allDatabases
         ? tooLarge
         : Database.refuseSpelled(operation).orElse(null);
@@ -318,7 +321,7 @@ public final class GuardedRouter implements Router {
     List<Part> parts = reads.stream().map(read -> new Part(0, read, List.of())).toList();
     BiConsumer<Operation, Consumer<Outcome>> one =
         (read, whenRead) -> execution.accept(request.of(read), whenRead);
-    new OutcomeCollector(request.operation(), parts, limits.get().sessionPendingBytes(), whenDone)
+    new OutcomeCollector(request.operation(), parts, limits.get().message(), whenDone)
         .start((part, whenPartDone) -> {
           if (readable.patterns().isEmpty()) {
             one.accept(part.operation(), whenPartDone);

@@ -8,6 +8,7 @@ import dev.memdi.api.Element;
 import dev.memdi.api.ElementEdit;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
+import dev.memdi.api.OperationSize;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.SetRun;
 import dev.memdi.api.Step;
@@ -65,6 +66,17 @@ public final class SizeCheck {
       case Operation.Steps steps ->
           either(checks(steps.checks(), limits), steps(steps.steps(), limits));
     };
+  }
+
+  /** The replicas of a leaderless keyspace exchange whole states, and repeat them by timers. */
+  static @Nullable Refusal leaderless(Operation write, Limits limits) {
+    int size = OperationSize.of(write);
+    return size <= limits.sessionPendingBytes()
+        ? null
+        : new Refusal.TooLarge(
+            "the write to a leaderless keyspace (memdi.limits.session-pending-bytes)",
+            size,
+            limits.sessionPendingBytes());
   }
 
   static @Nullable Refusal steps(List<Step> steps, Limits limits) {

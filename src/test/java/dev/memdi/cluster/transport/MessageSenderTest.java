@@ -73,7 +73,11 @@ class MessageSenderTest {
     }
 
     Object nextParcel() {
-      return ((LargeMessageReceiver.LargeMessage<?>) parcels.receiveMessage(LONG)).message();
+      while (true) {
+        if (parcels.receiveMessage(LONG) instanceof LargeMessageReceiver.LargeMessage<?> parcel) {
+          return parcel.message();
+        }
+      }
     }
 
     /** This node's receiver as another node sees it. */
@@ -107,6 +111,27 @@ class MessageSenderTest {
 
     assertThat(there.receiver.receiveMessage(LONG)).isEqualTo(answers);
     assertThat(there.nextParcel()).isEqualTo(answers);
+  }
+
+  @Test
+  void messageAboveTheWindowArrivesInFragmentsOnceAllNodesCanJoinThem() {
+    ActorRef<Answers> to = there.receiverSeenFrom(here);
+    Answers first = answers(4 * MIB);
+    Answers second = answers(MIB);
+    Transfers.of(here.kit.system()).allow(true);
+    try {
+      here.post.send(to, first, 4 * MIB);
+      here.post.send(to, second, MIB);
+    } finally {
+      Transfers.of(here.kit.system()).allow(false);
+    }
+
+    assertThat(there.receiver.receiveSeveralMessages(2, LONG)).containsExactly(first, second);
+    here.parcels.awaitAssert(
+        LONG, Duration.ofMillis(1), () -> assertThat(here.post.bytesUnderWay(to)).isZero());
+    assertThat(there.post.bytesUnderWay(there.receiver.ref())).isZero();
+    assertThat(there.parcels.receiveSeveralMessages(20, LONG))
+        .anyMatch(Fragment.Data.class::isInstance);
   }
 
   @Test

@@ -97,6 +97,7 @@ final class Printout {
       case Input.GiveUpTransfer giveUp -> "gives up to hand over";
       case Input.SnapshotTaken captured ->
           "has a snapshot at %d in %d chunks".formatted(captured.base().index(), captured.chunks());
+      case Input.InTransit transit -> "still sends to " + name(transit.peer());
       case Input.GiveUpSnapshot _ -> "gives up its snapshot";
       case Input.Compact compact -> "may compact up to " + compact.index();
     };

@@ -36,7 +36,7 @@ public record GrpcBackend(
 
   /** The most bytes that a client may send in one call, and leave unread on one connection. */
   long largestMessage() {
-    return settings.get().limits().sessionPendingBytes() + BESIDE_VALUES;
+    return settings.get().limits().message() + BESIDE_VALUES;
   }
 
   /** The memory for all requests: as much as the writes that may wait for a leader. */

@@ -94,7 +94,7 @@ final class RequestBytes extends ServerStreamTracer {
       refuse.accept(
           CallFailure.refused(
               Status.Code.RESOURCE_EXHAUSTED,
-              "the request is over the limit of %d bytes (memdi.limits.session-pending-bytes)"
+              "the request is over the limit of %d bytes (memdi.limits.message)"
                   .formatted(backend.largestMessage())));
     } else if (over > 0) {
       refuse.accept(CallFailure.of(new Refusal.Busy("the memory for requests")));

@@ -173,7 +173,7 @@ public final class BackupRoutes {
     Sending sending = context.sending();
     return context
         .body()
-        .read("the body", context.limits().sessionPendingBytes())
+        .read("the body", context.limits().message())
         .thenCompose(body -> {
           List<CompletableFuture<?>> writes = new ArrayList<>();
           for (Operation write : writes(context, sending, body)) {

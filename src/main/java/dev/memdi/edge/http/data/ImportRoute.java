@@ -63,7 +63,7 @@ public final class ImportRoute {
     }
     return context
         .body()
-        .read("the body", context.limits().sessionPendingBytes())
+        .read("the body", context.limits().message())
         .thenComposeAsync(
             body -> execute(sending, writes(body, sending.router().shards())),
             context.backend().executor());

@@ -2,19 +2,25 @@ package dev.memdi.edge.resp.protocol;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.ReplyValue;
+import dev.memdi.api.SizeEstimate;
+import dev.memdi.edge.output.PacedOutput;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes replies in version 2 or 3 of the protocol. Large replies become a list of pieces, which
- * refers to large values and does not copy them.
+ * refers to large values and does not copy them. After some MB, the rest of an aggregate is encoded
+ * only as the client reads.
  */
 public final class ReplyWriter {
   private static final int SMALL = 256;
@@ -30,9 +36,50 @@ public final class ReplyWriter {
   /** A message that has to wait shares values of this size with the other subscribers. */
   private static final int SHARED_VALUE = 512;
 
+  /** No more is encoded in one go, since that holds up the thread and takes memory. */
+  private static final int MOST_AT_ONCE = 4 << 20;
+
+  private static final int FEW_ITEMS = 8;
+
+  /** An aggregate whose items from {@code next} on are not written yet. */
+  private static final class OpenAggregate {
+    final List<ReplyValue> items;
+    final boolean nested;
+    int next;
+
+    OpenAggregate(List<ReplyValue> items, boolean nested, int next) {
+      this.items = items;
+      this.nested = nested;
+      this.next = next;
+    }
+  }
+
+  private record Rest(ReplyWriter out, Deque<OpenAggregate> open, long sizeEstimate)
+      implements PacedOutput.Source {
+    @Override
+    public @Nullable ByteBuf next() {
+      while (!open.isEmpty() && out.pieces == null) {
+        OpenAggregate inner = open.element();
+        if (inner.next == inner.items.size()) {
+          open.pop();
+        } else {
+          out.item(inner.items, inner.next++, inner.nested);
+        }
+      }
+      if (open.isEmpty() && out.length > 0) {
+        out.endPiece();
+      }
+      List<Object> done = out.pieces;
+      out.pieces = null;
+      return done == null ? null : Unpooled.wrappedBuffer(done.toArray(new byte[0][]));
+    }
+  }
+
+  private @Nullable Deque<OpenAggregate> open; // in the writer of a Rest
+  private long copied; // into the pieces
   private byte[] array;
   private int length;
-  private @Nullable List<byte[]> pieces; // they come before the array
+  private @Nullable List<Object> pieces; // they come before the array
   private long inPieces;
   private int largeValue = LARGE_VALUE;
   private int version;
@@ -54,7 +101,7 @@ public final class ReplyWriter {
     return this;
   }
 
-  /** The number of bytes written. */
+  /** The number of bytes written; an estimate above some MB. */
   public int length() {
     return (int) Math.min(inPieces + length, Integer.MAX_VALUE);
   }
@@ -71,7 +118,15 @@ public final class ReplyWriter {
   public ByteBuf toBuffer(ByteBufAllocator alloc) {
     ByteBuf all = alloc.buffer(length());
     if (pieces != null) {
-      pieces.forEach(all::writeBytes);
+      for (Object piece : pieces) {
+        if (piece instanceof Rest rest) {
+          for (ByteBuf next = rest.next(); next != null; next = rest.next()) {
+            all.writeBytes(next);
+          }
+        } else {
+          all.writeBytes((byte[]) piece);
+        }
+      }
     }
     return all.writeBytes(array, 0, length);
   }
@@ -84,11 +139,12 @@ public final class ReplyWriter {
   /** Like {@link #moveTo(ChannelHandlerContext)}. The promise is that of the last byte. */
   public void moveTo(ChannelHandlerContext context, ChannelPromise written) {
     if (pieces != null) {
-      for (byte[] piece : pieces) {
+      for (Object piece : pieces) {
         var _ = context.write(piece, context.voidPromise());
       }
       pieces = null;
       inPieces = 0;
+      copied = 0;
     }
     var _ = context.write(toBuffer(context.alloc()), written);
     length = 0;
@@ -177,16 +233,40 @@ public final class ReplyWriter {
         case MAP, MAP_OF_PAIRS -> map(items.size() / 2);
       }
     }
-    for (int i = 0; i < items.size(); i++) {
-      if (nested && i % 2 == 0) {
-        array(2);
-      }
-      if (items.get(i) instanceof ReplyValue.Bulk item) { // the switch is too large to be inlined
-        bulk(item.bytes());
-      } else {
-        value(items.get(i));
-      }
+    if (open != null) {
+      open.push(new OpenAggregate(items, nested, 0));
+      return;
     }
+    for (int i = 0; i < items.size(); i++) {
+      if (copied > MOST_AT_ONCE && items.size() - i > FEW_ITEMS) {
+        defer(new OpenAggregate(items, nested, i));
+        return;
+      }
+      item(items, i, nested);
+    }
+  }
+
+  private void item(List<ReplyValue> items, int i, boolean nested) {
+    if (nested && i % 2 == 0) {
+      array(2);
+    }
+    if (items.get(i) instanceof ReplyValue.Bulk item) { // the switch is too large to be inlined
+      bulk(item.bytes());
+    } else {
+      value(items.get(i));
+    }
+  }
+
+  private void defer(OpenAggregate rest) {
+    long size = 0;
+    for (int i = rest.next; i < rest.items.size(); i++) {
+      size += SizeEstimate.of(rest.items.get(i));
+    }
+    ReplyWriter later = new ReplyWriter(version);
+    later.errors = errors;
+    later.open = new ArrayDeque<>(List.of(rest));
+    endPiece();
+    addPiece(new Rest(later, later.open, size), size);
   }
 
   void nullValue() {
@@ -275,7 +355,7 @@ public final class ReplyWriter {
   private void put(byte[] bytes) {
     if (bytes.length >= largeValue) {
       endPiece();
-      addPiece(bytes);
+      addPiece(bytes, bytes.length);
       return;
     }
     makeRoom(bytes.length);
@@ -305,14 +385,15 @@ public final class ReplyWriter {
   }
 
   private void endPiece() {
-    addPiece(Arrays.copyOf(array, length));
+    addPiece(Arrays.copyOf(array, length), length);
+    copied += length;
     length = 0;
   }
 
-  private void addPiece(byte[] piece) {
+  private void addPiece(Object piece, long size) {
     pieces = pieces == null ? new ArrayList<>() : pieces;
     pieces.add(piece);
-    inPieces += piece.length;
+    inPieces += size;
   }
 
   /**

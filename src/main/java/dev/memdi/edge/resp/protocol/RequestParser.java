@@ -3,6 +3,7 @@ package dev.memdi.edge.resp.protocol;
 import dev.memdi.api.Bytes;
 import dev.memdi.command.Words;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -21,7 +22,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class RequestParser {
   private static final int LONGEST_LINE = 64 * 1024;
-  private static final int MAX_WORDS = 1024 * 1024;
+
+  /** A longer word is gathered in an array of its own, which saves copies of it. */
+  private static final int LARGE_WORD = 1 << 20;
+
+  /** The memory of a word beside its bytes, as the size of an operation counts it. */
+  private static final int WORD_BYTES = 48;
+
+  private static final int FEW_WORDS = 1024;
+  private static final byte[] NO_BYTES = {};
   private static final int LONGEST_IN_REDIS = 512 << 20;
   private static final int USUAL_WORDS = 8;
   private static final int USUAL_DIGITS = 5;
@@ -46,6 +55,8 @@ final class RequestParser {
   private List<Bytes> words = List.of();
   private int missing; // words that the current array still needs
   private int bulk = NONE; // length of the current word
+  private byte[] large = NO_BYTES; // the start of that word, if it is large
+  private int gathered; // of that word
   private long weight;
   private @Nullable String error; // why the current request is skipped
   private int searched; // bytes already searched for the end of a line
@@ -131,6 +142,11 @@ final class RequestParser {
     return missing == 0 && searched == 0;
   }
 
+  /** Whether {@link #skip} has a request to drop. */
+  boolean isInArray() {
+    return missing > 0;
+  }
+
   static boolean isLineEnd(byte[] array, int at) {
     return array[at] == '\r' && array[at + 1] == '\n';
   }
@@ -157,7 +173,7 @@ final class RequestParser {
 
   /** The bytes of the words of an incomplete request. */
   long parsed() {
-    return error != null ? 0 : bulk == NONE ? weight : weight - bulk;
+    return error != null ? 0 : bulk == NONE ? weight : weight - bulk + gathered;
   }
 
   /** Reads the start of a request; false if it needs more input. */
@@ -194,16 +210,22 @@ final class RequestParser {
     }
     missing = (int) Math.max(count, 0);
     words = new ArrayList<>(Math.min(missing, USUAL_WORDS));
-    if (count > MAX_WORDS) {
-      skip("ERR the request of %d arguments is over the limit of %d".formatted(count, MAX_WORDS));
+    long most = Math.max(FEW_WORDS, longestRequest / WORD_BYTES);
+    if (count > most) {
+      skip(
+          "ERR the request of %d arguments is over the limit of %d (memdi.limits.message)"
+              .formatted(count, most));
     }
     return true;
   }
 
   /** Drops the current request, and its further bytes as they arrive. */
-  private void skip(String why) {
+  void skip(String why) {
     error = why;
     words = List.of();
+    bulk -= gathered;
+    gathered = 0;
+    large = NO_BYTES;
   }
 
   private void checkLimits(long length) {
@@ -214,7 +236,7 @@ final class RequestParser {
               .formatted(length, longestBulk.getAsInt()));
     } else if (weight > longestRequest) {
       skip(
-          "ERR the request is over the limit of %d bytes (memdi.limits.session-pending-bytes)"
+          "ERR the request is over the limit of %d bytes (memdi.limits.message)"
               .formatted(longestRequest));
     }
   }
@@ -249,11 +271,15 @@ final class RequestParser {
       int dropped = Math.min(bulk, in.length());
       in.from += dropped;
       bulk -= dropped;
+    } else if (bulk > LARGE_WORD) {
+      gather(in);
     }
-    if (in.length() < bulk + 2L) {
+    if (in.length() < bulk - gathered + 2L) {
       return false;
     }
-    byte[] word = in.take(bulk);
+    byte[] word = gathered > 0 ? large : in.take(bulk);
+    large = NO_BYTES;
+    gathered = 0;
     if (in.array[in.from] != '\r' || in.array[in.from + 1] != '\n') {
       throw new ProtocolException("a bulk string is longer than announced");
     }
@@ -264,6 +290,21 @@ final class RequestParser {
     bulk = NONE;
     missing--;
     return true;
+  }
+
+  /** The array is at most twice as large as what has arrived, and has the word's length at last. */
+  private void gather(InputBuffer in) {
+    int more = Math.min(bulk - gathered, in.length());
+    if (gathered + more > large.length) {
+      int capacity = bulk;
+      while (capacity > 1 && capacity / 2 >= gathered + more) {
+        capacity /= 2;
+      }
+      large = Arrays.copyOf(large, capacity);
+    }
+    System.arraycopy(in.array, in.from, large, gathered, more);
+    in.from += more;
+    gathered += more;
   }
 
   /** The position of the next line feed; {@link #NONE} if it has not arrived. */

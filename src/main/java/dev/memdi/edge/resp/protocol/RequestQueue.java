@@ -19,6 +19,9 @@ public final class RequestQueue {
   /** The unparsed input of all connections may take a quarter of the data memory. */
   private static final int PART_OF_MEMORY = 4;
 
+  private static final String TOO_MUCH =
+      "ERR the requests of all clients take too much memory (a quarter of the heap): try again later";
+
   private final RequestParser parser;
   private final long maxWaiting;
   private final long maxUnparsed;
@@ -59,7 +62,7 @@ public final class RequestQueue {
     this.parser =
         new RequestParser(
             () -> Math.max(live.get().limits().value(), live.get().limits().key()),
-            settings.limits().sessionPendingBytes(),
+            settings.limits().message(),
             isUnauthenticated);
     this.maxWaiting = settings.node().resp().inFlightBytes();
     this.maxUnparsed = settings.limits().sessionPendingBytes();
@@ -77,8 +80,12 @@ public final class RequestQueue {
     } else {
       deferOrParse();
     }
+    if (budget.isTooMuch() && !behind && parser.isInArray()) {
+      parser.skip(TOO_MUCH); // to close would reset a client that still sends
+      parse();
+    }
     if (budget.isTooMuch()) {
-      protocolError = "ERR the requests of all clients take too much memory: try again later";
+      protocolError = TOO_MUCH;
       unread.clear();
       behind = false;
       deferred = false;

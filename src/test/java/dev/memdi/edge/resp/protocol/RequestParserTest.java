@@ -97,7 +97,7 @@ class RequestParserTest {
   @Test
   void requestOverALimitIsSkippedAndTheNextOneIsParsed() {
     String word = "$1000\r\n" + "x".repeat(1000) + "\r\n";
-    skipped("*4\r\n" + word.repeat(4), "2000 bytes (memdi.limits.session-pending-bytes)");
+    skipped("*4\r\n" + word.repeat(4), "2000 bytes (memdi.limits.message)");
     skipped(
         "*2\r\n$1002\r\n" + "QUIT\r\n".repeat(167) + "\r\n" + word, "1000 (memdi.limits.value)");
     skipped("*1048577\r\n" + "$0\r\n\r\n".repeat(1048577), "1048576");

@@ -38,17 +38,22 @@ class RequestQueueTest {
     RequestQueue first = uploading();
     assertThat(first.protocolError()).isEmpty();
 
-    assertThat(uploading().protocolError()).get().asString().contains("too much memory");
+    RequestQueue refused = uploading();
+    assertThat(refused.parsed() + refused.unparsed()).isZero();
+    refused.append(Unpooled.copiedBuffer("v".repeat(40_000) + "\r\nPING\r\n", US_ASCII));
+    assertThat(refused.first().error()).contains("too much memory");
+    refused.removeFirst();
+    assertThat(refused.first().name()).as("the connection goes on").isEqualTo("ping");
     inbox.append(pings(3));
     assertThat(inbox.protocolError()).as("small requests go on").isEmpty();
 
     first.append(Unpooled.copiedBuffer("v".repeat(40_000) + "\r\n", US_ASCII));
     first.removeFirst();
     RequestQueue later = uploading();
-    assertThat(later.protocolError()).isEmpty();
+    assertThat(later.unparsed()).isEqualTo(60_000);
 
     later.close();
-    assertThat(uploading().protocolError()).isEmpty();
+    assertThat(uploading().unparsed()).isEqualTo(60_000);
   }
 
   private static ByteBuf pings(int count) {

@@ -106,7 +106,7 @@ public final class MemdiCommands {
         keyspace.name(),
         new RequestOptions(defaults.ack(), defaults.read(), defaults.timeout()),
         Math.max(limits.value(), limits.key()),
-        limits.sessionPendingBytes(),
+        limits.message(),
         map.self().name(),
         map.nodes().stream().map(MemdiCommands::node).toList(),
         map.ranges().stream()
