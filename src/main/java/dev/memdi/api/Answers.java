@@ -17,6 +17,13 @@ public record Answers(int shard, List<Answer> answers) {
    */
   public static final Answer LOCK_PROGRESS = new Answer(0, new Outcome.Unknown("locked"));
 
+  /** Like {@link #LOCK_PROGRESS}: the shard runs a long command, and answers after it. */
+  public static final Answer BUSY = new Answer(0, new Outcome.Unknown("busy"));
+
+  public static Answers busy(int shard) {
+    return new Answers(shard, List.of(BUSY));
+  }
+
   /** The outcome of the operation to which the edge gave the number {@code sequence}. */
   public record Answer(long sequence, Outcome outcome) {}
 }

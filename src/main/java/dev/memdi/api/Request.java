@@ -8,8 +8,6 @@ import java.util.Optional;
  * operation that was sent and has no answer after {@code timeout} is {@link Outcome.Unknown}.
  *
  * @param number of a write that its client may also send through other nodes
- * @param patient whether it waits for its turn under overload, as a command in Redis does. Its
- *     timeout then counts only while the shard does nothing. Later requests may overtake it.
  */
 public record Request(
     Operation operation,
@@ -17,7 +15,21 @@ public record Request(
     Consistency consistency,
     Duration timeout,
     Optional<WriteNumber> number,
-    boolean patient) {
+    Patience patience) {
+  /** When a request waits beyond its timeout. */
+  public enum Patience {
+    NONE,
+
+    /** The timeout does not count while the shard runs a long command. */
+    LONG_COMMANDS,
+
+    /**
+     * It also waits for its turn under overload, as a command in Redis does. The timeout counts
+     * only while the shard does nothing. Later requests may overtake it.
+     */
+    QUEUES
+  }
+
   /** A request that ends at its timeout. */
   public Request(
       Operation operation,
@@ -25,7 +37,7 @@ public record Request(
       Consistency consistency,
       Duration timeout,
       Optional<WriteNumber> number) {
-    this(operation, ack, consistency, timeout, number, false);
+    this(operation, ack, consistency, timeout, number, Patience.NONE);
   }
 
   /** A request that no client repeats. */
@@ -35,21 +47,31 @@ public record Request(
 
   /** Returns a request for another operation with the same options. */
   public Request of(Operation other) {
-    return new Request(other, ack, consistency, timeout, number, patient);
+    return new Request(other, ack, consistency, timeout, number, patience);
   }
 
   /** This request with another timeout. */
   public Request within(Duration other) {
-    return new Request(operation, ack, consistency, other, number, patient);
+    return new Request(operation, ack, consistency, other, number, patience);
   }
 
   /** This write with a number, so that retries are applied once. */
   public Request with(WriteNumber chosen) {
-    return new Request(operation, ack, consistency, timeout, Optional.of(chosen), patient);
+    return new Request(operation, ack, consistency, timeout, Optional.of(chosen), patience);
   }
 
   /** This request, but {@linkplain #patient patient}. */
   public Request patiently() {
-    return new Request(operation, ack, consistency, timeout, number, true);
+    return with(Patience.QUEUES);
+  }
+
+  /** This request with another patience. */
+  public Request with(Patience other) {
+    return new Request(operation, ack, consistency, timeout, number, other);
+  }
+
+  /** Whether it has the patience {@link Patience#QUEUES}. */
+  public boolean patient() {
+    return patience == Patience.QUEUES;
   }
 }

@@ -10,6 +10,7 @@ import dev.memdi.api.SizeEstimate;
 import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.environment.RequestCounter;
 import dev.memdi.raft.request.OfferedEntries;
+import dev.memdi.store.LoopBudget;
 import dev.memdi.store.PublishedTable;
 import java.time.Duration;
 import java.util.Optional;
@@ -208,6 +209,7 @@ public final class DirectReads {
     private final @Nullable Permit linearizable; // null for local reads
     private final Assurance assurance;
     private final @Nullable LongAdder served;
+    private final LoopBudget budget = PublishedTable.directBudget();
 
     private Glance(
         PublishedTable.View view,
@@ -227,7 +229,7 @@ public final class DirectReads {
       if (linearizable != null && linearizable.mustWait(read)) {
         return null;
       }
-      Outcome outcome = view.read(read, shardTime, linearizable == null, assurance);
+      Outcome outcome = view.read(read, shardTime, linearizable == null, assurance, budget);
       if (served != null && outcome != null) {
         served.add(RequestCounter.weight(read));
       }

@@ -29,10 +29,11 @@ final class ReadQueue {
   }
 
   /** Reads of an edge. */
-  record OfEdge(Replicator.Read read, BackPressure.Backlog backlog) implements Waiting {
+  record OfEdge(Replicator.Read read, BackPressure.Backlog backlog, long arrivedNanos)
+      implements Waiting {
     @Override
     public void serve(ActorRef<Store.Command> store, long shardTime) {
-      store.tell(new Store.Read(read.replyTo(), read.reads(), shardTime));
+      store.tell(new Store.Read(read.replyTo(), read.reads(), shardTime, arrivedNanos));
       backlog.sent(OperationSize.ofReads(read.reads()));
     }
 

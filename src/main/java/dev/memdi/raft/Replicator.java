@@ -162,6 +162,7 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
   private final Optional<LogWriter> log;
   private final CoreDriver driver;
   private final RequestBatcher batcher;
+  private final BusyReports busy;
   private final MaintenanceExecutor maintenance;
   private Optional<ActorRef<ShardReplica.Settled>> settledTo = Optional.empty();
 
@@ -230,6 +231,8 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
     this.batcher =
         new RequestBatcher(context, environment, shard, actors, writes, reads, log, driver);
     this.maintenance = new MaintenanceExecutor(environment, refs, initialState, plan, driver);
+    this.busy = new BusyReports(environment, shard, driver);
+    actors.publishedTable().onBusy(toOwnSession -> thread.execute(() -> busy.send(toOwnSession)));
     actors.reads().open(actors.publishedTable());
     initialState.snapshot().ifPresent(driver::install);
   }
@@ -271,10 +274,19 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
   private Behavior<Command> on(Command command) {
     switch (command) {
       case FromPeer m -> receive(m);
-      case Write m -> batcher.write(m);
-      case Read m -> batcher.read(m);
+      case Write m -> {
+        busy.askedBy(m.replyTo());
+        batcher.write(m);
+      }
+      case Read m -> {
+        busy.askedBy(m.replyTo());
+        batcher.read(m);
+      }
       case OpenSnapshot m -> batcher.openSnapshot(m);
-      case ReadLocal m -> batcher.readLocal(m);
+      case ReadLocal m -> {
+        busy.askedBy(m);
+        batcher.readLocal(m);
+      }
       case ReadHere m -> batcher.readHere(m.read());
       case Propose m when plan.isUnderstood(m.burst()) -> batcher.propose(m.burst());
       case Propose m -> {} // the store proposes it again
@@ -339,6 +351,7 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
 
   private Behavior<Command> end() {
     driver.ended();
+    actors.publishedTable().abandon();
     actors.reads().close();
     actors.edge().accept(LeaderChange.noReplica(shard));
     return idle;
@@ -351,7 +364,7 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
   private Behavior<Command> settle(ActorRef<ShardReplica.Settled> replyTo) {
     actors.reads().close();
     settledTo = Optional.of(replyTo);
-    log.ifPresent(LogWriter::settle);
+    log.ifPresent(writer -> writer.settle(actors.publishedTable().isBusy()));
     writeRest();
     return Behaviors.receiveMessage(this::whileSettling);
   }
@@ -389,6 +402,7 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
   }
 
   private void reportSettled() {
+    actors.publishedTable().abandon(); // the next start applies a long command again
     settledTo.ifPresent(replyTo -> replyTo.tell(new ShardReplica.Settled(shard)));
     settledTo = Optional.empty();
   }

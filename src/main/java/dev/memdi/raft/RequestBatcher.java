@@ -275,7 +275,7 @@ final class RequestBatcher {
       count += RequestCounter.weight(one.read());
     }
     requests.add(count);
-    read(new ReadQueue.OfEdge(read, pressure.reads));
+    read(new ReadQueue.OfEdge(read, pressure.reads, environment.clock().nanos()));
   }
 
   private void read(ReadQueue.Waiting read) {
@@ -346,7 +346,8 @@ final class RequestBatcher {
             read.replyTo(),
             read.reads(),
             core().shardTime(now),
-            driver.readPermit().staleness(now)));
+            driver.readPermit().staleness(now),
+            now));
     pressure.reads.sent(OperationSize.ofReads(read.reads()));
   }
 

@@ -107,6 +107,12 @@ final class PendingOperation {
     return !paced ? Allowance.ANY : room == null ? usual : 2 * room.bytes();
   }
 
+  void shardIsBusy() {
+    if (whenDone instanceof BusyShard.Observer observer) {
+      observer.whenBusy().run();
+    }
+  }
+
   void releaseRoom() {
     if (room != null) {
       room.release();

@@ -86,6 +86,7 @@ final class PendingRequests {
   private final QueueProgress ofReads = new QueueProgress();
   private final QueueProgress reported = new QueueProgress();
   private final QueueProgress ofLock = new QueueProgress();
+  private final BusyShard busyShard = new BusyShard();
 
   /** {@code whenGranted} runs on any thread, and must lead to a call of {@link #granted}. */
   PendingRequests(
@@ -320,6 +321,8 @@ final class PendingRequests {
       if (pending == null) {
         if (answer.equals(Answers.LOCK_PROGRESS)) {
           ofLock.answered(now, now);
+        } else if (answer.equals(Answers.BUSY)) {
+          busyShard.reported(now, writes.values());
         }
         continue;
       }
@@ -349,13 +352,17 @@ final class PendingRequests {
     return ofWrites.movedAheadOf(now, nanos, now)
         || ofReads.movedAheadOf(now, nanos, now)
         || ofLock.movedAheadOf(now, nanos, now)
-        || reported.movedAheadOf(now, nanos, now);
+        || reported.movedAheadOf(now, nanos, now)
+        || busyShard.wasReportedWithin(nanos, now);
   }
 
   /** Whether an operation's timeout has passed, and it does not just wait for its turn. */
   private boolean isOverdue(PendingOperation pending, long now) {
-    if (now - pending.deadline < 0 || !pending.request.patient()) {
-      return now - pending.deadline >= 0;
+    if (now - pending.deadline < 0 || busyShard.extendsTimeout(pending.request, now)) {
+      return false;
+    }
+    if (!pending.request.patient()) {
+      return true;
     }
     long timeout = pending.request.timeout().toNanos();
     return !progressOf(pending).movedAheadOf(pending.arrivedAt, timeout, now)
@@ -431,7 +438,8 @@ final class PendingRequests {
               longest);
       long retryAfter = Math.min(longest, first << Math.clamp(doublings, 0, MOST_DOUBLINGS));
       boolean queued = // and so not lost
-          bytes > MANY_BYTES && queue.movedAheadOf(pending.arrivedAt, first, now);
+          (bytes > MANY_BYTES && queue.movedAheadOf(pending.arrivedAt, first, now))
+              || busyShard.delaysRepeat(pending, now);
       if (!pending.waiting && !queued && now - pending.sentAt > retryAfter) {
         pending.waiting = true;
         any = true;
@@ -468,6 +476,10 @@ final class PendingRequests {
       expired.addAll(remove(each -> each.needsRoom && now - each.deadline >= 0));
     }
     for (PendingOperation pending : expired) {
+      PendingOperation withdrawal = busyShard.withdrawal(pending, now);
+      if (withdrawal != null) {
+        reads.put(withdrawal.sequence, withdrawal);
+      }
       String why =
           "shard %d did not answer within %d ms"
               .formatted(shard, pending.request.timeout().toMillis());

@@ -64,7 +64,8 @@ final class CollectionExecutor {
             transaction.elements().cells(),
             transaction.stamp(),
             answerBytes,
-            answerBytes));
+            answerBytes,
+            transaction.budget()));
   }
 
   Outcome edit(Key key, CollectionType type, ElementEdit edit, long answerBytes) {
@@ -84,7 +85,12 @@ final class CollectionExecutor {
       case ElementEdit.Put(List<Element> elements, boolean replace) ->
           put(target, elements, replace);
       case ElementEdit.Remove(List<Bytes> names) -> remove(target, names);
-      case ElementEdit.Take(ElementQuery.Sample sample) -> take(target, sample, answerBytes);
+      case ElementEdit.Take(ElementQuery.Sample sample) -> {
+        if (stored != null) {
+          transaction.budget().spendOn(sample, transaction.elements().cells(), stored);
+        }
+        yield take(target, sample, answerBytes);
+      }
       case ElementEdit.Increase(Bytes name, long delta) ->
           increase(target, name, Sums.add(key, target.value(name), delta), Causes.HINCRBY);
       case ElementEdit.IncreaseDecimal(Bytes name, BigDecimal delta) ->
@@ -146,6 +152,7 @@ final class CollectionExecutor {
     if (!transaction.elements().canCreate()) {
       return new Outcome.Refused(new Refusal.Invalid(OwnRefusals.TOO_MANY_COLLECTIONS));
     }
+    transaction.budget().spendOn(new ElementQuery.All(true), cells, from);
     Target target = new Target(to, from.type(), null);
     List<StoredValue> all = new ArrayList<>();
     cells.scan(source, OrderedCells.behind(source), all::add);

@@ -51,6 +51,7 @@ final class CommandKeys implements Keys {
   private final long fieldTime;
   private final Function<Step, Outcome> steps;
   private final @Nullable WriteTransaction transaction;
+  private final LoopBudget budget;
   private @Nullable CommandCollection first; // most commands have one collection, and need no map
   private @Nullable Map<Key, CommandCollection> further;
   private @Nullable KeyAccesses accesses; // null in a write, whose result all replicas must share
@@ -66,14 +67,18 @@ final class CommandKeys implements Keys {
       OrderedCells elements,
       long revision,
       long shardTime,
-      long fieldTime) {
+      long fieldTime,
+      LoopBudget budget) {
     this(
         keys,
         elements,
         revision,
         fieldTime,
-        step -> TableReader.outcome(TableReader.step(step, keys, elements, shardTime, fieldTime)),
-        null);
+        step ->
+            TableReader.outcome(
+                TableReader.step(step, keys, elements, shardTime, fieldTime, budget)),
+        null,
+        budget);
   }
 
   /** For a write. {@code steps} undoes a step that fails. */
@@ -84,7 +89,8 @@ final class CommandKeys implements Keys {
         transaction.revision().index(),
         transaction.stamp(),
         steps,
-        transaction);
+        transaction,
+        transaction.budget());
     transaction.noteCommands();
   }
 
@@ -94,7 +100,9 @@ final class CommandKeys implements Keys {
       long revision,
       long fieldTime,
       Function<Step, Outcome> steps,
-      @Nullable WriteTransaction transaction) {
+      @Nullable WriteTransaction transaction,
+      LoopBudget budget) {
+    this.budget = budget;
     this.keys = keys;
     this.elements = elements;
     this.revision = revision;
@@ -283,6 +291,7 @@ final class CommandKeys implements Keys {
       throw new CommandException(CommandException.TOO_MUCH_WORK);
     }
     workLeft -= units;
+    budget.spend(units);
   }
 
   /** Counts one read or write of that many bytes. */

@@ -56,6 +56,14 @@ public record CommittedEntry(
     return of(index, stampMillis, List.of());
   }
 
+  long bytes() {
+    long bytes = 0;
+    for (int i = 0; i < bursts.size(); i++) {
+      bytes += bursts.get(i).bytes().length();
+    }
+    return bytes;
+  }
+
   public long lastIndex() {
     long count = 0;
     for (Burst burst : bursts) {

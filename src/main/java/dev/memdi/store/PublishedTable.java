@@ -17,6 +17,7 @@ import dev.memdi.table.StoredValue;
 import dev.memdi.table.Table;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -30,10 +31,16 @@ public final class PublishedTable {
   /** A larger answer comes from the store, since its reader may have to wait for memory. */
   public static final int LARGE_ANSWER = 64 << 10;
 
+  /** Copying a larger value would hold up the reader's thread. */
+  private static final int LARGEST_VALUE = 1 << 20;
+
   static final long NO_REPLAY = Long.MAX_VALUE;
 
   /** For how many changes the view stays published after a coordinator has looked. */
   private static final int CHANGES_FOR_COORDINATOR = 8;
+
+  /** The {@link LoopBudget} of direct reads. Longer ones go to the store. */
+  private static final long DIRECT_WORK = 5_000;
 
   private static final Result MISSING = new Result.Missing();
 
@@ -48,6 +55,9 @@ public final class PublishedTable {
   private volatile long replaysFrom = NO_REPLAY;
   private volatile @Nullable LongSupplier mostDelta;
   private volatile Runnable whenFull = () -> {};
+  private volatile Consumer<Runnable> whenBusy = _ -> {};
+  private volatile boolean busy;
+  private volatile boolean abandoned;
   private volatile Evictor.@Nullable Demand demand;
 
   /** The state after everything up to {@code appliedIndex} was applied. */
@@ -85,31 +95,44 @@ public final class PublishedTable {
      * Reads single keys; returns null if the store has to be asked. That is so for all other reads
      * and, unless {@code hidesDue}, for locked keys and those whose deadline has passed. It is so
      * for hashes with expired fields. With a storage engine, it is also so for all but the recently
-     * changed keys.
+     * changed keys. It is so for all reads that exceed the budget.
      */
     public @Nullable Outcome read(
-        Operation.Read read, long shardTime, boolean hidesDue, Assurance assurance) {
+        Operation.Read read,
+        long shardTime,
+        boolean hidesDue,
+        Assurance assurance,
+        LoopBudget budget) {
       if (lock != null && !hidesDue && lock.blocks(read) && rules.waitsForLock(read)) {
         return null;
       }
-      Result result = read(read, shardTime, hidesDue);
+      Result result;
+      try {
+        result = read(read, shardTime, hidesDue, budget);
+      } catch (LoopBudget.Exceeded e) {
+        return null;
+      }
       if (result != null && accesses.isOn()) {
         accesses.read(read, result, table.keys(), shardTime);
       }
       return result == null ? null : TableReader.outcome(result, assurance);
     }
 
-    private @Nullable Result read(Operation.Read read, long shardTime, boolean hidesDue) {
+    private @Nullable Result read(
+        Operation.Read read, long shardTime, boolean hidesDue, LoopBudget budget) {
       return switch (read) {
         case Operation.Get(Key key) -> look(key, true, shardTime, hidesDue);
         case Operation.Contains(Key key) -> look(key, false, shardTime, hidesDue);
         case Operation.GetMany(List<Key> keys) ->
             many(keys, key -> look(key, true, shardTime, hidesDue));
         case Operation.ReadEach(List<Operation.Read> reads) ->
-            many(reads, each -> read(each, shardTime, hidesDue));
-        case Operation.Call(CommandCall call) -> call(call, shardTime, hidesDue);
-        case Operation.Elements elements -> elements(elements, shardTime, hidesDue);
-        case Operation.UnchangedSince asked -> unchanged(asked, shardTime);
+            many(reads, each -> read(each, shardTime, hidesDue, budget));
+        case Operation.Call(CommandCall call) -> call(call, shardTime, hidesDue, budget);
+        case Operation.Elements elements -> elements(elements, shardTime, hidesDue, budget);
+        case Operation.UnchangedSince asked -> {
+          budget.spend(asked.keys().size());
+          yield unchanged(asked, shardTime);
+        }
         case Operation.GetVersions _,
             Operation.Scan _,
             Operation.Names _,
@@ -142,7 +165,8 @@ public final class PublishedTable {
       if (table.elements() == null && (stored == null || stored.isRemoval())) {
         return stored == null ? null : MISSING;
       }
-      if (hasDueField(stored, shardTime)) {
+      if (hasDueField(stored, shardTime)
+          || (withValue && stored != null && stored.length() > LARGEST_VALUE)) {
         return null;
       }
       if (stored != null && stored.isDue(shardTime)) {
@@ -155,7 +179,8 @@ public final class PublishedTable {
       return stored != null && stored.hasDueField(Math.max(shardTime, stamp));
     }
 
-    private @Nullable Result call(CommandCall call, long shardTime, boolean hidesDue) {
+    private @Nullable Result call(
+        CommandCall call, long shardTime, boolean hidesDue, LoopBudget budget) {
       OrderedCells elements = table.elements();
       if (elements == null) {
         return null;
@@ -172,12 +197,14 @@ public final class PublishedTable {
                   elements,
                   appliedIndex,
                   shardTime,
-                  Math.max(shardTime, stamp))
+                  Math.max(shardTime, stamp),
+                  budget)
               .read(call, bounds.answerBytes(), accesses);
       return asksStore[0] ? null : result;
     }
 
-    private @Nullable Result elements(Operation.Elements read, long shardTime, boolean hidesDue) {
+    private @Nullable Result elements(
+        Operation.Elements read, long shardTime, boolean hidesDue, LoopBudget budget) {
       OrderedCells elements = table.elements();
       if (elements == null) {
         return null;
@@ -192,7 +219,8 @@ public final class PublishedTable {
               elements,
               shardTime,
               bounds.pageBytes(),
-              bounds.answerBytes());
+              bounds.answerBytes(),
+              budget);
     }
   }
 
@@ -205,7 +233,7 @@ public final class PublishedTable {
   }
 
   /**
-   * Whether the store is in a {@link LogReplay} or a pause that has begun at or before that index.
+   * Whether the store applies entries in a long run, or pauses, from that index or an earlier one.
    */
   public boolean isReplayingFrom(long index) {
     return replaysFrom <= index;
@@ -250,6 +278,41 @@ public final class PublishedTable {
   public void limitDelta(LongSupplier bytes, Runnable whenFull) {
     this.whenFull = whenFull;
     this.mostDelta = bytes;
+  }
+
+  /**
+   * The argument is called again and again during long runs, on the store's thread. It gets a task
+   * that reports them to this node's session.
+   */
+  public void onBusy(Consumer<Runnable> reporter) {
+    whenBusy = reporter;
+  }
+
+  void reportBusy(Runnable toOwnSession) {
+    whenBusy.accept(toOwnSession);
+  }
+
+  /** Whether the store is in a long run. */
+  public boolean isBusy() {
+    return busy;
+  }
+
+  void setBusy(boolean now) {
+    busy = now;
+  }
+
+  /** The replica has ended. A long run stops soon, and the store then does nothing more. */
+  public void abandon() {
+    abandoned = true;
+  }
+
+  boolean isAbandoned() {
+    return abandoned;
+  }
+
+  /** A budget for the direct reads that an edge does at once. */
+  public static LoopBudget directBudget() {
+    return new LoopBudget().limitTo(DIRECT_WORK);
   }
 
   /** Makes the store evict keys while it leads. The argument must be thread-safe. */

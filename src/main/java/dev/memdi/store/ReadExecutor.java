@@ -2,79 +2,136 @@ package dev.memdi.store;
 
 import dev.memdi.api.Answers;
 import dev.memdi.api.Assurance;
+import dev.memdi.api.Clock;
 import dev.memdi.api.NumberedRead;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.codec.Allowance;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 
-/** Answers the reads of a store, and keeps those that wait for a lock or an expiry. */
+/**
+ * Answers the reads of a store, and keeps those that wait for a lock or an expiry. It returns its
+ * work as tasks for {@link LongRuns}.
+ */
 final class ReadExecutor {
   private static final Assurance LINEARIZABLE = new Assurance.Linearizable();
 
   /** A linearizable read that waits until the log has ended a lock or removed a key. */
-  private record Waiting(ActorRef<Answers> replyTo, NumberedRead read, long shardTime) {}
+  private record Waiting(
+      ActorRef<Answers> replyTo, NumberedRead read, long shardTime, long arrivedNanos) {}
 
   private final StateMachine state;
   private final StoreRules rules;
   private final StoreBounds bounds;
   private final AnswerBatcher replies;
   private final ExpiryScheduler expiry;
+  private final Clock clock;
+  private final boolean hasEngine;
+  private final NeedlessReads needless = new NeedlessReads();
   private List<Waiting> waiting = new ArrayList<>();
+  private long sentAt; // when a long run last sent answers before its end
   private long latest = Long.MIN_VALUE; // the latest shard time that a read waits for
 
   ReadExecutor(
       StateMachine state,
-      StoreRules rules,
       StoreBounds bounds,
       AnswerBatcher replies,
-      ExpiryScheduler expiry) {
+      ExpiryScheduler expiry,
+      Clock clock,
+      boolean hasEngine) {
     this.state = state;
-    this.rules = rules;
+    this.rules = state.rules();
     this.bounds = bounds;
     this.replies = replies;
     this.expiry = expiry;
+    this.clock = clock;
+    this.hasEngine = hasEngine;
+    this.sentAt = clock.nanos();
   }
 
-  void read(Store.Read read) {
+  Runnable read(Store.Read read) {
     long now = read.shardTime();
-    for (NumberedRead one : read.reads()) {
-      if (!state.isLocked(one.read())
-          && (!rules.readsWaitForRemoval() || !state.touchesDue(one.read(), now))) {
-        answerLinearizable(read.replyTo(), one, now);
-      } else if (expiry.leads() && waiting.size() < bounds.waitingReads()) {
-        await(new Waiting(read.replyTo(), one, now));
-      } else if (expiry.leads()) {
-        Outcome busy = new Outcome.Refused(new Refusal.Busy("the queue of waiting reads"));
-        replies.add(read.replyTo(), one.sequence(), busy);
-      }
-    }
-    replies.send();
+    boolean late = takeTurn(read.arrivedNanos());
+    return new InTurn<>(
+        read.reads(),
+        one -> {
+          if (needless.contains(read.replyTo(), one)) {
+            return;
+          }
+          if (!state.isLocked(one.read())
+              && (!rules.readsWaitForRemoval() || !state.touchesDue(one.read(), now))) {
+            answer(read.replyTo(), one, outcome(one, now, LINEARIZABLE), read.arrivedNanos(), late);
+          } else if (expiry.leads() && waiting.size() < bounds.waitingReads()) {
+            await(new Waiting(read.replyTo(), one, now, read.arrivedNanos()));
+          } else if (expiry.leads()) {
+            Outcome busy = new Outcome.Refused(new Refusal.Busy("the queue of waiting reads"));
+            replies.add(read.replyTo(), one.sequence(), busy);
+          }
+        });
   }
 
-  void readLocal(Store.ReadLocal read) {
+  Runnable readLocal(Store.ReadLocal read) {
     Assurance stale = new Assurance.Stale(read.staleness());
-    for (NumberedRead one : read.reads()) {
-      replies.add(read.replyTo(), one.sequence(), outcome(one, read.shardTime(), stale));
-    }
-    replies.send();
+    boolean late = takeTurn(read.arrivedNanos());
+    return new InTurn<>(
+        read.reads(),
+        one -> {
+          if (!needless.contains(read.replyTo(), one)) {
+            Outcome outcome = outcome(one, read.shardTime(), stale);
+            answer(read.replyTo(), one, outcome, read.arrivedNanos(), late);
+          }
+        });
+  }
+
+  /** Returns whether reads that arrived at that time have waited long. */
+  private boolean takeTurn(long arrivedNanos) {
+    needless.turnOf(arrivedNanos);
+    return clock.nanos() - arrivedNanos > NeedlessReads.SLOW_NANOS;
+  }
+
+  /** These reads wait behind a long run, which may use this object at the same time. */
+  void queued(ActorRef<Answers> replyTo, List<NumberedRead> reads) {
+    needless.queued(replyTo, reads);
+  }
+
+  boolean haveToWait() {
+    return !waiting.isEmpty();
   }
 
   /** The state has changed: answers the reads that need not wait any more. */
-  void review() {
-    if (!waiting.isEmpty()) {
-      for (Waiting one : takeWaiting()) {
-        if (state.isLocked(one.read.read()) || state.touchesDue(one.read.read(), one.shardTime)) {
-          await(one);
-        } else {
-          answerLinearizable(one.replyTo, one.read, one.shardTime);
-        }
+  Runnable review() {
+    return new InTurn<>(
+        takeWaiting(),
+        one -> {
+          if (state.isLocked(one.read.read()) || state.touchesDue(one.read.read(), one.shardTime)) {
+            await(one);
+          } else {
+            answer(one);
+          }
+        });
+  }
+
+  /** Handles reads in their order. After an interruption, it goes on with the same read. */
+  private final class InTurn<T> implements Runnable {
+    private final List<T> reads;
+    private final Consumer<T> handler;
+    private int next;
+
+    InTurn(List<T> reads, Consumer<T> handler) {
+      this.reads = reads;
+      this.handler = handler;
+    }
+
+    @Override
+    public void run() {
+      for (; next < reads.size(); next++) {
+        handler.accept(reads.get(next));
       }
       replies.send();
-      hurry();
     }
   }
 
@@ -94,7 +151,7 @@ final class ReadExecutor {
   void drop() {
     List<Waiting> dropped = takeWaiting();
     if (!rules.dropsReadsWithLeadership()) {
-      dropped.forEach(one -> answerLinearizable(one.replyTo, one.read, one.shardTime));
+      dropped.forEach(this::answer);
       replies.send();
     }
   }
@@ -113,8 +170,27 @@ final class ReadExecutor {
     return taken;
   }
 
-  private void answerLinearizable(ActorRef<Answers> replyTo, NumberedRead one, long at) {
-    replies.add(replyTo, one.sequence(), outcome(one, at, LINEARIZABLE));
+  private void answer(Waiting one) {
+    if (!needless.contains(one.replyTo, one.read)) {
+      Outcome outcome = outcome(one.read, one.shardTime, LINEARIZABLE);
+      answer(one.replyTo, one.read, outcome, one.arrivedNanos, true);
+    }
+  }
+
+  /** A read that was neither late nor long can't have a copy, unless it has waited for a disk. */
+  private void answer(
+      ActorRef<Answers> replyTo, NumberedRead one, Outcome outcome, long arrived, boolean late) {
+    replies.add(replyTo, one.sequence(), outcome);
+    if ((late || hasEngine || !state.budget().isOnLoop()) && rules.dropsCopiesOfReads()) {
+      long now = clock.nanos();
+      if (now - arrived > NeedlessReads.SLOW_NANOS) {
+        needless.answered(replyTo, one, outcome, now);
+      }
+      if (now - sentAt > NeedlessReads.SLOW_NANOS && !state.budget().isOnLoop()) {
+        sentAt = now;
+        replies.send(); // the next read may be long too
+      }
+    }
   }
 
   private Outcome outcome(NumberedRead one, long at, Assurance assurance) {

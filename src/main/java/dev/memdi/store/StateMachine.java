@@ -49,7 +49,9 @@ public final class StateMachine implements WaitedKeys.Source {
   private final WriteExecutor executor;
   private final SetRunExecutor runs;
   private final Participant participant;
+  private final LoopBudget budget;
   private long appliedIndex;
+  private long resumesAt; // the command at which the budget has interrupted an entry, or 0
   private long stamp;
   private long evictions;
   private long evicted;
@@ -81,14 +83,16 @@ public final class StateMachine implements WaitedKeys.Source {
   /** Like the other constructor, with an empty table of any kind. */
   public StateMachine(int shard, long historyBytes, StoreRules rules, Table table) {
     this.table = table;
-    this.reader =
-        new TableReader(table, this::unchanged, this::appliedIndex, this::stamp, this::accesses);
     this.shard = shard;
     this.rules = rules;
     this.sessions = new Sessions(rules);
     this.pops = new UnconfirmedPops(rules);
     this.history = new History(historyBytes, 1, rules);
     this.executor = new WriteExecutor(rules, table, history);
+    this.budget = executor.transaction().budget();
+    this.reader =
+        new TableReader(
+            table, this::unchanged, this::appliedIndex, this::stamp, this::accesses, budget);
     this.runs = new SetRunExecutor(table, executor);
     this.participant = new Participant(rules, table, sessions, pops, executor);
   }
@@ -101,6 +105,9 @@ public final class StateMachine implements WaitedKeys.Source {
   /**
    * Applies the entry that starts at {@code firstIndex}, as a whole. Skips an entry that the state
    * already includes. Returns whether it was applied.
+   *
+   * <p>If the {@link #budget} interrupts it, the present command is undone. The state must then not
+   * be used before the next call, with the same entry, has applied the rest.
    */
   public boolean apply(
       long firstIndex, long stampMillis, List<Burst> bursts, OutcomeListener outcomes) {
@@ -123,14 +130,41 @@ public final class StateMachine implements WaitedKeys.Source {
       BurstDecoder commands = new BurstDecoder(bursts.get(i));
       while (commands.hasNext()) {
         LoggedCommand command = commands.next();
-        apply(command, index, i, outcomes);
+        if (index >= resumesAt) {
+          applyWithinBudget(command, index, i, outcomes);
+        }
         index += command.indices();
         accesses().fit(table);
       }
     }
     appliedIndex = lastIndex;
+    resumesAt = 0;
     history.trim();
     return true;
+  }
+
+  private void applyWithinBudget(
+      LoggedCommand command, long index, int burst, OutcomeListener outcomes) {
+    try {
+      budget.spend(1);
+      apply(command, index, burst, outcomes);
+    } catch (LoopBudget.Exceeded e) {
+      if (budget.isOnLoop() && rules.undoesInterrupted()) { // else nothing reads the state again
+        executor.transaction().undoDownTo(0);
+      }
+      resumesAt = index;
+      throw e;
+    }
+  }
+
+  /** Whether an entry was interrupted. */
+  boolean isWithinEntry() {
+    return resumesAt != 0;
+  }
+
+  /** Interrupts reads and writes. It has no limit until the store sets one. */
+  LoopBudget budget() {
+    return budget;
   }
 
   /** The entry that was applied last also takes the indices up to this one. */

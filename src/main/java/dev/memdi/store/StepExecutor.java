@@ -197,6 +197,7 @@ final class StepExecutor {
 
   private Outcome look(Key key, boolean withValue) {
     StoredValue stored = transaction.get(key);
+    transaction.budget().spendOn(withValue ? stored : null);
     long from = transaction.ttlsFrom();
     if (stored != null && from > transaction.stamp()) {
       from = Math.min(from, stored.deadline() - 1); // the TTL of a key that exists is positive

@@ -34,6 +34,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.ChildFailed;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -45,6 +46,8 @@ import org.jspecify.annotations.Nullable;
  * The actor around a shard's {@link StateMachine}. Applies committed entries in order, answers
  * their requesters, and answers reads. On the leader, it also has expired and evicted keys removed
  * through the log.
+ *
+ * <p>Long work runs on another thread, and all commands wait for its end: see {@link LongRuns}.
  *
  * <p>With a storage engine, a small entry can copy large values into the delta. So the store pauses
  * between two entries while its delta is full. Most commands then wait, in their order.
@@ -62,8 +65,11 @@ public final class Store extends AbstractBehavior<Store.Command> {
   /**
    * Reads that are linearizable if they see the state on arrival. A read of a key whose deadline
    * has passed waits until the log has removed the key; it gets no answer if leadership ends first.
+   *
+   * @param arrivedNanos when they reached the replica
    */
-  public record Read(ActorRef<Answers> replyTo, List<NumberedRead> reads, long shardTime)
+  public record Read(
+      ActorRef<Answers> replyTo, List<NumberedRead> reads, long shardTime, long arrivedNanos)
       implements Command {
     public Read {
       reads = List.copyOf(reads);
@@ -72,7 +78,11 @@ public final class Store extends AbstractBehavior<Store.Command> {
 
   /** Reads of this replica's state, which was the leader's at most {@code staleness} ago. */
   public record ReadLocal(
-      ActorRef<Answers> replyTo, List<NumberedRead> reads, long shardTime, Duration staleness)
+      ActorRef<Answers> replyTo,
+      List<NumberedRead> reads,
+      long shardTime,
+      Duration staleness,
+      long arrivedNanos)
       implements Command {
     public ReadLocal {
       reads = List.copyOf(reads);
@@ -119,6 +129,11 @@ public final class Store extends AbstractBehavior<Store.Command> {
 
   record ExpiryTimer() implements Command {}
 
+  record BusyTimer() implements Command {}
+
+  /** A long run has ended. */
+  record Returned(Runnable then) implements Command {}
+
   private record WatchTimer() implements Command {}
 
   private record PopTimer() implements Command {}
@@ -132,6 +147,9 @@ public final class Store extends AbstractBehavior<Store.Command> {
    */
   public record LocalSession(
       long incarnation, Consumer<Answers> answers, Consumer<List<Popped>> overdue) {}
+
+  /** Decoding and applying this much of an entry counts as a unit of {@link LoopBudget}. */
+  private static final int BYTES_PER_UNIT = 64;
 
   private final int shard;
   private final Clock clock;
@@ -153,8 +171,11 @@ public final class Store extends AbstractBehavior<Store.Command> {
   private final List<Answers.Answer> forSession = new ArrayList<>();
   private final HeldWrites heldWrites = new HeldWrites();
   private final Outcomes outcomes = new Outcomes();
-  private final List<CommittedEntry> unapplied = new ArrayList<>(); // of the current Apply
-  private final ArrayDeque<Command> held = new ArrayDeque<>();
+  private final LongRuns longRuns;
+  private List<CommittedEntry> entries = List.of(); // of the current Apply
+  private int nextEntry;
+  private final ArrayDeque<Command> held = new ArrayDeque<>(); // during a pause
+  private final ArrayDeque<Command> stashed = new ArrayDeque<>(); // during a long run
   private boolean paused;
   private Optional<Long> leadingSince = Optional.empty();
 
@@ -229,7 +250,10 @@ public final class Store extends AbstractBehavior<Store.Command> {
             proposer,
             this::reviewEvictionSoon,
             clock);
-    this.reads = new ReadExecutor(state, rules, bounds, replies, expiry);
+    this.reads =
+        new ReadExecutor(state, bounds, replies, expiry, clock, table instanceof LayeredTable);
+    this.longRuns =
+        new LongRuns(context, timers, state.budget(), bounds.loopWork(), publishedTable);
     this.lockProgress =
         new LockProgress(
             clock, replies, () -> Stream.concat(reads.requesters(), heldWrites.requesters()));
@@ -237,12 +261,62 @@ public final class Store extends AbstractBehavior<Store.Command> {
 
   @Override
   public Receive<Command> createReceive() {
-    return newReceiveBuilder().onMessage(Command.class, this::receive).build();
+    return newReceiveBuilder()
+        .onMessage(Command.class, this::receive)
+        .onSignal(
+            ChildFailed.class,
+            failed -> {
+              throw new IllegalStateException("a long run has failed", failed.getCause());
+            })
+        .build();
   }
 
   private Behavior<Command> receive(Command command) {
+    switch (command) {
+      case Returned(Runnable then) -> returned(then);
+      case BusyTimer() ->
+          publishedTable.reportBusy(
+              () -> session.ifPresent(own -> own.answers().accept(Answers.busy(shard))));
+      default -> {
+        if (longRuns.isLent()) {
+          stash(command);
+        } else {
+          runUnlessPaused(command);
+        }
+      }
+    }
+    return this;
+  }
+
+  private void stash(Command command) {
+    switch (command) {
+      case Read read when !rules.readsWaitForLongRuns() -> {
+        reads.read(read).run();
+        return;
+      }
+      case Read read -> reads.queued(read.replyTo, read.reads);
+      case ReadLocal read -> reads.queued(read.replyTo, read.reads);
+      default -> {}
+    }
+    stashed.add(command);
+  }
+
+  private void returned(Runnable then) {
+    longRuns.returned();
+    then.run();
+    runHeld();
+    while (!longRuns.isLent() && !stashed.isEmpty()) {
+      runUnlessPaused(stashed.remove());
+    }
+    if (!longRuns.isLent()) {
+      longRuns.caughtUp();
+    }
+  }
+
+  private void runUnlessPaused(Command command) {
     if (!paused) {
-      return on(command);
+      on(command);
+      return;
     }
     switch (command) {
       case Capture capture when !capture.inOrder -> on(command);
@@ -250,17 +324,24 @@ public final class Store extends AbstractBehavior<Store.Command> {
       case Install _, Flushed _, Release _, Damaged _, PauseTimer _ -> on(command);
       default -> held.add(command);
     }
-    paused = publishedTable.isFull(state);
-    return runHeld();
+    paused = !longRuns.isLent() && publishedTable.isFull(state); // the next entry checks it again
+    runHeld();
   }
 
-  /** Executes the commands that have waited, until the next pause or replay. */
-  private Behavior<Command> runHeld() {
-    Behavior<Command> next = this;
-    while (next instanceof Store && !paused && !held.isEmpty()) {
-      next = on(held.remove());
+  /** Executes the commands that have waited, until the next pause or long run. */
+  private void runHeld() {
+    while (!longRuns.isLent() && !paused && !held.isEmpty()) {
+      on(held.remove());
     }
-    return next;
+  }
+
+  /** Does {@code work} on any thread, and afterwards {@code then} on the store's own. */
+  private void run(Runnable work, Runnable then) {
+    if (longRuns.tryOnLoop(0, work)) {
+      then.run();
+    } else {
+      longRuns.lend(work, then);
+    }
   }
 
   /** Repeats itself, because a snapshot may fail, and an idle replicator would not try again. */
@@ -271,21 +352,17 @@ public final class Store extends AbstractBehavior<Store.Command> {
     }
   }
 
-  private Behavior<Command> on(Command command) {
+  private void on(Command command) {
     switch (command) {
-      case Apply apply -> {
-        return apply(apply.entries);
-      }
-
+      case Apply apply -> apply(apply.entries);
       case Read read -> {
         evictor.followPolicy();
-        reads.read(read);
         publishedTable.asked(state, bounds);
-        reads.hurry();
+        run(reads.read(read), reads::hurry);
       }
       case ReadLocal read -> {
         publishedTable.asked(state, bounds); // a coordinator looks when it has the answer
-        reads.readLocal(read);
+        run(reads.readLocal(read), () -> {});
       }
       case Lead(long offsetMillis) -> lead(offsetMillis);
       case Follow() -> follow();
@@ -313,43 +390,59 @@ public final class Store extends AbstractBehavior<Store.Command> {
       }
       case ReviewEviction() -> evictor.review();
       case PopTimer() -> agePops();
+      case BusyTimer _, Returned _ -> {} // they never wait
       case WatchTimer() -> {
         watches.dismiss(state, clock.nanos(), leadingSince);
         armWatchTimer();
       }
     }
-    return this;
   }
 
-  private Behavior<Command> apply(List<CommittedEntry> entries) {
+  private void apply(List<CommittedEntry> committed) {
     listener.applying(state);
     evictor.followPolicy();
     long before = state.appliedIndex();
-    if (LogReplay.isFor(entries, bounds.chunkBytes())) {
+    entries = committed;
+    nextEntry = 0;
+    long bytes = 0;
+    for (CommittedEntry entry : committed) {
+      bytes += entry.bytes();
+    }
+    if (longRuns.tryOnLoop(bytes / BYTES_PER_UNIT, () -> applyAndAnswer(before))) {
+      applied(before);
+    } else {
       publishedTable.replays(before + 1);
-      return LogReplay.of(
-          entries,
-          bounds.chunkBytes(),
-          this::applyEntry,
-          this::tryDuringReplay,
-          () -> {
-            applied(before);
-            return runHeld();
-          });
+      longRuns.lend(() -> applyAndAnswer(before), () -> applied(before));
     }
-    for (CommittedEntry entry : entries) {
-      applyEntry(entry);
+  }
+
+  /** Does all that grows with the entries. It may run on another thread, so it uses no timers. */
+  private void applyAndAnswer(long before) {
+    while (nextEntry < entries.size() && !mustPauseAt(entries.get(nextEntry))) {
+      applyEntry(entries.get(nextEntry));
+      nextEntry++;
     }
-    applied(before);
-    return this;
+    state.budget().end();
+    if (rules.showsEveryChange()) {
+      publishedTable.changed(state, bounds); // before any answer is sent
+    }
+    replies.send();
+    if (!forSession.isEmpty()) {
+      session.orElseThrow().answers().accept(new Answers(shard, forSession));
+      forSession.clear();
+    }
+    if (state.appliedIndex() > before) {
+      listener.applied(before + 1, state.appliedIndex(), state);
+      wakeWatches();
+    }
+  }
+
+  /** A new leader's first entry is empty, and its reads need no flush. */
+  private boolean mustPauseAt(CommittedEntry entry) {
+    return publishedTable.isFull(state) && !entry.bursts().isEmpty() && !state.isWithinEntry();
   }
 
   private void applyEntry(CommittedEntry entry) {
-    // a new leader's first entry is empty, and its reads need no flush
-    if (!unapplied.isEmpty() || (publishedTable.isFull(state) && !entry.bursts().isEmpty())) {
-      unapplied.add(entry);
-      return;
-    }
     outcomes.entry = entry;
     outcomes.checked = -1;
     if (state.apply(entry.firstIndex(), entry.stampMillis(), entry.bursts(), outcomes)
@@ -430,34 +523,16 @@ public final class Store extends AbstractBehavior<Store.Command> {
     }
   }
 
-  /** Every command waits for the end of a replay, unless a test has broken that rule. */
-  private boolean tryDuringReplay(Command command) {
-    if (!rules.readsWaitForReplay() && command instanceof Read read) {
-      reads.read(read);
-      return true;
-    }
-    return false;
-  }
-
   private void applied(long before) {
-    paused = !unapplied.isEmpty();
+    paused = nextEntry < entries.size();
     publishedTable.replays(paused ? state.appliedIndex() + 1 : PublishedTable.NO_REPLAY);
-    if (rules.showsEveryChange()) {
-      publishedTable.changed(state, bounds); // before any answer is sent
-    }
-    replies.send();
-    if (!forSession.isEmpty()) {
-      session.orElseThrow().answers().accept(new Answers(shard, forSession));
-      forSession.clear();
-    }
-    if (state.appliedIndex() > before) {
-      listener.applied(before + 1, state.appliedIndex(), state);
-      changed();
-    }
     if (paused) {
-      held.addFirst(new Apply(unapplied));
-      unapplied.clear();
+      held.addFirst(new Apply(entries.subList(nextEntry, entries.size())));
       askForFlush();
+    }
+    entries = List.of();
+    if (state.appliedIndex() > before) {
+      changed();
     }
   }
 
@@ -465,17 +540,29 @@ public final class Store extends AbstractBehavior<Store.Command> {
     if (state.install(snapshot)) {
       publishedTable.changed(state, bounds);
       listener.installed(state);
+      wakeWatches();
       changed();
     }
   }
 
-  private void changed() {
-    reads.review();
-    lockProgress.review(state.lockProgress());
+  private void wakeWatches() {
     if (!watches.isEmpty()) {
       watches.review(state);
     }
     waited.review(clock.nanos());
+  }
+
+  private void changed() {
+    if (reads.haveToWait()) {
+      run(reads.review(), this::scheduleOwnWork);
+    } else {
+      scheduleOwnWork();
+    }
+  }
+
+  private void scheduleOwnWork() {
+    reads.hurry();
+    lockProgress.review(state.lockProgress());
     expiry.review();
     evictor.changed(state.evictions());
     armPopTimer();

@@ -13,6 +13,7 @@ import java.time.Duration;
  * @param parkedWatches how many watches may wait for a change at once
  * @param watchPatience how long a watch waits for a change before it gets an empty answer
  * @param waitingReads how many reads may wait for the removal of expired keys
+ * @param loopWork the {@link LoopBudget} of a run on the event loop
  */
 public record StoreBounds(
     long historyBytes,
@@ -22,10 +23,19 @@ public record StoreBounds(
     long answerBytes,
     int parkedWatches,
     Duration watchPatience,
-    int waitingReads) {
+    int waitingReads,
+    long loopWork) {
   public static final StoreBounds DEFAULT =
       new StoreBounds(
-          16 << 20, 128 << 10, 128 << 10, 4 << 20, 32 << 20, 4096, Duration.ofSeconds(5), 65_536);
+          16 << 20,
+          128 << 10,
+          128 << 10,
+          4 << 20,
+          32 << 20,
+          4096,
+          Duration.ofSeconds(5),
+          65_536,
+          20_000);
 
   public StoreBounds {
     if (historyBytes < 0) {
@@ -45,20 +55,24 @@ public record StoreBounds(
   }
 
   public StoreBounds withHistoryBytes(long bytes) {
-    return with(bytes, chunkBytes, pageBytes, answerBytes);
+    return with(bytes, chunkBytes, pageBytes, answerBytes, loopWork);
   }
 
   public StoreBounds withChunkBytes(int bytes) {
-    return with(historyBytes, bytes, pageBytes, answerBytes);
+    return with(historyBytes, bytes, pageBytes, answerBytes, loopWork);
+  }
+
+  public StoreBounds withLoopWork(long units) {
+    return with(historyBytes, chunkBytes, pageBytes, answerBytes, units);
   }
 
   /** Also limits pages, since a page is an answer. */
   public StoreBounds withAnswerBytes(long bytes) {
-    return with(historyBytes, chunkBytes, Math.min(DEFAULT.pageBytes, bytes), bytes);
+    return with(historyBytes, chunkBytes, Math.min(DEFAULT.pageBytes, bytes), bytes, loopWork);
   }
 
-  private StoreBounds with(long history, int chunk, long page, long answer) {
+  private StoreBounds with(long history, int chunk, long page, long answer, long work) {
     return new StoreBounds(
-        history, chunk, pieceBytes, page, answer, parkedWatches, watchPatience, waitingReads);
+        history, chunk, pieceBytes, page, answer, parkedWatches, watchPatience, waitingReads, work);
   }
 }

@@ -85,8 +85,18 @@ public interface StoreRules extends CommitRules {
     return true;
   }
 
-  /** A read waits while the log is replayed, since the table still lacks committed writes. */
-  default boolean readsWaitForReplay() {
+  /** A read waits for a long run, since the table lacks committed writes or has half of one. */
+  default boolean readsWaitForLongRuns() {
+    return true;
+  }
+
+  /** A command that leaves the event loop is undone before it runs again. */
+  default boolean undoesInterrupted() {
+    return true;
+  }
+
+  /** A copy of a slow read does not run again. */
+  default boolean dropsCopiesOfReads() {
     return true;
   }
 

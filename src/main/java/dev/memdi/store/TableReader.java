@@ -49,6 +49,7 @@ final class TableReader {
   private final LongSupplier revision;
   private final LongSupplier stamp;
   private final Supplier<KeyAccesses> accesses;
+  private final LoopBudget budget;
   private final KeyUses.Match due = this::isDue; // so that no read allocates it
   private long dueBy; // the shard time for that match
 
@@ -57,7 +58,9 @@ final class TableReader {
       BiFunction<Operation.UnchangedSince, Long, Result> history,
       LongSupplier revision,
       LongSupplier stamp,
-      Supplier<KeyAccesses> accesses) {
+      Supplier<KeyAccesses> accesses,
+      LoopBudget budget) {
+    this.budget = budget;
     this.accesses = accesses;
     this.stamp = stamp;
     this.revision = revision;
@@ -71,6 +74,7 @@ final class TableReader {
    * allowed} bytes.
    */
   Result read(Operation.Read read, long shardTime, long pageBytes, long answerBytes, long allowed) {
+    budget.spend(read instanceof Operation.UnchangedSince asked ? asked.keys().size() : 1);
     Result result =
         switch (read) {
           case Operation.Get(Key key) -> get(key, shardTime);
@@ -99,14 +103,16 @@ final class TableReader {
                   table.elements().cells(),
                   fieldTime(shardTime),
                   pageBytes,
-                  answerBytes);
+                  answerBytes,
+                  budget);
           case Operation.Call(CommandCall call) ->
               new CommandKeys(
                       key -> visible(key, shardTime),
                       table.elements().cells(),
                       revision.getAsLong(),
                       shardTime,
-                      fieldTime(shardTime))
+                      fieldTime(shardTime),
+                      budget)
                   .read(call, answerBytes, accesses.get());
           case Operation.Fetch(Bytes query) ->
               new Result.Replied(ReplyValue.bulk(RowPages.answer(table, query, pageBytes / 4 + 1)));
@@ -138,7 +144,9 @@ final class TableReader {
   }
 
   private Result get(Key key, long shardTime) {
-    return look(key, visible(key, shardTime), true, shardTime);
+    StoredValue stored = visible(key, shardTime);
+    budget.spendOn(stored);
+    return look(key, stored, true, shardTime);
   }
 
   /** The result for a key that holds {@code stored}; without its value, the result has the type. */
@@ -173,13 +181,15 @@ final class TableReader {
       OrderedCells cells,
       long fieldTime,
       long pageBytes,
-      long answerBytes) {
+      long answerBytes,
+      LoopBudget budget) {
     if (stored == null) {
       return ElementReader.ofNothing(read.query());
     }
     if (!stored.isCollection() || stored.type() != read.type()) {
       return new Result.Failed(wrongType(read.key(), stored));
     }
+    budget.spendOn(read.query(), cells, stored);
     OrderedCells live = LiveFields.of(cells, stored, fieldTime);
     return scans(read) && LiveFields.hidesTooMany(live)
         ? new Result.Failed(LiveFields.TOO_MANY)
@@ -199,9 +209,14 @@ final class TableReader {
       Function<Key, @Nullable StoredValue> keys,
       OrderedCells cells,
       long shardTime,
-      long fieldTime) {
+      long fieldTime,
+      LoopBudget budget) {
     return switch (step) {
-      case Step.Look(Key key) -> look(key, keys.apply(key), true, shardTime);
+      case Step.Look(Key key) -> {
+        StoredValue stored = keys.apply(key);
+        budget.spendOn(stored);
+        yield look(key, stored, true, shardTime);
+      }
       case Step.Peek(Key key) -> look(key, keys.apply(key), false, shardTime);
       case Step.AsOf(long asked, Step.Peek(Key key)) -> {
         StoredValue stored = keys.apply(key);
@@ -219,7 +234,8 @@ final class TableReader {
               cells,
               fieldTime,
               CommandKeys.MOST_BYTES,
-              CommandKeys.MOST_BYTES);
+              CommandKeys.MOST_BYTES,
+              budget);
       default -> throw new IllegalStateException("a command that only reads has tried to write");
     };
   }
@@ -246,6 +262,7 @@ final class TableReader {
         scan.prefix(),
         scan.after().orElse(null),
         stored -> {
+          budget.spendOn(values ? stored : null);
           if (isGone(stored, shardTime) || (values && stored.isCollection())) {
             return true;
           }

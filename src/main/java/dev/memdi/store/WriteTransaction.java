@@ -41,6 +41,7 @@ final class WriteTransaction {
   private ArrayList<Change> changes = new ArrayList<>();
   private final ElementChanges elements;
 
+  private final LoopBudget budget = new LoopBudget();
   private final KeyAccesses accesses = new KeyAccesses();
   private Set<Key> used = new LinkedHashSet<>(); // only while accesses are recorded
   private final List<Runnable> givenUses = new ArrayList<>(); // they override this write's access
@@ -200,6 +201,10 @@ final class WriteTransaction {
         : null;
   }
 
+  LoopBudget budget() {
+    return budget;
+  }
+
   KeyAccesses accesses() {
     return accesses;
   }
@@ -318,6 +323,7 @@ final class WriteTransaction {
    * Adds one event to the history for each changed key, with all its causes and its final value.
    */
   void publish() {
+    budget.spent(changes.size());
     if (accesses.isOn()) {
       recordAccesses();
     }

@@ -18,8 +18,8 @@
  * counts for expiry. A <i>deadline</i> is the shard time at which a key expires. A <i>session</i>
  * has the stored outcomes of one edge incarnation. Its <i>floor</i> is the lowest sequence number
  * that the edge still waits for. A <i>snapshot</i> is the whole state at one point of the log. A
- * <i>replay</i> applies a long log beside the data path ({@code LogReplay}). Each safety rule is a
- * method of {@link dev.memdi.store.StoreRules}.
+ * <i>long run</i> applies a long command or log off the event loop ({@code LongRuns}). Each safety
+ * rule is a method of {@link dev.memdi.store.StoreRules}.
  */
 @NullMarked
 package dev.memdi.store;

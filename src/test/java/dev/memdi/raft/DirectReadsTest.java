@@ -142,7 +142,10 @@ class DirectReadsTest {
     TestInbox<Answers> edge = TestInbox.create();
     store.run(
         new Store.Read(
-            edge.getRef(), List.of(new NumberedRead(1, GET)), core.shardTime(clock.nanos())));
+            edge.getRef(),
+            List.of(new NumberedRead(1, GET)),
+            core.shardTime(clock.nanos()),
+            clock.nanos()));
   }
 
   private void leadAndShow(String value) {

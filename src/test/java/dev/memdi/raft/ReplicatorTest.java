@@ -276,7 +276,7 @@ class ReplicatorTest {
 
     assertThat(replicator.tell(read(replicator, 1)))
         .containsSubsequence(
-            new HeartbeatMonitor.Busy(), new Store.Read(replicator.anyone(), List.of(), 0))
+            new HeartbeatMonitor.Busy(), new Store.Read(replicator.anyone(), List.of(), 0, 0))
         .hasOnlyElementsOfTypes(
             HeartbeatMonitor.Busy.class, Store.Read.class, ElectionCoordinator.LeaderHeard.class);
   }

@@ -36,7 +36,7 @@ final class Bugs {
             "answers reads while it replays its log",
             new StoreRules() {
               @Override
-              public boolean readsWaitForReplay() {
+              public boolean readsWaitForLongRuns() {
                 return false;
               }
             }),

@@ -140,6 +140,8 @@ record Scenario(
   Config config(RandomGenerator random) {
     // with a small log, old entries are written again, and the size of a delta causes flushes
     boolean small = beside.isPresent() || (hasEngines() && random.nextBoolean());
+    int logEntries = 8 + random.nextInt(30);
+    int chunkBytes = random.nextBoolean() ? 200 : 5_000;
     return ConfigFactory.parseString(
         """
         memdi {
@@ -152,7 +154,7 @@ record Scenario(
             snapshot { log-entries = %d, chunk-bytes = %d, log-bytes = %s }
             caught-up-entries = 10
           }
-          store.history-bytes = 4KiB
+          store { history-bytes = 4KiB, loop-work = %d }
           keyspaces = [ %s ]
         }
         """
@@ -162,9 +164,10 @@ record Scenario(
                 Math.min(nodes, replicas),
                 word(durability),
                 2 * DRIFT,
-                8 + random.nextInt(30),
-                random.nextBoolean() ? 200 : 5_000,
+                logEntries,
+                chunkBytes,
                 small ? "4KiB" : "64MiB",
+                chunkBytes / 16, // a dozen units interrupt many commands
                 "{ name = default }"
                     + beside
                         .map(other -> ", { name = beside, durability = %s }".formatted(word(other)))

@@ -104,7 +104,8 @@ class AllTypesTest {
     }
     pieces.addAll(converter.end());
 
-    CommandKeys keys = new CommandKeys(table::get, table.elements().cells(), 0, 0, 0);
+    CommandKeys keys =
+        new CommandKeys(table::get, table.elements().cells(), 0, 0, 0, new LoopBudget());
     assertThat(keys.run(DataCommands.step(List.of(bytes("DUMP"), bytes("k")), 0, 0, 0).call()))
         .isEqualTo(new Result.Replied(ReplyValue.bulk(ValueWriter.payload(pieces))));
     assertThat(CommandKeys.MOST_WORK + 32 - keys.bytesLeft() / 256).isEqualTo(work);

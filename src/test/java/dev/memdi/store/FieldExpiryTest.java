@@ -290,8 +290,10 @@ class FieldExpiryTest {
     for (var read :
         List.of(query("a", new ElementQuery.Size()), (Operation.Read) operation("HLEN a", 0))) {
       for (boolean local : List.of(false, true)) {
-        assertThat(view.read(read, 8, local, new Assurance.Linearizable())).isNotNull();
-        assertThat(view.read(read, 9, local, new Assurance.Linearizable())).isNull();
+        assertThat(view.read(read, 8, local, new Assurance.Linearizable(), new LoopBudget()))
+            .isNotNull();
+        assertThat(view.read(read, 9, local, new Assurance.Linearizable(), new LoopBudget()))
+            .isNull();
       }
     }
   }

@@ -165,7 +165,14 @@ class LayeredTablePropertyTest {
       assertThat(published.look()).isNull();
       published.changed(state, StoreBounds.DEFAULT);
       return Optional.ofNullable(
-          published.look().read(read, twins.stamp, true, new Assurance.Acknowledged(Ack.QUORUM)));
+          published
+              .look()
+              .read(
+                  read,
+                  twins.stamp,
+                  true,
+                  new Assurance.Acknowledged(Ack.QUORUM),
+                  new LoopBudget()));
     }
 
     /** A save that fails, or has not ended yet, may leave its file all the same. */

@@ -32,8 +32,7 @@ class LogReplayTest {
 
   private final PublishedTable table = new PublishedTable();
   private final TestProbe<Answers> edge = KIT.createTestProbe();
-  private final Store.Read read =
-      new Store.Read(edge.getRef(), List.of(new NumberedRead(1, new Operation.Get(key("a")))), 0);
+  private long reads;
 
   @AfterAll
   static void stop() {
@@ -45,11 +44,11 @@ class LogReplayTest {
     ActorRef<Store.Command> store = store(StoreRules.SOUND);
 
     store.tell(new Store.Apply(log(1)));
-    store.tell(read);
+    store.tell(read());
     store.tell(new Store.Apply(log(ENTRIES + 1)));
-    store.tell(read);
+    store.tell(read());
     store.tell(new Store.Apply(List.of(entry(2 * ENTRIES + 1))));
-    store.tell(read);
+    store.tell(read());
 
     assertThat(List.of(value(), value(), value()))
         .containsExactly("" + ENTRIES, "" + 2 * ENTRIES, "" + (2 * ENTRIES + 1));
@@ -63,21 +62,21 @@ class LogReplayTest {
     store.tell(new Store.Apply(List.of(CommittedEntry.empty(1, 0))));
     store.tell(new Store.Apply(log(2)));
 
-    assertThat(rules.thread.get(PATIENCE.toSeconds(), TimeUnit.SECONDS)).contains("blocking");
+    assertThat(rules.thread.get(PATIENCE.toSeconds(), TimeUnit.SECONDS)).contains("long-run");
     assertThat(table.isReplayingFrom(2)).isTrue();
     assertThat(table.isReplayingFrom(1)).isFalse();
     rules.goOn.complete(true);
-    store.tell(read);
+    store.tell(read());
     assertThat(value()).isEqualTo("" + (ENTRIES + 1));
     assertThat(table.isReplayingFrom(2)).isFalse();
   }
 
   @Test
-  void readsWaitForReplay() throws Exception {
+  void readsWaitForLongRuns() throws Exception {
     Paused bent =
         new Paused() {
           @Override
-          public boolean readsWaitForReplay() {
+          public boolean readsWaitForLongRuns() {
             return false;
           }
         };
@@ -85,7 +84,7 @@ class LogReplayTest {
     store.tell(new Store.Apply(log(1)));
     bent.thread.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
 
-    store.tell(read);
+    store.tell(read());
 
     assertThat(value()).as("a stale value").isEqualTo("1");
     bent.goOn.complete(true);
@@ -120,7 +119,7 @@ class LogReplayTest {
             TestShard.SHARD,
             new SystemClock(),
             rules,
-            StoreBounds.DEFAULT.withChunkBytes(1000),
+            StoreBounds.DEFAULT.withLoopWork(100),
             Optional.empty(),
             _ -> {},
             AnswerDelivery.DIRECT,
@@ -140,6 +139,11 @@ class LogReplayTest {
   private static CommittedEntry entry(int index) {
     Burst burst = TestShard.burst(TestShard.EDGE, index, index, set("a", "" + index));
     return CommittedEntry.of(index, 0, List.of(burst));
+  }
+
+  private Store.Read read() {
+    var get = new NumberedRead(++reads, new Operation.Get(key("a")));
+    return new Store.Read(edge.getRef(), List.of(get), 0, 0);
   }
 
   private String value() {

@@ -506,7 +506,8 @@ class StoreRulesTest {
   @Test
   void everyRuleIsBentSomewhere() {
     Set<String> bent = new TreeSet<>();
-    for (Class<?> test : List.of(StoreRulesTest.class, StoreTest.class, LogReplayTest.class)) {
+    for (Class<?> test :
+        List.of(StoreRulesTest.class, StoreTest.class, LogReplayTest.class, LongRunTest.class)) {
       Arrays.stream(test.getDeclaredMethods())
           .filter(method -> method.isAnnotationPresent(Test.class))
           .forEach(method -> bent.add(method.getName()));

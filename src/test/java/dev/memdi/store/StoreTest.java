@@ -83,7 +83,7 @@ class StoreTest {
     store.lead(0).apply(0, set("a", "1"));
     store.answers();
     List<NumberedRead> reads = List.of(new NumberedRead(7, GET_A), new NumberedRead(8, GET_B));
-    store.tell(new Store.Read(store.edge.getRef(), reads, 0));
+    store.tell(new Store.Read(store.edge.getRef(), reads, 0, 0));
     Assurance linearizable = new Assurance.Linearizable();
     Result found = new Result.Found(bytes("1"), new Revision(1), Optional.empty());
     store.edge.expectMessage(
@@ -105,7 +105,7 @@ class StoreTest {
             new NumberedRead(2, GET_B),
             new NumberedRead(3, GET_A),
             new NumberedRead(4, GET_A));
-    store.tell(new Store.Read(store.edge.getRef(), reads, 0));
+    store.tell(new Store.Read(store.edge.getRef(), reads, 0, 0));
     assertThat(store.edge.getAllReceived())
         .extracting(answers -> answers.answers().stream().map(Answers.Answer::sequence).toList())
         .containsExactly(List.of(1L, 2L), List.of(3L), List.of(4L));
@@ -145,7 +145,7 @@ class StoreTest {
       one.apply(1000, set("b", "2"));
       one.answers();
       List<NumberedRead> reads = List.of(new NumberedRead(8, GET_A), new NumberedRead(9, GET_B));
-      one.tell(new Store.Read(one.edge.getRef(), reads, 1050));
+      one.tell(new Store.Read(one.edge.getRef(), reads, 1050, 0));
     }
     assertThat(store.answers()).containsExactly("9 2");
     assertThat(store.proposed).containsExactly(new Expire(1050));
@@ -262,7 +262,7 @@ class StoreTest {
 
   @Test
   void tooManyWaitingReadsAreRefused() {
-    StoreBounds one = new StoreBounds(0, 1, 1, 1, 1, 1, Duration.ofSeconds(1), 1);
+    StoreBounds one = new StoreBounds(0, 1, 1, 1, 1, 1, Duration.ofSeconds(1), 1, 20_000);
     TestStore narrow = new TestStore(StoreRules.SOUND, one);
     narrow.lead(1000).apply(1000, set("a", "1", 50));
     narrow.answers();

@@ -42,6 +42,7 @@ final class TestStore {
   private long lastIndex;
   private long sequence;
   private long keys;
+  private boolean holdsLongRuns;
 
   private record Timer(long at, Runnable send) {}
 
@@ -109,6 +110,26 @@ final class TestStore {
   void tell(Store.Command command) {
     kit.run(command);
     noteTimers();
+    if (!holdsLongRuns) {
+      endLongRuns();
+    }
+  }
+
+  /** From now on, a long run waits for {@link #endLongRuns}. */
+  TestStore holdLongRuns() {
+    holdsLongRuns = true;
+    return this;
+  }
+
+  void endLongRuns() {
+    while (publishedTable.isBusy()) {
+      kit.childTestKit(kit.<Runnable>childInbox("long-runs").getRef()).runOne();
+      if (!kit.selfInbox().hasMessages()) {
+        return; // it was abandoned
+      }
+      kit.runOne();
+      noteTimers();
+    }
   }
 
   /** Lets time go by; timers that come due on the way ring. */
@@ -182,12 +203,14 @@ final class TestStore {
   }
 
   void read(long withSequence, Operation.Read read, long shardTime) {
-    tell(new Store.Read(edge.getRef(), List.of(new NumberedRead(withSequence, read)), shardTime));
+    tell(
+        new Store.Read(
+            edge.getRef(), List.of(new NumberedRead(withSequence, read)), shardTime, nanos));
   }
 
   void readLocal(long withSequence, Operation.Read read, long shardTime, Duration staleness) {
     List<NumberedRead> reads = List.of(new NumberedRead(withSequence, read));
-    tell(new Store.ReadLocal(edge.getRef(), reads, shardTime, staleness));
+    tell(new Store.ReadLocal(edge.getRef(), reads, shardTime, staleness, nanos));
   }
 
   void watch(String prefix, long from) {

@@ -290,6 +290,7 @@ public final class ShardSpawner {
         StoreBounds.DEFAULT
             .withAnswerBytes(limits.message())
             .withHistoryBytes(parts.settings().store().historyBytes())
+            .withLoopWork(parts.settings().store().loopWork())
             .withChunkBytes(parts.settings().raft().snapshot().chunkBytes());
     return (shard, proposer, publishedTable) -> {
       StoreListener counting = use.listener(shard, parts.storeListeners().apply(shard));

@@ -116,10 +116,13 @@ public final class LogWriter {
    * Marks the log as complete at a clean stop. Nothing more is acknowledged, so once all changes
    * are on disk, no acknowledged entry is missing. Does nothing if this replica lacks entries from
    * before.
+   *
+   * @param storeIsBusy whether a last snapshot would have to wait for a long command
    */
-  public void settle() {
+  public void settle(boolean storeIsBusy) {
     stopping = true;
-    owesLastSnapshot = flusher.isPresent();
+    owesLastSnapshot = flusher.isPresent() && !storeIsBusy;
+    capturing &= !storeIsBusy;
     if (exposed && core.logComplete()) {
       note(new DurableChange.Settled());
     }

@@ -1,0 +1,71 @@
+package dev.memdi.routing;
+
+import dev.memdi.api.Answers;
+import dev.memdi.api.NumberedRead;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Request;
+import java.util.Collection;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides what a session's operations do while their shard reports a long command: see {@link
+ * Answers#BUSY}. The reports end with the command, and when the replica dies or is cut off.
+ */
+public final class BusyShard {
+  /** Reports come much more often, but a long command causes long pauses of the collector. */
+  private static final long VALID_NANOS = 2_000_000_000L;
+
+  /** A request may have been lost, and other clients may keep the shard busy for good. */
+  private static final long REPEAT_NANOS = 30_000_000_000L;
+
+  /** The callback of a write that also gets the reports while it waits. */
+  public record Observer(Consumer<Outcome> whenDone, Runnable whenBusy)
+      implements Consumer<Outcome> {
+    @Override
+    public void accept(Outcome outcome) {
+      whenDone.accept(outcome);
+    }
+  }
+
+  private boolean reported;
+  private long reportedAt;
+
+  BusyShard() {}
+
+  void reported(long now, Collection<PendingOperation> writes) {
+    reported = true;
+    reportedAt = now;
+    writes.forEach(PendingOperation::shardIsBusy);
+  }
+
+  boolean wasReportedWithin(long nanos, long now) {
+    return reported && now - reportedAt < nanos;
+  }
+
+  /** Whether a request waits on, although its timeout has passed. */
+  boolean extendsTimeout(Request request, long now) {
+    return request.patience() != Request.Patience.NONE
+        && wasReportedWithin(Math.max(VALID_NANOS, request.timeout().toNanos()), now);
+  }
+
+  /** Whether an unanswered operation probably just waits, so that a copy would be of no use. */
+  boolean delaysRepeat(PendingOperation pending, long now) {
+    return wasReportedWithin(VALID_NANOS, now) && now - pending.sentAt < REPEAT_NANOS;
+  }
+
+  /** What keeps the shard from running an operation that has timed out, if that is a read. */
+  @Nullable PendingOperation withdrawal(PendingOperation late, long now) {
+    if (!(late.request.operation() instanceof Operation.Read read)
+        || read.equals(NumberedRead.WITHDRAWAL)
+        || late.attempts == 0
+        || !wasReportedWithin(VALID_NANOS, now)) {
+      return null;
+    }
+    Request request = late.request.of(NumberedRead.WITHDRAWAL);
+    var withdrawal = new PendingOperation(request, _ -> {}, now + request.timeout().toNanos(), 0);
+    withdrawal.sequence = late.sequence;
+    return withdrawal;
+  }
+}

@@ -1,0 +1,104 @@
+package dev.memdi.store;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.ElementQuery;
+import dev.memdi.table.ElementReader;
+import dev.memdi.table.OrderedCells;
+import dev.memdi.table.StoredValue;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The work that one run may still do on an event loop. A unit is about one element. Work that
+ * exceeds the budget is interrupted, and runs again on another thread. So a budget never decides a
+ * result, and replicas need not agree on it.
+ */
+public final class LoopBudget {
+  private static final int BYTES_PER_UNIT = 256;
+
+  private static final int FEW = 16;
+
+  /** Off the loop, a run checks after this much work whether it is still wanted. */
+  private static final long BETWEEN_CHECKS = 10_000;
+
+  /** It is an error, so that no command takes it for a fault of its own. */
+  static final class Exceeded extends Error {
+    private static final long serialVersionUID = 1L;
+
+    private Exceeded() {
+      super(null, null, false, false);
+    }
+  }
+
+  private long left = Long.MAX_VALUE;
+  private boolean onLoop;
+  private BooleanSupplier abandoned = () -> false;
+
+  /** Creates a budget without a limit, for work that is not on an event loop. */
+  LoopBudget() {}
+
+  /** Begins a run on an event loop. */
+  LoopBudget limitTo(long units) {
+    onLoop = true;
+    left = units;
+    return this;
+  }
+
+  /** Begins a run on another thread. It is interrupted only once it is abandoned. */
+  void lift(BooleanSupplier isAbandoned) {
+    onLoop = false;
+    left = 0;
+    abandoned = isAbandoned;
+  }
+
+  /** Nothing interrupts the rest of the run. */
+  void end() {
+    left = Long.MAX_VALUE;
+  }
+
+  boolean isOnLoop() {
+    return onLoop;
+  }
+
+  /** Counts work that is about to be done, or throws {@link Exceeded}. */
+  void spend(long units) {
+    if (units <= left) {
+      left -= units;
+    } else if (onLoop || abandoned.getAsBoolean()) {
+      throw new Exceeded();
+    } else {
+      left = BETWEEN_CHECKS;
+    }
+  }
+
+  /** Like {@link #spend}, for one copy of what a key holds, without its elements. */
+  void spendOn(@Nullable StoredValue stored) {
+    spend(stored == null ? 1 : 1 + stored.length() / BYTES_PER_UNIT);
+  }
+
+  /** Like {@link #spend}, for a query of a key's collection. */
+  void spendOn(ElementQuery query, OrderedCells cells, StoredValue key) {
+    long most =
+        switch (query) {
+          case ElementQuery.Size _, ElementQuery.Memory _ -> 0;
+          case ElementQuery.Named(List<Bytes> names) -> names.size();
+          case ElementQuery.Page page -> page.limit();
+          case ElementQuery.Sample sample -> sample.count();
+          case ElementQuery.All _ -> Long.MAX_VALUE;
+        };
+    if (most <= FEW) {
+      spend(1 + most); // looking up the size would cost more than the read
+      return;
+    }
+    ElementReader all = new ElementReader(cells, key.number());
+    long size = Math.max(1, all.count());
+    boolean repeats = query instanceof ElementQuery.Sample sample && !sample.distinct();
+    spend((repeats ? most : Math.min(most, size)) * (1 + all.weight() / size / BYTES_PER_UNIT));
+  }
+
+  /** Counts work that can't be undone. The next {@link #spend} may then throw. */
+  void spent(long units) {
+    left -= units;
+  }
+}
