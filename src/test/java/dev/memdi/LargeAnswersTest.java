@@ -93,7 +93,7 @@ class LargeAnswersTest {
         send("POST", "/mget", "{\"keys\": " + JSON.writeValueAsString(KEYS) + "}");
     assertThat(all.statusCode()).isEqualTo(413);
     assertThat(JSON.readTree(all.body()).path("detail").asText())
-        .isEqualTo("the answer of 8192 bytes is over the limit of 4096");
+        .isEqualTo("the answer of 8192 bytes is over the limit of 4096 (memdi.limits.message)");
     assertThat(send("POST", "/mget", "{\"keys\": [\"a\", \"b\", \"c\"]}").statusCode())
         .isEqualTo(200);
   }
@@ -105,7 +105,7 @@ class LargeAnswersTest {
     assertThat(more.statusCode()).isEqualTo(413);
     assertThat(JSON.readTree(more.body()).path("detail").asText())
         .isEqualTo(
-            "the value of key '{log}' with what is appended of 1025 bytes is over the limit of 1024");
+            "the value of key '{log}' with what is appended of 1025 bytes is over the limit of 1024 (memdi.limits.value)");
   }
 
   @Test
@@ -116,7 +116,8 @@ class LargeAnswersTest {
     HttpResponse<String> batch = send("POST", "/batch", "{\"operations\": [" + five + "]}");
     assertThat(batch.statusCode()).isEqualTo(413);
     assertThat(JSON.readTree(batch.body()).path("detail").asText())
-        .isEqualTo("what the batch writes of 5015 bytes is over the limit of 4096");
+        .isEqualTo(
+            "what the batch writes of 5015 bytes is over the limit of 4096 (memdi.limits.message)");
     assertThat(send("GET", "/kv/{n}1", "").body()).isEqualTo(KILO);
   }
 

@@ -54,9 +54,24 @@ public sealed interface Refusal {
 
   /** A key, a value or a request exceeds its limit. */
   record TooLarge(String what, long size, long limit) implements Refusal {
+    /** The heap that a command needs at least. */
+    public static final String MEMORY = "the command's memory";
+
     @Override
     public String message() {
-      return "%s of %d bytes is over the limit of %d".formatted(what, size, limit);
+      return "%s of %d bytes is over the limit of %d (%s)"
+          .formatted(what, size, limit, setting(what));
+    }
+
+    /** The setting that limits {@code what}. Nodes of earlier releases don't send it. */
+    public static String setting(String what) {
+      if (what.equals("the key") || what.equals("the prefix")) {
+        return "memdi.limits.key";
+      }
+      if (Stream.of("the value", "the field", "the member").anyMatch(what::startsWith)) {
+        return "memdi.limits.value";
+      }
+      return what.equals(MEMORY) ? "memdi.limits.command-memory" : "memdi.limits.message";
     }
   }
 

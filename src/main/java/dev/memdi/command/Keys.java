@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The keys, as one command sees them. A key of another type throws {@code WRONGTYPE}. Any exception
- * undoes all changes of the command. A command that does too much work is refused.
+ * undoes all changes of the command. A command that needs too much memory is refused.
  */
 public interface Keys {
   /** The type of a key's collection; null if it holds a string or does not exist. */
@@ -71,6 +71,18 @@ public interface Keys {
    * about as much as reading an element. Call it before the work is done.
    */
   void spend(long units);
+
+  /**
+   * Counts memory for {@code count} things, and throws if the command may not have that much. Call
+   * it before they are allocated. Elements and strings count by themselves when they are read or
+   * written.
+   */
+  default void hold(long count, long bytesEach) {}
+
+  /** Runs reads of which the command keeps next to nothing, so that they count as work only. */
+  default void skim(Runnable reads) {
+    reads.run();
+  }
 
   /**
    * Runs a step, all or nothing. Throws if a limit is reached, and returns other refusals. Changed

@@ -39,7 +39,10 @@ public final class BatchExecutor {
   /** Bounds the keys that a script reports as read. */
   private static final int REPORTED_BYTES = 64 << 10;
 
-  /** A request starts no further script once its scripts have used this many steps of Lua. */
+  /**
+   * A pipeline starts no further script once its scripts have used this many steps of Lua. Its edge
+   * then sends it in parts, so other clients get their turn.
+   */
   static final long MOST_STEPS = 200_000_000;
 
   /** A key that never exists. Its removal gives a flush a place among the changes, for an undo. */
@@ -55,6 +58,7 @@ public final class BatchExecutor {
   private final List<Runnable> counts = new ArrayList<>();
   private long requests;
   private long luaSteps; // of the current request
+  private boolean isTransaction; // that request
   private OptionalLong stepsOnLoop = OptionalLong.empty(); // that are left
 
   /** Ends a request whose result is of no use. */
@@ -87,6 +91,7 @@ public final class BatchExecutor {
     int actions = afterCommit.size();
     int counted = counts.size();
     luaSteps = 0;
+    isTransaction = steps.isTransaction();
     Outcome outcome;
     try {
       outcome =
@@ -135,7 +140,7 @@ public final class BatchExecutor {
   }
 
   private Outcome script(Step.Script script) {
-    if (luaSteps >= MOST_STEPS) {
+    if (luaSteps >= MOST_STEPS && !isTransaction) {
       return new Outcome.Refused(
           Refusal.Invalid.ofCommand(
               "ERR earlier scripts of this request have used "

@@ -30,6 +30,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Executes the steps that read and change collections. */
 final class CollectionExecutor {
+  /** The elements that a copy reads at a time. */
+  private static final int PAGE = 4096;
+
   private final WriteTransaction transaction;
   private final LongUnaryOperator deadlines;
 
@@ -65,7 +68,8 @@ final class CollectionExecutor {
             transaction.stamp(),
             answerBytes,
             answerBytes,
-            transaction.budget()));
+            transaction.budget(),
+            transaction.memory()));
   }
 
   Outcome edit(Key key, CollectionType type, ElementEdit edit, long answerBytes) {
@@ -140,34 +144,51 @@ final class CollectionExecutor {
   Outcome.@Nullable Refused copy(Key to, StoredValue from, long shift, List<Cause> causes) {
     OrderedCells cells = transaction.elements().cells();
     byte[] source = Elements.prefix(from.number());
-    long weight = cells.totalWeight(source);
-    long limit = transaction.bounds().operation();
-    if (weight > limit) {
-      return new Outcome.Refused(new Refusal.TooLarge("the answer", weight, limit));
-    }
-    // Logs have larger copies of hashes and sets.
-    if (from.type().needsCommands() && cells.count(source) > CommandKeys.MOST_WORK / 2) {
-      return new Outcome.Refused(Refusal.Invalid.ofCommand(OwnRefusals.TOO_MANY_TO_COPY));
+    Refusal tooLarge = refuseCopy(from.type(), cells.count(source), cells.totalWeight(source));
+    if (tooLarge != null) {
+      return new Outcome.Refused(tooLarge);
     }
     if (!transaction.elements().canCreate()) {
       return new Outcome.Refused(new Refusal.Invalid(OwnRefusals.TOO_MANY_COLLECTIONS));
     }
     transaction.budget().spendOn(new ElementQuery.All(true), cells, from);
     Target target = new Target(to, from.type(), null);
-    List<StoredValue> all = new ArrayList<>();
-    cells.scan(source, OrderedCells.behind(source), all::add);
-    for (StoredValue element : all) {
-      int part = Elements.partOf(element);
-      if (shift == 0 || !from.hasFieldDeadlines() || part == Elements.MAIN) {
-        target.put(part, Elements.nameOf(element), element.value());
-      } else if (part == FieldDeadlines.BY_FIELD) {
-        target.setDeadline(
-            Elements.nameOf(element), FieldDeadlines.decode(element.value()) + shift);
+    List<StoredValue> page = new ArrayList<>(); // the cells can't change during a scan
+    do {
+      byte[] next = page.isEmpty() ? source : OrderedCells.after(page.getLast().key().array());
+      page.clear();
+      cells.scan(next, OrderedCells.behind(source), it -> page.add(it) && page.size() < PAGE);
+      for (StoredValue element : page) {
+        int part = Elements.partOf(element);
+        if (shift == 0 || !from.hasFieldDeadlines() || part == Elements.MAIN) {
+          target.put(part, Elements.nameOf(element), element.value());
+        } else if (part == FieldDeadlines.BY_FIELD) {
+          target.setDeadline(
+              Elements.nameOf(element), FieldDeadlines.decode(element.value()) + shift);
+        }
       }
-    }
+    } while (page.size() == PAGE);
     target.timed = from.hasFieldDeadlines();
     target.changed(from.shiftedDeadline(shift), causes);
     return null;
+  }
+
+  private @Nullable Refusal refuseCopy(CollectionType type, long count, long weight) {
+    if (transaction.bounds().allowsLargeData()) {
+      return refuseMemory(weight + CommandMemory.of(count, CommandMemory.CHANGED_ELEMENT));
+    }
+    long limit = transaction.bounds().operation();
+    if (weight > limit) {
+      return new Refusal.TooLarge("the answer", weight, limit);
+    }
+    // Logs have larger copies of hashes and sets.
+    return type.needsCommands() && count > CommandKeys.MOST_WORK / 2
+        ? Refusal.Invalid.ofCommand(OwnRefusals.TOO_MANY_TO_COPY)
+        : null;
+  }
+
+  private @Nullable Refusal refuseMemory(long further) {
+    return CommandMemory.refuse(transaction.held() + further, transaction.memory());
   }
 
   private static Outcome put(Target target, List<Element> elements, boolean replace) {
@@ -198,9 +219,13 @@ final class CollectionExecutor {
     return WriteTransaction.done(new Result.Counted(removed));
   }
 
-  private static Outcome take(Target target, ElementQuery.Sample sample, long answerBytes) {
+  private Outcome take(Target target, ElementQuery.Sample sample, long answerBytes) {
     if (LiveFields.hidesTooMany(target.live)) {
       return new Outcome.Refused(LiveFields.TOO_MANY);
+    }
+    Refusal tooMuch = refuseMemory(2 * CommandMemory.of(sample, target.reader)); // also to undo it
+    if (tooMuch != null) {
+      return new Outcome.Refused(tooMuch);
     }
     Result taken = target.reader.read(sample, answerBytes, answerBytes);
     if (taken instanceof Result.Elements(List<Element> elements, _) && !elements.isEmpty()) {
@@ -258,7 +283,9 @@ final class CollectionExecutor {
     }
 
     boolean put(int part, Bytes name, Bytes value) {
-      transaction.setWritten(transaction.written() + value.length());
+      if (!transaction.bounds().allowsLargeData()) { // else only its memory counts
+        transaction.setWritten(transaction.written() + value.length());
+      }
       byte[] place = Elements.key(number, part, name);
       return transaction.elements().put(transaction.size(), place, value) == null;
     }

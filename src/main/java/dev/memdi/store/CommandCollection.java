@@ -203,7 +203,7 @@ final class CommandCollection implements CollectionView {
           backward,
           stored -> {
             int nameAt = Elements.nameAt(stored);
-            keys.spendOn(stored.cell().length - nameAt);
+            keys.spendOnElement(stored.cell().length - nameAt);
             return visitor.visit(stored.cell(), nameAt, Cell.valueAt(stored.cell()));
           });
     }
@@ -226,6 +226,7 @@ final class CommandCollection implements CollectionView {
       long size = size();
       long wanted = distinct || size == 0 ? Math.min(count, size) : count;
       keys.spend(wanted);
+      keys.hold(wanted, CommandMemory.RESULT);
       if (wanted == 0) {
         return List.of();
       }
@@ -300,7 +301,7 @@ final class CommandCollection implements CollectionView {
 
     private Element element(StoredValue stored) {
       Element element = new Element(Elements.nameOf(stored), stored.value());
-      keys.spendOn((long) element.name().length() + element.value().length());
+      keys.spendOnElement((long) element.name().length() + element.value().length());
       return element;
     }
 

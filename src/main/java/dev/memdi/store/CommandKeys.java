@@ -29,11 +29,11 @@ import java.util.OptionalLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The keys of a shard for one run of a command. It bounds the work that the command may do. */
+/** The keys of a shard for one run of a command. It counts its work, and bounds its memory. */
 final class CommandKeys implements Keys {
   /**
-   * The units of work that a command may do, so that no shard stops for long. Replicas must agree
-   * on it, so it is no setting, and it does not depend on the storage engine.
+   * The units of work that a write may do if its bounds have no memory, as in the logs of memdi 0.2
+   * and before. Replay depends on it.
    */
   static final long MOST_WORK = 400_000;
 
@@ -42,8 +42,8 @@ final class CommandKeys implements Keys {
 
   private static final int BYTES_PER_UNIT = 256;
 
-  /** The bytes that the work of a command suffices for. */
-  static final long MOST_BYTES = MOST_WORK * BYTES_PER_UNIT;
+  /** No command lives to do that much work, and sums of it don't overflow. */
+  private static final long ENDLESS = Long.MAX_VALUE / 4 / BYTES_PER_UNIT;
 
   private final Function<Key, @Nullable StoredValue> keys;
   private final OrderedCells elements;
@@ -56,7 +56,10 @@ final class CommandKeys implements Keys {
   private @Nullable Map<Key, CommandCollection> further;
   private @Nullable KeyAccesses accesses; // null in a write, whose result all replicas must share
   private int unannounced; // collections that have changed since their last event
-  private long workLeft = MOST_WORK;
+  private final long memory;
+  private long held; // by what was read; the transaction counts the changes
+  private boolean skims;
+  private long workLeft;
 
   /**
    * For a read of the state at a revision. {@code keys} hides those that have expired. Fields of
@@ -68,7 +71,8 @@ final class CommandKeys implements Keys {
       long revision,
       long shardTime,
       long fieldTime,
-      LoopBudget budget) {
+      LoopBudget budget,
+      long memory) {
     this(
         keys,
         elements,
@@ -76,9 +80,10 @@ final class CommandKeys implements Keys {
         fieldTime,
         step ->
             TableReader.outcome(
-                TableReader.step(step, keys, elements, shardTime, fieldTime, budget)),
+                TableReader.step(step, keys, elements, shardTime, fieldTime, budget, memory)),
         null,
-        budget);
+        budget,
+        memory);
   }
 
   /** For a write. {@code steps} undoes a step that fails. */
@@ -90,7 +95,8 @@ final class CommandKeys implements Keys {
         transaction.stamp(),
         steps,
         transaction,
-        transaction.budget());
+        transaction.budget(),
+        transaction.memory());
     transaction.noteCommands();
   }
 
@@ -101,7 +107,11 @@ final class CommandKeys implements Keys {
       long fieldTime,
       Function<Step, Outcome> steps,
       @Nullable WriteTransaction transaction,
-      LoopBudget budget) {
+      LoopBudget budget,
+      long memory) {
+    this.memory = memory;
+    this.workLeft =
+        transaction == null || transaction.bounds().allowsLargeData() ? ENDLESS : MOST_WORK;
     this.budget = budget;
     this.keys = keys;
     this.elements = elements;
@@ -297,11 +307,47 @@ final class CommandKeys implements Keys {
   /** Counts one read or write of that many bytes. */
   void spendOn(long bytes) {
     spend(1 + bytes / BYTES_PER_UNIT);
+    keep(bytes);
+  }
+
+  /** Counts the read of an element that has that many bytes. */
+  void spendOnElement(long bytes) {
+    spend(1 + bytes / BYTES_PER_UNIT);
+    keep(CommandMemory.READ + bytes);
+  }
+
+  @Override
+  public void hold(long count, long bytesEach) {
+    held += CommandMemory.of(count, bytesEach);
+    keep(0);
+  }
+
+  @Override
+  public void skim(Runnable reads) {
+    boolean before = skims;
+    skims = true;
+    try {
+      reads.run();
+    } finally {
+      skims = before;
+    }
+  }
+
+  private void keep(long bytes) {
+    held += skims ? 0 : bytes;
+    Refusal refusal = CommandMemory.refuse(needed(), memory);
+    if (refusal != null) {
+      throw new CommandException(refusal);
+    }
+  }
+
+  private long needed() {
+    return transaction == null ? held : held + transaction.held();
   }
 
   /** The bytes that the command can still read. */
   long bytesLeft() {
-    return workLeft * BYTES_PER_UNIT;
+    return Math.min(workLeft * BYTES_PER_UNIT, memory);
   }
 
   @Override

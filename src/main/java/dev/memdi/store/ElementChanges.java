@@ -24,6 +24,7 @@ final class ElementChanges {
   private final TreeSet<Long> lost = new TreeSet<>();
   private long index;
   private int created;
+  private long held; // see CommandMemory
 
   /** One of {@code key} and {@code range} tells what was changed. */
   @SuppressWarnings("ArrayRecordComponent") // changes are never compared
@@ -46,6 +47,17 @@ final class ElementChanges {
   void begin(long atIndex) {
     index = atIndex;
     created = 0;
+    held = 0;
+  }
+
+  /** The memory that the changes of this write take, with their undo records. */
+  long held() {
+    return held;
+  }
+
+  private void hold(byte[] key, int valueLength, @Nullable StoredValue before) {
+    held += CommandMemory.CHANGED_ELEMENT + 2L * key.length + valueLength;
+    held += before == null ? 0 : BPlusTree.weight(before.cell());
   }
 
   /** Whether this write can create another collection. */
@@ -77,6 +89,7 @@ final class ElementChanges {
   @Nullable StoredValue put(int after, byte[] key, Bytes value) {
     StoredValue now = StoredValue.of(Bytes.wrap(key), value, 0, StoredValue.NO_DEADLINE);
     StoredValue before = elements.put(key, now);
+    hold(key, value.length(), before);
     changes.add(new Change(after, BPlusTree.growth(before, now), key, before, null));
     return before;
   }
@@ -85,6 +98,7 @@ final class ElementChanges {
   @Nullable StoredValue remove(int after, byte[] key) {
     StoredValue before = elements.remove(key);
     if (before != null) {
+      hold(key, 0, before);
       changes.add(new Change(after, BPlusTree.growth(before, null), key, before, null));
     }
     return before;

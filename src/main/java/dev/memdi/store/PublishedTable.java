@@ -198,7 +198,8 @@ public final class PublishedTable {
                   appliedIndex,
                   shardTime,
                   Math.max(shardTime, stamp),
-                  budget)
+                  budget,
+                  bounds.commandMemory())
               .read(call, bounds.answerBytes(), accesses);
       return asksStore[0] ? null : result;
     }
@@ -220,7 +221,8 @@ public final class PublishedTable {
               shardTime,
               bounds.pageBytes(),
               bounds.answerBytes(),
-              budget);
+              budget,
+              bounds.commandMemory());
     }
   }
 

@@ -322,6 +322,11 @@ public final class StateMachine implements WaitedKeys.Source {
     return !sessions.ofClients().isEmpty();
   }
 
+  /** Sets the heap that one read may use. Writes bring their own bound. */
+  public void limitReads(long memory) {
+    reader.limitMemory(memory);
+  }
+
   /** The result of a read at a shard time: keys whose deadline has passed are hidden. */
   public Result read(Operation.Read read, long shardTime) {
     return reader.read(read, shardTime, Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE);

@@ -237,6 +237,7 @@ public final class Store extends AbstractBehavior<Store.Command> {
     this.session = session;
     this.publishedTable = publishedTable;
     this.state = new StateMachine(shard, bounds.historyBytes(), rules, table);
+    state.limitReads(bounds.commandMemory());
     this.replies = new AnswerBatcher(shard, bounds.pieceBytes(), delivery);
 
     this.watches = new PendingWatches(shard, bounds, delivery);

@@ -10,6 +10,7 @@ import java.time.Duration;
  * @param pieceBytes size at which a message is divided, where it can be
  * @param pageBytes size at which a page of a scan ends
  * @param answerBytes largest answer to one operation
+ * @param commandMemory the heap that one read may use
  * @param parkedWatches how many watches may wait for a change at once
  * @param watchPatience how long a watch waits for a change before it gets an empty answer
  * @param waitingReads how many reads may wait for the removal of expired keys
@@ -21,6 +22,7 @@ public record StoreBounds(
     int pieceBytes,
     long pageBytes,
     long answerBytes,
+    long commandMemory,
     int parkedWatches,
     Duration watchPatience,
     int waitingReads,
@@ -32,6 +34,7 @@ public record StoreBounds(
           128 << 10,
           4 << 20,
           32 << 20,
+          1 << 30,
           4096,
           Duration.ofSeconds(5),
           65_536,
@@ -71,8 +74,31 @@ public record StoreBounds(
     return with(historyBytes, chunkBytes, Math.min(DEFAULT.pageBytes, bytes), bytes, loopWork);
   }
 
+  public StoreBounds withCommandMemory(long bytes) {
+    return new StoreBounds(
+        historyBytes,
+        chunkBytes,
+        pieceBytes,
+        pageBytes,
+        answerBytes,
+        bytes,
+        parkedWatches,
+        watchPatience,
+        waitingReads,
+        loopWork);
+  }
+
   private StoreBounds with(long history, int chunk, long page, long answer, long work) {
     return new StoreBounds(
-        history, chunk, pieceBytes, page, answer, parkedWatches, watchPatience, waitingReads, work);
+        history,
+        chunk,
+        pieceBytes,
+        page,
+        answer,
+        commandMemory,
+        parkedWatches,
+        watchPatience,
+        waitingReads,
+        work);
   }
 }

@@ -51,6 +51,7 @@ final class TableReader {
   private final Supplier<KeyAccesses> accesses;
   private final LoopBudget budget;
   private final KeyUses.Match due = this::isDue; // so that no read allocates it
+  private long memory = StoreBounds.DEFAULT.commandMemory();
   private long dueBy; // the shard time for that match
 
   TableReader(
@@ -66,6 +67,11 @@ final class TableReader {
     this.revision = revision;
     this.table = table;
     this.history = history;
+  }
+
+  /** Sets the heap that one read may use. */
+  void limitMemory(long bytes) {
+    memory = bytes;
   }
 
   /**
@@ -104,7 +110,8 @@ final class TableReader {
                   fieldTime(shardTime),
                   pageBytes,
                   answerBytes,
-                  budget);
+                  budget,
+                  memory);
           case Operation.Call(CommandCall call) ->
               new CommandKeys(
                       key -> visible(key, shardTime),
@@ -112,7 +119,8 @@ final class TableReader {
                       revision.getAsLong(),
                       shardTime,
                       fieldTime(shardTime),
-                      budget)
+                      budget,
+                      memory)
                   .read(call, answerBytes, accesses.get());
           case Operation.Fetch(Bytes query) ->
               new Result.Replied(ReplyValue.bulk(RowPages.answer(table, query, pageBytes / 4 + 1)));
@@ -182,18 +190,25 @@ final class TableReader {
       long fieldTime,
       long pageBytes,
       long answerBytes,
-      LoopBudget budget) {
+      LoopBudget budget,
+      long memory) {
     if (stored == null) {
       return ElementReader.ofNothing(read.query());
     }
     if (!stored.isCollection() || stored.type() != read.type()) {
       return new Result.Failed(wrongType(read.key(), stored));
     }
-    budget.spendOn(read.query(), cells, stored);
     OrderedCells live = LiveFields.of(cells, stored, fieldTime);
-    return scans(read) && LiveFields.hidesTooMany(live)
-        ? new Result.Failed(LiveFields.TOO_MANY)
-        : new ElementReader(live, stored.number()).read(read.query(), pageBytes, answerBytes);
+    ElementReader reader = new ElementReader(live, stored.number());
+    Refusal refusal =
+        scans(read) && LiveFields.hidesTooMany(live)
+            ? LiveFields.TOO_MANY
+            : CommandMemory.refuse(CommandMemory.of(read.query(), reader), memory);
+    if (refusal != null) {
+      return new Result.Failed(refusal);
+    }
+    budget.spendOn(read.query(), cells, stored);
+    return reader.read(read.query(), pageBytes, answerBytes);
   }
 
   private static boolean scans(Operation.Elements read) {
@@ -210,7 +225,8 @@ final class TableReader {
       OrderedCells cells,
       long shardTime,
       long fieldTime,
-      LoopBudget budget) {
+      LoopBudget budget,
+      long memory) {
     return switch (step) {
       case Step.Look(Key key) -> {
         StoredValue stored = keys.apply(key);
@@ -233,9 +249,10 @@ final class TableReader {
               keys.apply(read.key()),
               cells,
               fieldTime,
-              CommandKeys.MOST_BYTES,
-              CommandKeys.MOST_BYTES,
-              budget);
+              memory / 2,
+              memory / 2,
+              budget,
+              memory);
       default -> throw new IllegalStateException("a command that only reads has tried to write");
     };
   }

@@ -55,6 +55,7 @@ final class WriteTransaction {
 
   private boolean usesCommands;
   private long work;
+  private long heldByKeys; // see CommandMemory
 
   private record Change(
       Key key, @Nullable StoredValue before, @Nullable StoredValue after, List<Cause> causes) {
@@ -86,6 +87,7 @@ final class WriteTransaction {
     stamp = atStamp;
     ttlsFrom = atStamp;
     written = 0;
+    heldByKeys = 0;
     replaced = null;
     elements.begin(atIndex);
   }
@@ -175,6 +177,16 @@ final class WriteTransaction {
     return bounds;
   }
 
+  /** The memory that this write may use. */
+  long memory() {
+    return bounds.allowsLargeData() ? bounds.memory() : Long.MAX_VALUE;
+  }
+
+  /** The memory that the changes of this write take. Those that were undone still count. */
+  long held() {
+    return heldByKeys + written + elements.held();
+  }
+
   /** The bytes of the values written so far. */
   long written() {
     return written;
@@ -253,6 +265,7 @@ final class WriteTransaction {
   /** Notes a cell of this revision that is in the table already. */
   void stored(Key key, @Nullable StoredValue before, StoredValue after, List<Cause> causes) {
     twice |= before != null && before.revision() == index;
+    heldByKeys += CommandMemory.CHANGED_KEY + key.bytes().length();
     changes.add(new Change(key, before, after, causes));
   }
 
@@ -275,6 +288,7 @@ final class WriteTransaction {
   /** Removes a key that exists. */
   void remove(Key key, List<Cause> causes) {
     twice = true; // possibly: a later put does not see that the key was removed
+    heldByKeys += CommandMemory.CHANGED_KEY + key.bytes().length();
     changes.add(new Change(key, table.remove(key), null, causes));
   }
 
@@ -388,6 +402,10 @@ final class WriteTransaction {
    * gets appended values in one, too.
    */
   Outcome bounded(Outcome outcome) {
+    Refusal tooMuch = CommandMemory.refuse(held(), memory());
+    if (tooMuch != null) {
+      return new Outcome.Refused(tooMuch);
+    }
     return written <= bounds.operation()
         ? outcome
         : new Outcome.Refused(

@@ -18,13 +18,20 @@ import java.util.stream.Stream;
 
 /** Runs commands on a state machine, and shows their replies as text. */
 public final class PlainShard {
-  /** The start of the error for a command that would stop its shard for long. */
-  public static final String TOO_MUCH = "ERR this command needs too much work";
+  /** The start of the error for a command that needs more than {@link #MEMORY}. */
+  public static final String TOO_MUCH = "ERR the command's memory";
 
-  private static final WriteBounds BOUNDS = new WriteBounds(16 << 20, 32 << 20);
+  private static final long MEMORY = 24 << 20;
+
+  private static final WriteBounds BOUNDS =
+      new WriteBounds(16 << 20, 32 << 20, MEMORY, WriteBounds.Room.FREE);
 
   private final StateMachine state = new StateMachine(0, 1 << 16, StoreRules.SOUND);
   private long time;
+
+  public PlainShard() {
+    state.limitReads(MEMORY);
+  }
 
   /** Moves the shard time. Expired keys stay in the table. */
   public void advance(long millis) {

@@ -105,10 +105,12 @@ class AllTypesTest {
     pieces.addAll(converter.end());
 
     CommandKeys keys =
-        new CommandKeys(table::get, table.elements().cells(), 0, 0, 0, new LoopBudget());
+        new CommandKeys(
+            table::get, table.elements().cells(), 0, 0, 0, new LoopBudget(), Long.MAX_VALUE);
+    long before = keys.bytesLeft();
     assertThat(keys.run(DataCommands.step(List.of(bytes("DUMP"), bytes("k")), 0, 0, 0).call()))
         .isEqualTo(new Result.Replied(ReplyValue.bulk(ValueWriter.payload(pieces))));
-    assertThat(CommandKeys.MOST_WORK + 32 - keys.bytesLeft() / 256).isEqualTo(work);
+    assertThat(32 + (before - keys.bytesLeft()) / 256).isEqualTo(work);
   }
 
   @Test

@@ -126,13 +126,12 @@ EXISTS a c h -> 2
   }
 
   @Test
-  void commandOverItsWorkIsUndone() {
+  void commandOfAnEarlierLogOverItsWorkIsUndone() {
     String many = " x".repeat((int) CommandKeys.MOST_WORK / 8);
     for (int i = 0; i < 9; i++) {
       assertThat(run("RPUSH l" + many)).containsOnlyDigits();
     }
     long bytes = shard.state.bytes();
-    assertThat(run("LRANGE l 0 -1")).contains("too much work");
     assertThat(run("LREM l 0 x")).contains("too much work");
     assertThat(shard.state.bytes()).isEqualTo(bytes);
     assertThat(run("LLEN l")).isEqualTo("450000");

@@ -33,7 +33,7 @@ class SortedSetsTest {
     }
 
     assertThat(call("ZREMRANGEBYRANK k 1 -1")).startsWith(REFUSED);
-    assertThat(call("ZRANDMEMBER k -2000000000")).startsWith(REFUSED);
+    assertThat(call("ZRANDMEMBER k -2000000000")).endsWith("(memdi.limits.command-memory)");
     assertThat(call("ZCOUNT k (0 149998")).isEqualTo("149998");
     assertThat(call("ZREVRANGE k 0 1 WITHSCORES")).isEqualTo("m149999 149999 m149998 149998");
     assertThat(call("ZRANGEBYSCORE k 10 +inf LIMIT 140000 1")).isEqualTo("m140010");

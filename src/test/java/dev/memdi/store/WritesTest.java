@@ -170,7 +170,8 @@ class WritesTest {
             shard.apply(
                 bounds, new Operation.Batch(List.of(), List.of(one, set("b", "12345678901")))));
     assertThat(refusal.message())
-        .isEqualTo("what the batch writes of 21 bytes is over the limit of 20");
+        .isEqualTo(
+            "what the batch writes of 21 bytes is over the limit of 20 (memdi.limits.message)");
     assertThat(shard.get("a")).isEqualTo("123456789");
     assertThat(shard.get("b")).isNull();
     assertThat(shard.apply(bounds, new Operation.Batch(List.of(), List.of(one, set("b", "1")))))

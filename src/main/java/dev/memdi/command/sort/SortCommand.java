@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
 
 /** {@code SORT} and {@code SORT_RO}. */
 public final class SortCommand implements DataCommand.ReadsByPattern {
+  /** The memory of a value that {@code GET} finds, without its bytes. */
+  private static final int BYTES_PER_VALUE = 56;
+
   private final boolean mayStore;
 
   private SortCommand(boolean mayStore) {
@@ -120,6 +123,7 @@ public final class SortCommand implements DataCommand.ReadsByPattern {
     }
     List<Bytes> elements = select(in, keys, options, offset, count < 0 ? Long.MAX_VALUE : count);
     keys.spend((long) elements.size() * options.gets.size());
+    keys.hold((long) elements.size() * options.gets.size(), BYTES_PER_VALUE);
     List<@Nullable Bytes> values = new ArrayList<>();
     for (Bytes element : elements) {
       if (options.gets.isEmpty()) {

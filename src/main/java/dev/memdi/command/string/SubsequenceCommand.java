@@ -65,6 +65,12 @@ public final class SubsequenceCommand {
     }
     keys.spend(((long) first.length + EXTRA_ROWS) * second.length / PAIRS_PER_UNIT);
     keys.spend(first.length / PAIRS_PER_UNIT);
+    long pairs = (long) first.length * second.length;
+    keys.hold(pairs / Byte.SIZE + (long) Integer.BYTES * second.length, 1);
+    if (pairs > Integer.MAX_VALUE) { // Redis ends at a sixteenth of that
+      throw new CommandException(
+          "ERR Insufficient memory, transient memory for LCS exceeds proto-max-bulk-len");
+    }
     ByteArrayOutputStream common = new ByteArrayOutputStream();
     List<ReplyValue> shown = new ArrayList<>();
     for (Match match : matches(first, second).reversed()) {

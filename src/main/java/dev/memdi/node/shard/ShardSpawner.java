@@ -289,6 +289,7 @@ public final class ShardSpawner {
     StoreBounds bounds =
         StoreBounds.DEFAULT
             .withAnswerBytes(limits.message())
+            .withCommandMemory(limits.commandMemory())
             .withHistoryBytes(parts.settings().store().historyBytes())
             .withLoopWork(parts.settings().store().loopWork())
             .withChunkBytes(parts.settings().raft().snapshot().chunkBytes());

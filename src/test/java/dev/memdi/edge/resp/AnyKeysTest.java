@@ -115,7 +115,12 @@ class AnyKeysTest {
   void commandThatIsTooLargeFailsAlone() {
     try (RawRespClient client = connect(ClusterView.Node.LATEST, 2)) {
       assertThat(send(client, "MSET A 1 B 2", "RENAME A B", "DEL A B A", "RENAME B A", "GET A"))
-          .containsExactly("+OK", "+OK", "-ERR it of 3 bytes is over the limit of 2", "+OK", "1");
+          .containsExactly(
+              "+OK",
+              "+OK",
+              "-ERR it of 3 bytes is over the limit of 2 (memdi.limits.message)",
+              "+OK",
+              "1");
     }
   }
 

@@ -189,7 +189,9 @@ class CornerCasesTest {
   void listsOfKeysInOneTransactionShareTheLimitOfAnswers() {
     IntStream.range(0, 100).forEach(i -> client.call("SET", i + "k".repeat(1000), "v"));
     String[] lists = Collections.nCopies(45, "KEYS *").toArray(String[]::new); // 4 MiB are allowed
-    assertThat(exec(lists)).startsWith("[[").endsWith("is over the limit of 4194304]");
+    assertThat(exec(lists))
+        .startsWith("[[")
+        .endsWith("is over the limit of 4194304 (memdi.limits.message)]");
   }
 
   @Test

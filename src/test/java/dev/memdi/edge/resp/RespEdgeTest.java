@@ -198,7 +198,7 @@ class RespEdgeTest {
   @Test
   void aKeyOverTheLimitFailsItsCommandAndItsTransaction() {
     String key = "{t}" + "k".repeat(1022);
-    String error = "-ERR the key of 1025 bytes is over the limit of 1024";
+    String error = "-ERR the key of 1025 bytes is over the limit of 1024 (memdi.limits.key)";
     try (RawRespClient client = nodes.raw(0)) {
       String ok = client.call("SET", "{t}a", "0");
       client.write(
@@ -220,7 +220,7 @@ class RespEdgeTest {
   void exceededLimitsAreReported() {
     try (RawRespClient client = nodes.raw(0)) {
       assertThat(client.call("SET", "k".repeat(1025), "v"))
-          .isEqualTo("-ERR the key of 1025 bytes is over the limit of 1024");
+          .isEqualTo("-ERR the key of 1025 bytes is over the limit of 1024 (memdi.limits.key)");
       assertThat(client.call("SETRANGE", "k", "1048576", "x"))
           .startsWith("-ERR string exceeds maximum allowed size")
           .endsWith("1048577 bytes are over the limit of 1048576");

@@ -51,7 +51,10 @@ public record Problem(
 
   /** For a body whose length was not known in advance. */
   static Problem tooLong(String what, long limit) {
-    return of(ProblemType.TOO_LARGE, "%s is over the limit of %d bytes".formatted(what, limit));
+    return of(
+        ProblemType.TOO_LARGE,
+        "%s is over the limit of %d bytes (%s)"
+            .formatted(what, limit, Refusal.TooLarge.setting(what)));
   }
 
   static Problem noRoom() {

@@ -1,0 +1,51 @@
+package dev.memdi.store;
+
+import dev.memdi.api.ElementQuery;
+import dev.memdi.api.Refusal;
+import dev.memdi.table.ElementReader;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Estimates the heap that a command uses, for {@code memdi.limits.command-memory}. The estimates
+ * depend only on the data, and not on the JVM or the storage engine. Replicas refuse writes by them
+ * when they replay a log, so a release must never change them.
+ */
+final class CommandMemory {
+  /** An element that was read, without its bytes. */
+  static final int READ = 64;
+
+  /** An element of a result, with a name and a value, without their bytes. */
+  static final int RESULT = 112;
+
+  /** The record that undoes the change of an element, without its bytes. */
+  static final int CHANGED_ELEMENT = 64;
+
+  /** A changed key with its undo record and its event, without its bytes. */
+  static final int CHANGED_KEY = 160;
+
+  private CommandMemory() {}
+
+  /** The product, or a size above all limits. */
+  static long of(long count, long bytesEach) {
+    return (long) Math.min((double) count * bytesEach, Long.MAX_VALUE / 4.0);
+  }
+
+  static Refusal.@Nullable TooLarge refuse(long needed, long limit) {
+    return needed <= limit ? null : new Refusal.TooLarge(Refusal.TooLarge.MEMORY, needed, limit);
+  }
+
+  /** The memory for the answer to a query. The limit on answers bounds its names and values. */
+  static long of(ElementQuery query, ElementReader collection) {
+    return switch (query) {
+      case ElementQuery.All _ -> of(collection.count(), RESULT);
+      case ElementQuery.Sample sample ->
+          of(
+              sample.distinct() && sample.count() > 1
+                  ? Math.min(sample.count(), collection.count())
+                  : sample.count(),
+              RESULT);
+      case ElementQuery.Named _, ElementQuery.Page _, ElementQuery.Size _, ElementQuery.Memory _ ->
+          0;
+    };
+  }
+}

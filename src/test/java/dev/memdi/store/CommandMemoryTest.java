@@ -1,0 +1,112 @@
+package dev.memdi.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Refusal;
+import dev.memdi.api.WriteBounds;
+import dev.memdi.command.CommandException;
+import dev.memdi.command.registry.DataCommands;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A command that needs too much memory is refused, and changes nothing. */
+class CommandMemoryTest {
+  private static final long LITTLE = 20_000;
+  private static final long MUCH = 100 << 20;
+  private static final String REFUSED = "limit of %d (memdi.limits.command-memory)";
+
+  private final TestShard shard = new TestShard();
+
+  CommandMemoryTest() {
+    for (String start : List.of("RPUSH l", "SADD s", "HSET h", "ZADD z")) {
+      run(MUCH, start + numbers(2000));
+    }
+    run(MUCH, "SET text " + "x".repeat(1000));
+  }
+
+  private static String numbers(int count) {
+    return IntStream.range(0, count).mapToObj(i -> " " + i).collect(Collectors.joining());
+  }
+
+  private static Operation operation(String line) {
+    return DataCommands.operation(Stream.of(line.split(" ")).map(Bytes::utf8).toList(), 0, 0, 1);
+  }
+
+  private static WriteBounds bounds(long memory) {
+    return new WriteBounds(16 << 20, 32 << 20, memory, WriteBounds.Room.FREE);
+  }
+
+  private String run(long memory, String line) {
+    shard.state.limitReads(memory);
+    Outcome outcome =
+        switch (operation(line)) {
+          case Operation.Write write -> shard.apply(bounds(memory), write);
+          case Operation.Read read -> TableReader.outcome(shard.state.read(read, 0));
+        };
+    return DataCommands.outcome(outcome) instanceof Outcome.Refused(Refusal refusal)
+        ? CommandException.line(refusal)
+        : "done";
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "LRANGE l 0 -1",
+        "SMEMBERS s",
+        "HGETALL h",
+        "SPOP s 900",
+        "SRANDMEMBER s -900",
+        "HRANDFIELD h -900",
+        "COPY z text REPLACE",
+        "SUNIONSTORE text s",
+        "ZUNIONSTORE text 1 z",
+        "SORT l STORE text",
+        "SORT l BY nosort LIMIT 0 100 GET # GET # GET # GET #",
+        "LCS text text"
+      })
+  void onlyTheMemoryDecides(String line) {
+    long bytes = shard.state.bytes();
+
+    assertThat(run(LITTLE, line)).endsWith(REFUSED.formatted(LITTLE));
+    assertThat(shard.state.bytes()).isEqualTo(bytes);
+    assertThat(run(MUCH, line)).isEqualTo("done");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"SRANDMEMBER s", "HRANDFIELD h", "ZRANDMEMBER z"})
+  void aHugeCountIsRefusedAtOnce(String start) {
+    assertThat(run(MUCH, start + " -" + (1L << 40))).endsWith(REFUSED.formatted(MUCH));
+  }
+
+  @Test
+  void theCommandsOfATransactionShareIt() {
+    long bytes = shard.state.bytes();
+    Operation.Steps pushes =
+        new Operation.Steps(
+            List.of(),
+            Stream.generate(() -> (Operation.Steps) operation("RPUSH l" + numbers(20)))
+                .limit(20)
+                .map(one -> one.steps().getFirst())
+                .toList());
+
+    assertThat(shard.apply(bounds(LITTLE), pushes).toString()).contains(Refusal.TooLarge.MEMORY);
+    assertThat(shard.state.bytes()).isLessThan(bytes + LITTLE);
+  }
+
+  @Test
+  void workIsLimitedOnlyInEarlierLogs() {
+    run(MUCH, "RPUSH long" + numbers(20_000));
+    String sort = "SORT long BY nosort" + " GET #".repeat(20) + " STORE text";
+
+    assertThat(run(WriteBounds.BY_WORK, sort)).isEqualTo(CommandException.TOO_MUCH_WORK);
+    assertThat(run(MUCH, sort)).isEqualTo("done");
+  }
+}
