@@ -1,7 +1,6 @@
 package dev.memdi.coordination;
 
 import dev.memdi.api.Key;
-import dev.memdi.api.Refusal;
 import dev.memdi.api.Step;
 import dev.memdi.api.WriteBounds;
 import dev.memdi.raft.environment.CoordinatorEvent;
@@ -36,22 +35,18 @@ final class BatchPreparation {
 
   record Deposed(long byEpoch) implements End {}
 
-  private static final Refusal READS_TOO_MUCH =
-      new Refusal.Invalid(
-          "the request reads too much from other nodes or from disk, or too often one key after"
-              + " the other: split it");
-
   private final CoordinatorContext context;
   private final BatchId id;
   private final boolean locksHome;
   private final Consumer<End> whenDone;
   private final BatchTime time;
+  private final MissedRows missed;
+  private final long fetchedBytes; // the most for one shard
   private final SortedMap<Integer, BatchShard> shards = new TreeMap<>();
   private final Set<Integer> asked = new TreeSet<>(); // shards that may hold a lock or be silent
   private List<WaitingExec> requests;
   private int lockRounds;
-  private int fetchRounds;
-  private int fetchingFor; // the number of requests in the first of these rounds
+  private boolean hasManyKeys; // so that their locks are too much work for the event loop
   private int unanswered;
   private Optional<End> failure = Optional.empty();
   private boolean metChanges;
@@ -72,6 +67,8 @@ final class BatchPreparation {
     this.locksHome = locksHome;
     this.whenDone = whenDone;
     this.time = new BatchTime(context);
+    this.missed = new MissedRows(context.host());
+    this.fetchedBytes = context.limits().fetchedBytes(requests.getFirst().bounds, context.shards());
   }
 
   BatchId id() {
@@ -103,7 +100,8 @@ final class BatchPreparation {
     if (triesLoop && areShortScripts()) {
       BatchRun run = new BatchRun(context, this::shard, time, room());
       run.limitToLoop();
-      List<WaitingExec> staying = run.execute(requests);
+      List<WaitingExec> staying =
+          run.lacksDeclaredKeys(requests) ? requests : run.execute(requests);
       leftLoop = run.isSpoiled() || run.lacksData();
       if (!leftLoop) {
         requests = staying;
@@ -112,6 +110,11 @@ final class BatchPreparation {
       }
     }
     run();
+  }
+
+  /** Ends a run that waits for rows. Any thread may call it. */
+  void abandon() {
+    missed.abandon();
   }
 
   private boolean areShortScripts() {
@@ -128,31 +131,37 @@ final class BatchPreparation {
   }
 
   private void run() {
-    List<Integer> locked = List.copyOf(asked);
-    context.host().offLoop(this::runOffLoop, () -> locked.forEach(this::renewLock));
+    context.host().offLoop(this::runOffLoop);
   }
 
-  /** Tells a shard that the batch still runs. A lock that comes after its end has no effect. */
+  /** Tells a shard that the batch still works. A lock that comes after its end has no effect. */
   private void renewLock(int shard) {
     var empty = TransactionCodec.operation(new CommitMessage.Lock(id, List.of(), false));
     context.host().submit(shard, empty, CoordinatorLimits.LOCK_TIMEOUT, _ -> {});
   }
 
   private void runOffLoop() {
-    BatchRun run;
-    boolean givesUp;
-    do {
-      run = new BatchRun(context, this::shard, time, room());
-      requests = run.execute(requests);
-      givesUp = run.lacksData() && !mayFetch();
-      if (givesUp) {
-        shrink();
-      } else if (run.lacksData()) {
-        load();
-        return;
-      }
-    } while (givesUp || run.isSpoiled());
-    afterRun(run);
+    BatchRun run = new BatchRun(context, this::shard, time, room());
+    if (run.lacksDeclaredKeys(requests)) {
+      loadAndRepeat();
+    } else {
+      missed.begin(() -> requests = run.execute(requests), requests.size());
+      advance(run);
+    }
+  }
+
+  private void advance(BatchRun run) {
+    if (!missed.advance()) {
+      load(() -> context.host().offLoop(() -> advance(run)));
+    } else if (missed.isAbandoned()) {
+      return; // its run may be cut short
+    } else if (shards.values().stream().anyMatch(BatchShard::lacksData)) {
+      loadAndRepeat();
+    } else if (run.isSpoiled()) {
+      runOffLoop();
+    } else {
+      afterRun(run);
+    }
   }
 
   private void afterRun(BatchRun run) {
@@ -161,6 +170,7 @@ final class BatchPreparation {
       whenDone.accept(new Aborted());
     } else if (asked.isEmpty()
         && !locksHome
+        && !run.isLong() // a rejected commit would cost two more runs, and a lock at most one
         && !run.table().wasListed()
         && time.lag(run.table(), context.home()) == 0
         && Set.of(context.home()).containsAll(read.keySet())) {
@@ -172,7 +182,7 @@ final class BatchPreparation {
 
   private BatchShard shard(int number) {
     return shards.computeIfAbsent(
-        number, _ -> new BatchShard(number, context.host(), context.rules()));
+        number, _ -> new BatchShard(number, context.host(), context.rules(), missed, fetchedBytes));
   }
 
   private WriteBounds.Room room() {
@@ -184,41 +194,16 @@ final class BatchPreparation {
     return WriteBounds.Room.FREE;
   }
 
-  /** A request that is alone may go on until its client stops waiting. */
-  private boolean mayFetch() {
-    boolean hasTime =
-        fetchRounds < CoordinatorLimits.MOST_FETCH_ROUNDS
-            || (fetchingFor == 1
-                && requests.size() == 1
-                && context.host().millis() - requests.getFirst().arrivedMillis
-                    < context.limits().patience().toMillis());
-    return hasTime && fetchedBytes() < context.limits().fetchedBytes();
+  private void loadAndRepeat() {
+    missed.repeated();
+    load(this::run);
   }
 
-  private long fetchedBytes() {
-    return shards.values().stream().mapToLong(BatchShard::fetchedBytes).sum();
-  }
-
-  /** Starts again with fewer requests. Only one that was alone is known to need too much. */
-  private void shrink() {
-    if (fetchingFor == 1) {
-      requests.forEach(request -> request.refusal = Optional.of(READS_TOO_MUCH));
-    }
-    requests = requests.subList(0, Math.ceilDiv(requests.size(), 8));
-    shards.values().forEach(BatchShard::forgetRows);
-    fetchRounds = 0;
-  }
-
-  private void load() {
-    if (fetchRounds++ == 0) {
-      fetchingFor = requests.size();
-    }
+  private void load(Runnable then) {
     List<BatchShard> lacking = shards.values().stream().filter(BatchShard::lacksData).toList();
-    boolean readsAhead = fetchedBytes() < context.limits().fetchedBytes() / 4;
     unanswered = lacking.size();
     for (BatchShard shard : lacking) {
       shard.load(
-          readsAhead,
           context.messenger().stretch(CoordinatorLimits.LOCK_TIMEOUT),
           context
               .messenger()
@@ -226,7 +211,7 @@ final class BatchPreparation {
                 if (!answered) {
                   noAnswerFrom(shard.number);
                 }
-                countDown(this::run);
+                countDown(then);
               }));
     }
   }
@@ -256,6 +241,9 @@ final class BatchPreparation {
     }
     lockRounds++;
     unanswered = locks.size();
+    hasManyKeys =
+        run.table().revisions().values().stream().mapToInt(Map::size).sum()
+            > CoordinatorLimits.LOOP_KEYS;
     locks.forEach((number, lock) -> lock(shard(number), lock, () -> validate(run)));
   }
 
@@ -279,7 +267,10 @@ final class BatchPreparation {
   }
 
   private void lock(BatchShard shard, CommitMessage.Lock lock, Runnable whenAllReplied) {
-    asked.add(shard.number);
+    if (asked.add(shard.number)) {
+      List<Integer> locked = List.copyOf(asked);
+      context.host().duringLongWork(() -> locked.forEach(this::renewLock));
+    }
     long sentAt = context.host().millis();
     context
         .messenger()
@@ -287,21 +278,27 @@ final class BatchPreparation {
             shard.number,
             TransactionCodec.operation(lock),
             CoordinatorLimits.LOCK_TIMEOUT,
-            reply -> {
-              switch (reply.orElse(null)) {
-                case CommitReply.Locked locked -> {
-                  shard.locked(lock, locked);
-                  time.locked(
-                      shard.number,
-                      locked.shardTime(),
-                      sentAt,
-                      lock.whole() || !lock.keys().isEmpty());
-                }
-                case CommitReply.Fenced(long epoch) -> failure = Optional.of(new Deposed(epoch));
-                case null, default -> noAnswerFrom(shard.number);
-              }
-              countDown(whenAllReplied);
-            });
+            reply ->
+                context
+                    .host()
+                    .offLoopIf(
+                        hasManyKeys,
+                        () -> {
+                          switch (reply.orElse(null)) {
+                            case CommitReply.Locked locked -> {
+                              shard.locked(lock, locked);
+                              time.locked(
+                                  shard.number,
+                                  locked.shardTime(),
+                                  sentAt,
+                                  lock.whole() || !lock.keys().isEmpty());
+                            }
+                            case CommitReply.Fenced(long epoch) ->
+                                failure = Optional.of(new Deposed(epoch));
+                            case null, default -> noAnswerFrom(shard.number);
+                          }
+                          countDown(whenAllReplied);
+                        }));
   }
 
   private void validate(BatchRun run) {

@@ -41,6 +41,7 @@ final class BatchRun implements MergedTable.Shards {
   private final MergedTable table = new MergedTable(this);
   private final BatchExecutor executor;
   private final Map<Integer, Table> copies = new HashMap<>();
+  private final List<BatchShard> fetching = new ArrayList<>(); // those without a copy in the heap
   private final Map<Integer, Long> times = new HashMap<>();
   private final Set<Integer> wholeShards = new HashSet<>(); // locked whole before they were copied
   private final Set<Integer> declared =
@@ -49,7 +50,12 @@ final class BatchRun implements MergedTable.Shards {
   private final List<WaitingExec> answered = new ArrayList<>();
   private final WriteBounds.Room room;
   private Optional<Integer> unusable = Optional.empty(); // a shard that the current request needs
-  private long bytesAtStart; // of the current request
+  private final List<BatchAnswer> unlogged = new ArrayList<>();
+  private WriteBounds bounds = WriteBounds.WIDEST; // of the current request
+  private boolean allowsLargeData;
+  private long sentAtStart; // of the current request
+  private long heapAtStart;
+  private Optional<Refusal> stoppedBy = Optional.empty(); // its changes are undone by then
   private long answerBytes;
   private OptionalLong moment = OptionalLong.empty();
   private boolean spoiled;
@@ -74,9 +80,6 @@ final class BatchRun implements MergedTable.Shards {
    * @return the requests that stay in the batch
    */
   List<WaitingExec> execute(List<WaitingExec> requests) {
-    if (lacksDeclaredKeys(requests)) {
-      return requests;
-    }
     for (WaitingExec request : requests) {
       if ((onLoop && spoiled)
           || (!answered.isEmpty() && isFull(startMillis - requests.getFirst().arrivedMillis))) {
@@ -97,14 +100,16 @@ final class BatchRun implements MergedTable.Shards {
     executor.limitToLoop(CoordinatorLimits.LOOP_STEPS);
   }
 
-  /** Saves a run, since these keys would be missed anyway. */
-  private boolean lacksDeclaredKeys(List<WaitingExec> requests) {
+  /** Comes before {@link #execute}. It saves a run, since these keys would be missed anyway. */
+  boolean lacksDeclaredKeys(List<WaitingExec> requests) {
     for (WaitingExec request : requests) {
       for (Key key : request.refusal.isEmpty() ? request.exec.keys() : List.<Key>of()) {
         int shard = table.shardOf(key);
         declared.add(shard);
         Table copy = copy(shard);
-        if (copy != null && !(copy instanceof MemoryTable)) {
+        if (copy != null
+            && !(copy instanceof MemoryTable)
+            && !shards.apply(shard).hasOverflowed()) {
           var _ = copy.get(key);
         }
       }
@@ -114,20 +119,26 @@ final class BatchRun implements MergedTable.Shards {
 
   private boolean isFull(long waitedMillis) {
     return bytes() > context.limits().batchBytes()
+        || !unlogged.isEmpty()
+        || heapBytes() > context.limits().memoryBytes(bounds) / 4
         || context.host().millis() - startMillis > CoordinatorLimits.runMillis(waitedMillis);
   }
 
   private void execute(WaitingExec request) {
     unusable = Optional.empty();
-    bytesAtStart = table.bytes();
-    WriteBounds bounds = request.bounds;
+    stoppedBy = Optional.empty();
+    bounds = request.bounds;
+    allowsLargeData |= bounds.allowsLargeData();
+    sentAtStart = sentBytes();
+    heapAtStart = heapBytes();
     Outcome outcome =
         executor.execute(
             request.exec.steps(),
             room == WriteBounds.Room.FREE ? bounds : bounds.with(room),
             request.allowance);
-    long bytes = table.bytes() - bytesAtStart + SizeEstimate.of(outcome);
-    long limit = context.limits().requestBytes();
+    long size = SizeEstimate.of(outcome);
+    // A read may run again, so no log needs to keep its answer.
+    boolean logs = size <= context.limits().batchBytes() || !request.isPlainRead();
     if (onLoop && (unusable.isPresent() || outcome instanceof Outcome.Refused)) {
       spoiled = true;
       return;
@@ -139,16 +150,48 @@ final class BatchRun implements MergedTable.Shards {
     }
     if (unusable.isPresent() && !lacksData()) { // with its data, it may stay at home
       request.refusal = Optional.of(new Refusal.CrossShard());
-    } else if (bytes > limit && !lacksData()) {
-      request.refusal =
-          Optional.of(new Refusal.TooLarge("what the transaction reads and writes", bytes, limit));
+    } else if (!lacksData()) {
+      request.refusal = stoppedBy.or(() -> excess(logs ? size : 0));
     }
     spoiled |= request.refusal.isPresent();
-    add(request, outcome);
+    if (logs) {
+      add(request, outcome);
+    } else {
+      answered.add(request);
+      unlogged.add(request.answer(outcome, false));
+    }
   }
 
   private boolean mustStop() {
-    return unusable.isPresent() || table.bytes() - bytesAtStart > context.limits().requestBytes();
+    stoppedBy = stoppedBy.or(() -> excess(0));
+    return unusable.isPresent() || stoppedBy.isPresent();
+  }
+
+  private Optional<Refusal> excess(long answerSize) {
+    long sent = sentBytes() - sentAtStart + answerSize;
+    long limit = context.limits().requestBytes(bounds);
+    if (sent > limit) {
+      return Optional.of(
+          new Refusal.TooLarge("what the transaction reads and writes", sent, limit));
+    }
+    long heap = heapBytes() - heapAtStart;
+    long memory = context.limits().memoryBytes(bounds);
+    return heap > memory
+        ? Optional.of(new Refusal.TooLarge("the memory for the transaction", heap, memory))
+        : Optional.empty();
+  }
+
+  /** Only the encoded commit shows the size of compressed elements. */
+  private long sentBytes() {
+    return table.bytes() - (allowsLargeData ? table.elementBytes() : 0);
+  }
+
+  private long heapBytes() {
+    long bytes = table.bytes();
+    for (BatchShard shard : fetching) {
+      bytes += shard.fetchedValueBytes();
+    }
+    return bytes;
   }
 
   private void add(WaitingExec request, Outcome outcome) {
@@ -180,6 +223,9 @@ final class BatchRun implements MergedTable.Shards {
     if (copy == null) {
       copy = shards.apply(shard).copy();
       copies.put(shard, copy);
+      if (!(copy instanceof MemoryTable)) {
+        fetching.add(shards.apply(shard));
+      }
       if (shards.apply(shard).isWhole()) {
         wholeShards.add(shard);
       }
@@ -229,6 +275,18 @@ final class BatchRun implements MergedTable.Shards {
     return context.rules();
   }
 
+  @Override
+  public boolean allowsLargeData() {
+    return allowsLargeData;
+  }
+
+  /** Whether it would be costly to repeat. */
+  boolean isLong() {
+    return bytes() > context.limits().batchBytes()
+        || context.host().millis() - startMillis
+            > CoordinatorLimits.LONGEST_RUN_WITH_BACKLOG_MILLIS;
+  }
+
   /** An upper bound for the size of its commit. */
   long bytes() {
     return table.bytes() + answerBytes;
@@ -263,6 +321,11 @@ final class BatchRun implements MergedTable.Shards {
 
   List<BatchAnswer> answers() {
     return answers;
+  }
+
+  /** The answers that its commit does not have. */
+  List<BatchAnswer> unloggedAnswers() {
+    return unlogged;
   }
 
   List<Runnable> counts() {

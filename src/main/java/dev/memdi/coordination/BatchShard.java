@@ -33,6 +33,8 @@ final class BatchShard {
   final int number;
   private final CoordinatorHost host;
   private final CommitRules rules;
+  private final FetchedRows.Waiter waiter;
+  private final long mostBytes; // of fetched rows
   private final Map<Key, Long> locked = new LinkedHashMap<>(); // with their revisions
   private OptionalLong shardTime = OptionalLong.empty(); // of the first lock
   private OptionalLong wholeAt = OptionalLong.empty(); // the index of a lock of all keys
@@ -42,7 +44,14 @@ final class BatchShard {
   private boolean lacksView;
   private boolean askedReplica;
 
-  BatchShard(int number, CoordinatorHost host, CommitRules rules) {
+  BatchShard(
+      int number,
+      CoordinatorHost host,
+      CommitRules rules,
+      FetchedRows.Waiter waiter,
+      long mostBytes) {
+    this.waiter = waiter;
+    this.mostBytes = mostBytes;
     this.number = number;
     this.host = host;
     this.rules = rules;
@@ -83,17 +92,13 @@ final class BatchShard {
         .anyMatch(key -> !key.getValue().equals(locked.getOrDefault(key.getKey(), key.getValue())));
   }
 
-  void forgetRows() {
-    fetched = null;
-  }
-
   /** A table for one run. Its answers are worthless if the shard {@link #lacksData} afterwards. */
   Table copy() {
     Optional<PublishedTable> replica = host.replica(number);
     PublishedTable.View view = replica.map(PublishedTable::lookAgainSoon).orElse(null);
     if (view == null && replica.isPresent() && !askedReplica && fetched == null) {
       lacksView = true;
-      return new MemoryTable();
+      return waiter.awaitRows(false) ? copy() : new MemoryTable();
     }
     Optional<Table> local =
         view == null || view.appliedIndex() < wholeAt.orElse(0) ? Optional.empty() : view.copy();
@@ -101,7 +106,7 @@ final class BatchShard {
       fetched = null;
       return local.get();
     }
-    fetched = fetched == null ? new FetchedRows() : fetched;
+    fetched = fetched == null ? new FetchedRows(waiter, mostBytes) : fetched;
     return fetched.table();
   }
 
@@ -117,8 +122,14 @@ final class BatchShard {
     return true;
   }
 
-  long fetchedBytes() {
-    return fetched == null ? 0 : fetched.bytes();
+  /** The bytes of the values that the last run has got by fetches. */
+  long fetchedValueBytes() {
+    return fetched == null ? 0 : fetched.valueBytes();
+  }
+
+  /** Whether it has no room for all rows that the batch has needed. */
+  boolean hasOverflowed() {
+    return fetched != null && fetched.hasOverflowed();
   }
 
   boolean lacksData() {
@@ -131,7 +142,7 @@ final class BatchShard {
   }
 
   /** Gets the data that were lacking, and tells whether the shard has answered. */
-  void load(boolean readsAhead, Duration timeout, Consumer<Boolean> whenDone) {
+  void load(Duration timeout, Consumer<Boolean> whenDone) {
     FetchedRows rows = fetched;
     if (rows == null) {
       lacksView = false;
@@ -141,12 +152,17 @@ final class BatchShard {
     }
     host.submit(
         number,
-        new Operation.Fetch(rows.takeQuery(readsAhead ? rowsAhead() : 0)),
+        new Operation.Fetch(rows.takeQuery(rowsAhead())),
         timeout,
         outcome -> {
           Optional<Bytes> answer = ShardMessenger.payload(outcome);
           answer.ifPresent(rows::add);
-          whenDone.accept(answer.isPresent());
+          if (answer.isPresent() && rows.hasMisses()) {
+            host.worksLong();
+            load(timeout, whenDone);
+          } else {
+            whenDone.accept(answer.isPresent());
+          }
         });
   }
 }

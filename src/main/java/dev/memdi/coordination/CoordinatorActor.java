@@ -34,6 +34,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.PostStop;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -86,6 +87,7 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
    *
    * @param firstShard the number of the keyspace's first shard in the cluster
    * @param threads for work that is too long for an event loop
+   * @param coroutineThreads has no bound, since each coordinator uses at most one
    */
   public record Setup(
       int firstShard,
@@ -96,7 +98,8 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
       CommitRules rules,
       Clock clock,
       AnswerDelivery delivery,
-      Executor threads) {}
+      Executor threads,
+      Executor coroutineThreads) {}
 
   private final int home;
   private final Setup setup;
@@ -105,10 +108,11 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
   private @Nullable TransactionCoordinator coordinator;
   private final Queue<Command> postponed = new ArrayDeque<>();
   private @Nullable Runnable longWork; // that the present message has asked for
-  private Runnable duringLongWork = () -> {};
+  private volatile Runnable duringLongWork = () -> {};
   private boolean lent; // only the other thread may use the coordinator
   private final Set<ActorRef<Answers>> edges = new LinkedHashSet<>(); // since it was idle
   private volatile boolean progressed; // since the last report
+  private volatile boolean workedLong; // since the last report
   private boolean used;
   private boolean proceeding;
 
@@ -174,13 +178,18 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
     return newReceiveBuilder()
         .onMessage(Stop.class, _ -> Behaviors.stopped())
         .onAnyMessage(this::receive)
+        .onSignal(
+            PostStop.class,
+            _ -> {
+              Optional.ofNullable(coordinator).ifPresent(TransactionCoordinator::abandonRun);
+              return this;
+            })
         .build();
   }
 
   private Behavior<Command> receive(Command command) {
     if (command instanceof Returned returned) {
       lent = false;
-      duringLongWork = () -> {};
       Optional.ofNullable(returned.failure).ifPresent(this::failed);
     } else if (command instanceof ReportProgress) {
       reportProgress();
@@ -210,12 +219,16 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
       edges.clear();
       return;
     }
-    duringLongWork.run();
-    if (lent || progressed) {
+    boolean worksLong = lent || workedLong;
+    if (worksLong) {
+      duringLongWork.run();
+    }
+    if (worksLong || progressed) {
       var nothing = new Answers(setup.firstShard + home, List.of());
       edges.forEach(edge -> setup.delivery.deliver(edge, nothing, 0));
     }
     progressed = false;
+    workedLong = false;
     reportLater();
   }
 
@@ -239,7 +252,6 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
   private void failed(Throwable cause) {
     getContext().getLog().error("shard {}: the coordinator failed", setup.firstShard + home, cause);
     longWork = null;
-    duringLongWork = () -> {};
     lead(coordinator != null);
   }
 
@@ -380,11 +392,18 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
     }
 
     @Override
-    public void offLoop(Runnable task, Runnable meanwhile) {
-      if (!lent) {
-        duringLongWork = meanwhile;
-      }
-      offLoop(task);
+    public Executor coroutineThreads() {
+      return setup.coroutineThreads;
+    }
+
+    @Override
+    public void duringLongWork(Runnable task) {
+      duringLongWork = task;
+    }
+
+    @Override
+    public void worksLong() {
+      workedLong = true;
     }
 
     @Override

@@ -8,6 +8,7 @@ import dev.memdi.store.PublishedTable;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
@@ -45,10 +46,27 @@ interface CoordinatorHost {
     task.run();
   }
 
-  /** Also runs {@code meanwhile} about once a second, on another thread, until the task ends. */
-  default void offLoop(Runnable task, Runnable meanwhile) {
-    offLoop(task);
+  default void offLoopIf(boolean mayTakeLong, Runnable task) {
+    if (mayTakeLong) {
+      offLoop(task);
+    } else {
+      task.run();
+    }
   }
+
+  /** Gives each {@link Coroutine} a thread at once. */
+  default Executor coroutineThreads() {
+    return task -> Thread.ofPlatform().daemon().start(task);
+  }
+
+  /**
+   * Sets what runs about once a second while the present batch takes long: off the loop, or after
+   * {@link #worksLong}. It may run beside other work of the coordinator.
+   */
+  default void duringLongWork(Runnable task) {}
+
+  /** The batch has done a step of long work that is not off the loop. */
+  default void worksLong() {}
 
   /** A shard has done a part of a long message. So the requests that wait should wait on. */
   default void progressed() {}

@@ -1,11 +1,12 @@
 package dev.memdi.coordination;
 
+import dev.memdi.api.WriteBounds;
 import java.time.Duration;
 
 /**
  * The bounds of a coordinator.
  *
- * @param operationBytes the largest operation that a shard's log takes
+ * @param operationBytes the largest operation that the log of a node without large messages takes
  * @param patience how long a request may wait before it is refused
  */
 public record CoordinatorLimits(long operationBytes, Duration patience) {
@@ -18,15 +19,16 @@ public record CoordinatorLimits(long operationBytes, Duration patience) {
   static final Duration PAUSE = Duration.ofMillis(50);
   static final int MOST_REQUESTS = 1024;
   static final long LONGEST_RUN_MILLIS = 20;
-  private static final long LONGEST_RUN_WITH_BACKLOG_MILLIS = 400;
+  static final long LONGEST_RUN_WITH_BACKLOG_MILLIS = 400;
 
   /** The lock of this round takes all shards whole, so that the next run is the last. */
   static final int LAST_LOCK_ROUND = 3;
 
-  static final int MOST_FETCH_ROUNDS = 200;
-
   /** The most bytes of requests or of effects that are handled on an event loop. */
   static final int LOOP_BYTES = 32 << 10;
+
+  /** The most keys whose locks are handled on an event loop. */
+  static final int LOOP_KEYS = 4096;
 
   /** The steps of Lua for one run on an event loop. They take about a millisecond at most. */
   static final long LOOP_STEPS = 100_000;
@@ -47,14 +49,24 @@ public record CoordinatorLimits(long operationBytes, Duration patience) {
     return operationBytes / 16;
   }
 
-  /** The most that the keys, the changes and the answer of one request may take. */
-  long requestBytes() {
-    return operationBytes - 3 * batchBytes();
+  /** The largest commit of a batch with such a request. */
+  long messageBytes(WriteBounds bounds) {
+    return bounds.allowsLargeData() ? bounds.operation() : operationBytes;
   }
 
-  /** A batch fetches no further rows once it holds this many bytes of them. */
-  long fetchedBytes() {
-    return 4 * operationBytes;
+  /** The most that one request may add to the messages of its batch. */
+  long requestBytes(WriteBounds bounds) {
+    return messageBytes(bounds) - 3 * Math.min(batchBytes(), messageBytes(bounds) / 16);
+  }
+
+  /** The heap for what one request reads and changes. */
+  long memoryBytes(WriteBounds bounds) {
+    return bounds.allowsLargeData() ? bounds.memory() : 4 * operationBytes;
+  }
+
+  /** The heap for the rows that a batch has fetched from one shard. */
+  long fetchedBytes(WriteBounds bounds, int shards) {
+    return Math.min(operationBytes, memoryBytes(bounds) / shards);
   }
 
   /** The size of the requests that may wait. */

@@ -4,7 +4,6 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Step;
-import dev.memdi.routing.command.CommandBatch;
 import dev.memdi.store.transaction.BatchAnswer;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -122,7 +121,7 @@ final class ExecQueue {
       }
       if (request.refusal.isPresent() || !request.exec.needsRevisions()) {
         batch.add(request);
-      } else if (onlyReads(request)) {
+      } else if (request.onlyReads()) {
         last.add(request);
         keysOfLast.addAll(request.exec.keys());
       } else if (!lastIsOpen && (last.isEmpty() || namesOtherKeys(request, keysOfLast))) {
@@ -141,11 +140,6 @@ final class ExecQueue {
 
   private static boolean isOverdue(WaitingExec request, WaitingExec oldestOther) {
     return oldestOther.arrivedMillis - request.arrivedMillis > CoordinatorLimits.LONGEST_RUN_MILLIS;
-  }
-
-  private static boolean onlyReads(WaitingExec request) {
-    return request.exec.steps().checks().isEmpty()
-        && request.exec.steps().steps().stream().allMatch(CommandBatch::isRead);
   }
 
   private static boolean namesOtherKeys(WaitingExec request, Set<Key> keys) {

@@ -4,6 +4,7 @@ import dev.memdi.api.Ack;
 import dev.memdi.api.Answers;
 import dev.memdi.api.Assurance;
 import dev.memdi.api.Burst;
+import dev.memdi.api.Bytes;
 import dev.memdi.api.ClientSession;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
@@ -34,6 +35,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The coordinator of a shard during one leadership. It commits one batch of requests at a time.
@@ -47,7 +49,7 @@ import org.apache.pekko.actor.typed.ActorRef;
  * </pre>
  *
  * <p>Every answer goes through the home's log, also a refusal. Only the log knows whether an
- * earlier coordinator has executed the request.
+ * earlier coordinator has executed the request. A large answer to a read needs no such check.
  */
 final class TransactionCoordinator {
   private static final Operation.Exec NOTHING =
@@ -66,6 +68,7 @@ final class TransactionCoordinator {
   private int batchesOffLoop; // that are still to come
   private int expectedBlind; // requests for which the next blind batch lingers
   private long lingerings;
+  private volatile @Nullable BatchPreparation preparing;
   private List<BatchAnswer> amended = List.of();
   private Optional<BatchId> lockedBy = Optional.empty(); // at the last check
 
@@ -170,6 +173,12 @@ final class TransactionCoordinator {
   /** The leadership has ended. The next coordinator completes or aborts what is under way. */
   void stop() {
     messenger.cancelAll();
+    abandonRun();
+  }
+
+  /** Ends a run that waits for rows. Any thread may call it. */
+  void abandonRun() {
+    Optional.ofNullable(preparing).ifPresent(BatchPreparation::abandon);
   }
 
   private void begin(long above) {
@@ -223,7 +232,7 @@ final class TransactionCoordinator {
             if (!applied.containsValue(0L)) {
               answer(amended);
             }
-            then.run();
+            forgetIfLarge(decision, then);
           }
         };
     decision
@@ -239,21 +248,40 @@ final class TransactionCoordinator {
     endIfAll.run();
   }
 
+  /**
+   * The home keeps a decision until the next one, which may never come. So an empty one follows.
+   */
+  private void forgetIfLarge(CommitDecision decision, Runnable then) {
+    if (decision.effects().values().stream().mapToLong(Bytes::length).sum()
+        <= 2 * context.limits().batchBytes()) {
+      then.run();
+      return;
+    }
+    var id = new BatchId(context.home(), epoch, ++count);
+    messenger.send(
+        context.home(),
+        new CommitMessage.Commit(id, Map.of(), new TreeMap<>(), List.of(), amended),
+        reply -> {
+          if (reply instanceof CommitReply.Fenced(long byEpoch)) {
+            begin(byEpoch);
+          } else {
+            amended = List.of();
+            then.run();
+          }
+        });
+  }
+
   private void answer(List<BatchAnswer> answers) {
+    if (answers.isEmpty()) {
+      return;
+    }
     Map<WaitingExec, Outcome> outcomes = queue.remove(answers);
     context.host().count(CoordinatorEvent.REQUEST, outcomes.size());
     context.host().answer(outcomes);
   }
 
-  private void offLoopIf(boolean mayTakeLong, Runnable task) {
-    if (mayTakeLong) {
-      context.host().offLoop(task);
-    } else {
-      task.run();
-    }
-  }
-
   private void next() {
+    context.host().duringLongWork(() -> {});
     busy = false;
     proceed();
   }
@@ -333,9 +361,11 @@ final class TransactionCoordinator {
     }
 
     void run() {
-      offLoopIf(
-          batch.isLarge(),
-          () -> batch.lock(this::commit, this::abort, TransactionCoordinator.this::begin));
+      context
+          .host()
+          .offLoopIf(
+              batch.isLarge(),
+              () -> batch.lock(this::commit, this::abort, TransactionCoordinator.this::begin));
     }
 
     private void commit() {
@@ -387,9 +417,12 @@ final class TransactionCoordinator {
 
     Attempt(BatchId id, List<WaitingExec> requests) {
       this.preparation = new BatchPreparation(context, id, requests, contended, this::prepared);
+      preparing = preparation;
     }
 
     private void prepared(BatchPreparation.End end) {
+      preparation.abandon();
+      preparing = null;
       contended = preparation.metChanges();
       batchesOffLoop =
           preparation.leftLoop()
@@ -397,7 +430,9 @@ final class TransactionCoordinator {
               : Math.max(0, batchesOffLoop - 1);
       switch (end) {
         case BatchPreparation.Prepared(BatchRun run, Map<Key, Long> checks) ->
-            offLoopIf(run.bytes() > CoordinatorLimits.LOOP_BYTES, () -> commit(run, checks));
+            context
+                .host()
+                .offLoopIf(run.bytes() > CoordinatorLimits.LOOP_BYTES, () -> commit(run, checks));
         case BatchPreparation.Aborted _ -> abort();
         case BatchPreparation.Deposed(long byEpoch) -> begin(byEpoch);
       }
@@ -413,28 +448,38 @@ final class TransactionCoordinator {
               preparation.id(), checks, run.effects(shards), run.answers(), amended, edge);
       Operation.Coordination encoded = TransactionCodec.operation(commit);
       long size = OperationSize.of(encoded);
-      if (size > context.limits().operationBytes()) { // the run has only estimated it
-        var refusal =
-            new Refusal.TooLarge("the transaction", size, context.limits().operationBytes());
-        preparation.requests().forEach(request -> request.refusal = Optional.of(refusal));
+      long limit = context.limits().messageBytes(preparation.requests().getLast().bounds);
+      if (size > limit) { // a batch ends with its first large request
+        preparation.requests().reversed().stream()
+            .filter(request -> request.refusal.isEmpty())
+            .findFirst()
+            .ifPresent(request ->
+                request.refusal =
+                    Optional.of(new Refusal.TooLarge("the transaction", size, limit)));
         messenger.later(CoordinatorLimits.PAUSE, this::abort);
         return;
       }
       List<Runnable> afterCommit = run.afterCommit();
       List<Runnable> counts = run.counts();
+      List<BatchAnswer> unlogged = run.unloggedAnswers();
       messenger.send(
           context.home(),
           encoded,
           reply -> {
             switch (reply) {
               case CommitReply.Applied(long index) ->
-                  offLoopIf(
-                      !afterCommit.isEmpty(),
-                      () -> {
-                        afterCommit.forEach(Runnable::run);
-                        counts.forEach(Runnable::run);
-                        committed(commit, index, !afterCommit.isEmpty());
-                      });
+                  context
+                      .host()
+                      .offLoopIf(
+                          !afterCommit.isEmpty()
+                              || !unlogged.isEmpty()
+                              || size > context.limits().batchBytes(),
+                          () -> {
+                            afterCommit.forEach(Runnable::run);
+                            counts.forEach(Runnable::run);
+                            answer(unlogged);
+                            committed(commit, index, !afterCommit.isEmpty());
+                          });
               case CommitReply.Rejected(List<BatchAnswer> settled) -> {
                 contended |= settled.isEmpty();
                 answer(settled);

@@ -9,6 +9,7 @@ import dev.memdi.api.WriteBounds;
 import dev.memdi.api.codec.LoggedCommand;
 import dev.memdi.routing.BlindSets;
 import dev.memdi.routing.ShardCopy;
+import dev.memdi.routing.command.CommandBatch;
 import dev.memdi.store.transaction.BatchAnswer;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -58,6 +59,16 @@ final class WaitingExec {
   /** Whether it needs a {@link BackupPause}. */
   boolean opensSnapshots() {
     return refusal.isEmpty() && exec.equals(ShardCopy.Transferable.OPEN_ALL);
+  }
+
+  boolean onlyReads() {
+    return exec.steps().checks().isEmpty()
+        && exec.steps().steps().stream().allMatch(CommandBatch::isRead);
+  }
+
+  /** Whether a second run would do no harm, and its answer needs no revisions. */
+  boolean isPlainRead() {
+    return !exec.needsRevisions() && onlyReads();
   }
 
   BatchAnswer answer(Outcome outcome, boolean provisional) {

@@ -1,8 +1,10 @@
 package dev.memdi.coordination;
 
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.fail;
+import static org.assertj.core.api.InstanceOfAssertFactories.LONG;
 
 import dev.memdi.api.Assurance;
 import dev.memdi.api.Bytes;
@@ -14,6 +16,7 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
+import dev.memdi.api.SizeEstimate;
 import dev.memdi.api.Step;
 import dev.memdi.command.ScriptKeys;
 import dev.memdi.command.registry.DataCommands;
@@ -186,6 +189,125 @@ class ArrangedCommitsTest {
   }
 
   @Test
+  void aScriptWhoseRowsHaveNoRoomRunsOnlyAFewTimes() {
+    addLinks("fields", 3000);
+    shards.get(0).memory = 100_000;
+    Stepped home = new Stepped(0);
+    home.replicas = _ -> null;
+    home.add(1, script("fields"));
+    home.run();
+
+    assertThat(home.answers).singleElement().asString().contains("Int[value=3000]");
+    assertThat(home.fetches).isGreaterThan(20);
+    assertThat(home.runs).isLessThan(15);
+  }
+
+  @Test
+  void aPausedRunEndsWithItsCoordinator() throws InterruptedException {
+    addLinks("fields", 1000);
+    shards.get(0).memory = 30_000;
+    Stepped home = new Stepped(0);
+    home.replicas = _ -> null;
+    home.add(1, script("fields"));
+    home.runUntil(_ -> home.fetches > 20);
+    assertThat(home.answers).isEmpty();
+    assertThat(home.thread.isAlive()).isTrue();
+
+    home.coordinator.stop();
+
+    assertThat(home.thread.join(Duration.ofSeconds(30))).isTrue();
+  }
+
+  @Test
+  void manyDeclaredKeysAreFetchedBeforeTheFirstRun() {
+    List<Key> keys = IntStream.range(0, 5000).mapToObj(ArrangedCommitsTest::link).toList();
+    shards.get(0).memory = 1 << 30;
+    Stepped home = new Stepped(0);
+    home.replicas = n -> n == 1 ? null : shards.get(n).atLeader();
+    home.add(1, sets(A, B)); // so that it knows the clocks
+    home.run();
+    home.add(2, exec(new Step.Script(List.of(Bytes.utf8("keys")), keys, 0, 0, 0)));
+    home.run();
+
+    assertThat(home.answers.getLast()).asString().contains("Int[value=0]");
+    assertThat(home.runs).isEqualTo(1);
+  }
+
+  /** The elements take more than a message may, until they are compressed. */
+  @Test
+  void aLargeResultIsCompressedAndLeavesNoDecisionBehind() {
+    addMembers(A, 12_000, "-".repeat(60));
+    long before = shards.get(1).logBytes();
+    Stepped home = new Stepped(0);
+    home.add(1, exec(call("zunionstore " + B + " 1 " + A)));
+    home.run();
+
+    assertThat(home.answers).singleElement().asString().contains("Int[value=12000]");
+    assertThat(read(1, "zrevrange " + B + " 0 0")).asString().contains("11999");
+    assertThat(read(1, "zcard " + B)).asString().contains("12000");
+    assertThat(shards.get(1).logBytes() - before).isBetween(131_072L, 300_000L);
+    assertThat(shards.get(0).decisionBytes()).isZero();
+  }
+
+  @Test
+  void aLargeAnswerToAReadStaysOutOfTheLog() {
+    addMembers(A, 2_000, "-".repeat(60));
+    long before = shards.get(0).logBytes();
+    Stepped home = new Stepped(0);
+    home.add(1, exec(call("zunion 2 " + A + " " + B)));
+    home.run();
+
+    assertThat(home.answers)
+        .singleElement()
+        .extracting(SizeEstimate::of, LONG)
+        .isGreaterThan(120_000);
+    assertThat(shards.get(0).logBytes() - before).isLessThan(1_000);
+  }
+
+  @Test
+  void aKeyAndAnElementCountOnceHoweverOftenTheyChange() {
+    String large = "x".repeat(50_000);
+    write(1, exec(call("hset " + B + " f 0")).steps());
+    List<Step> steps = new ArrayList<>();
+    for (int i = 0; i < 8; i++) {
+      steps.add(call("hset " + B + " f " + large + i));
+      steps.add(call("setrange " + A + " 0 " + large + i));
+    }
+    Stepped home = new Stepped(0);
+    home.add(1, exec(steps.toArray(Step[]::new)));
+    home.run();
+
+    assertThat(read(1, "hget " + B + " f")).isEqualTo(ReplyValue.bulk(Bytes.utf8(large + 7)));
+    assertThat(shards.get(0).logBytes()).isLessThan(120_000);
+  }
+
+  private void addMembers(Key key, int count, String suffix) {
+    shards.forEach(shard -> shard.memory = 64 << 20);
+    for (int from = 0; from < count; from += 2_000) {
+      String members =
+          IntStream.range(from, from + 2_000)
+              .mapToObj(
+                  n -> n + " " + n + suffix + Long.toHexString(n * 0x9E3779B97F4A7C15L >>> 40))
+              .collect(joining(" "));
+      write(key.equals(A) ? 0 : 1, exec(call("zadd " + key + " " + members)).steps());
+    }
+  }
+
+  private ReplyValue read(int shard, String line) {
+    List<Outcome> read = new ArrayList<>();
+    shards.get(shard).read(new Operation.Call(call(line).call()), 0, read::add);
+    return ((Result.Replied) ((Outcome.Done) read.getFirst()).result()).value();
+  }
+
+  private static Step.Call call(String line) {
+    return DataCommands.step(Stream.of(line.split(" ")).map(Bytes::utf8).toList(), 0, 1, 1);
+  }
+
+  private static Operation.Exec exec(Step... steps) {
+    return new Operation.Exec(new Operation.Steps(List.of(), List.of(steps)), false);
+  }
+
+  @Test
   void aRunReturnsToAReplicaThatHasCaughtUpWithTheLock() {
     addLinks("fields", 300);
     shards.get(1).replicate(0);
@@ -271,14 +393,15 @@ class ArrangedCommitsTest {
     home.runUntil(sent -> sent.is(CommitMessage.Commit.class));
     List<Sent> commit = List.copyOf(home.underWay);
     home.underWay.clear();
-    home.duringRun.run();
+    Runnable renewal = home.duringRun;
+    renewal.run();
     assertThat(home.underWay)
         .hasSize(shards.size())
         .allMatch(it -> it.is(CommitMessage.Lock.class));
     home.underWay.addAll(0, commit);
     home.run();
 
-    home.duringRun.run();
+    renewal.run();
     home.run();
 
     assertThat(home.answers).singleElement().isInstanceOf(Outcome.Done.class);
@@ -376,12 +499,11 @@ class ArrangedCommitsTest {
           case "fields" -> writes ? "hsetnx %2$s %3$d 1" : "hexists %2$s %3$d";
           default -> writes ? "hsetnx %1$s f 1" : "hexists %1$s f";
         };
-    Stream<String> words = Stream.of(line.formatted(link(n), link(0), n).split(" "));
-    return DataCommands.step(words.map(Bytes::utf8).toList(), 0, 1, 1);
+    return call(line.formatted(link(n), link(0), n));
   }
 
   @Test
-  void aRequestThatFetchesTooMuchIsTheOnlyOneToBeRefused() {
+  void aRequestThatHoldsTooManyFetchedValuesIsTheOnlyOneToBeRefused() {
     Bytes value = Bytes.wrap(new byte[100_000]);
     IntStream.range(0, 100).forEach(n -> write(1, Operation.Set.of(link(n), value)));
     Stepped home = new Stepped(0);
@@ -396,7 +518,7 @@ class ArrangedCommitsTest {
         .filteredOn(Outcome.Refused.class::isInstance)
         .singleElement()
         .asString()
-        .contains("reads too much");
+        .contains("memory");
   }
 
   private static Key link(int number) {
@@ -462,8 +584,10 @@ class ArrangedCommitsTest {
     final List<Sent> underWay = new ArrayList<>();
     IntFunction<PublishedTable> replicas = n -> shards.get(n).atLeader();
     Consumer<Duration> passTime = _ -> fail("nothing has timed out");
-    Runnable duringRun = () -> {}; // of the last one
+    Runnable duringRun = () -> {}; // of the present batch
     int fetches;
+    int runs; // of scripts
+    Thread thread; // of the last one
     long millis;
     long latencyMillis;
 
@@ -474,9 +598,14 @@ class ArrangedCommitsTest {
     Stepped(int home, StoreRules rules) {
       this.home = home;
       this.coordinator =
-          new TransactionCoordinator(
-              home, shards.size(), LIMITS, ArrangedCommitsTest::followLinks, rules, this);
+          new TransactionCoordinator(home, shards.size(), LIMITS, this::runScript, rules, this);
       leaders.put(home, this);
+    }
+
+    private Outcome runScript(Step.Script script, ScriptKeys keys) {
+      runs++;
+      thread = Thread.currentThread();
+      return followLinks(script, keys);
     }
 
     void add(long session, Operation.Exec exec) {
@@ -554,9 +683,8 @@ class ArrangedCommitsTest {
     }
 
     @Override
-    public void offLoop(Runnable task, Runnable meanwhile) {
-      duringRun = meanwhile;
-      task.run();
+    public void duringLongWork(Runnable task) {
+      duringRun = task;
     }
 
     @Override

@@ -2,6 +2,7 @@ package dev.memdi.coordination;
 
 import dev.memdi.api.Assurance;
 import dev.memdi.api.Burst;
+import dev.memdi.api.Bytes;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.WriteBounds;
@@ -32,6 +33,7 @@ final class PerfectShard {
   private StateMachine follower;
   private int replicated;
   WriteBounds.Room room = WriteBounds.Room.FREE;
+  long memory = WriteBounds.BY_WORK;
   long awayUntil;
   private long latest;
 
@@ -60,6 +62,18 @@ final class PerfectShard {
     return leader.keys();
   }
 
+  /** The size of all entries. */
+  long logBytes() {
+    return log.stream().mapToLong(entry -> entry.burst.bytes().length()).sum();
+  }
+
+  /** The size of the effects that it keeps for a later coordinator. */
+  long decisionBytes() {
+    return leader.transactions().decision().orElseThrow().effects().values().stream()
+        .mapToLong(Bytes::length)
+        .sum();
+  }
+
   boolean isUsed() {
     return leader.transactions().isUsed();
   }
@@ -67,7 +81,7 @@ final class PerfectShard {
   /** Messages of coordinators share one session, which keeps snapshots small. */
   Burst burst(long session, Operation.Write write) {
     boolean ofCoordinator = write instanceof Operation.Coordination;
-    var bounds = new WriteBounds(1 << 20, 1 << 20, room);
+    var bounds = new WriteBounds(1 << 20, 1 << 20, memory, room);
     BurstEncoder encoder = new BurstEncoder(ofCoordinator ? Long.MAX_VALUE : session, bounds);
     long sequence = ofCoordinator ? session : 1;
     encoder.add(sequence, write);

@@ -2,11 +2,15 @@ package dev.memdi.node.shard;
 
 import com.typesafe.config.Config;
 import dev.memdi.config.Settings;
+import dev.memdi.coordination.CoroutineSetup;
 import dev.memdi.lua.LuaLimits;
+import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.dispatch.DispatcherPrerequisites;
 import org.apache.pekko.dispatch.ExecutorServiceConfigurator;
 import org.apache.pekko.dispatch.ExecutorServiceFactory;
@@ -14,6 +18,20 @@ import org.apache.pekko.dispatch.ExecutorServiceFactory;
 /** The executor of {@link Settings#COORDINATORS}. Its threads have the stack that Lua needs. */
 public final class CoordinatorThreads extends ExecutorServiceConfigurator {
   private static final int STACK_OF_ANY_THREAD = 1 << 20;
+
+  /** For runs that pause. Each works only while a thread of the dispatcher waits for it. */
+  private static final Executor OF_COROUTINES =
+      new ThreadPoolExecutor(
+          0,
+          Integer.MAX_VALUE,
+          1,
+          TimeUnit.SECONDS,
+          new SynchronousQueue<>(),
+          Thread.ofPlatform()
+              .daemon()
+              .name("memdi-coroutine-", 1)
+              .stackSize(LuaLimits.DEFAULT.stackBytes())
+              .factory());
 
   private final int threads;
 
@@ -30,6 +48,15 @@ public final class CoordinatorThreads extends ExecutorServiceConfigurator {
     return executor.equals(CoordinatorThreads.class.getName())
         ? LuaLimits.DEFAULT
         : LuaLimits.DEFAULT.withStackBytes(STACK_OF_ANY_THREAD);
+  }
+
+  static Executor ofCoroutines(ActorSystem<?> system) {
+    return system
+        .settings()
+        .setup()
+        .get(CoroutineSetup.class)
+        .map(setup -> setup.threads)
+        .orElse(OF_COROUTINES);
   }
 
   @Override

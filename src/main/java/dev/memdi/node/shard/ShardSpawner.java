@@ -174,7 +174,8 @@ public final class ShardSpawner {
         context
             .getSystem()
             .dispatchers()
-            .lookup(DispatcherSelector.fromConfig(Settings.COORDINATORS)));
+            .lookup(DispatcherSelector.fromConfig(Settings.COORDINATORS)),
+        CoordinatorThreads.ofCoroutines(context.getSystem()));
   }
 
   public static ShardBootstrap.InitialVoters initialVoters(

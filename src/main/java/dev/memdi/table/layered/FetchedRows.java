@@ -11,6 +11,7 @@ import dev.memdi.table.RowCodec;
 import dev.memdi.table.StoredValue;
 import dev.memdi.table.Table;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Deque;
@@ -18,32 +19,54 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Set;
+import java.util.SequencedSet;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rows of a table on another node, as far as they were fetched. A read never waits. It takes
- * missing rows for absent, and notes them for the next {@linkplain RowPages query}. Its result is
- * then worthless.
+ * The rows of a table on another node, as far as they were fetched. A read notes a missing row for
+ * the next {@linkplain RowPages query}. It then waits for the row, or takes it for absent, which
+ * makes its result worthless.
  *
- * <p>A row keeps the value that was fetched first. So the elements of a collection are never older
- * than its key, and they are right if the key's revision is still the same afterwards.
+ * <p>The elements of a collection are never older than its key. So they are right if the key's
+ * revision is still the same afterwards. That also holds after all rows were dropped for room.
  */
 public final class FetchedRows implements EngineReader {
   private static final int FEWEST_ROWS = 64;
   private static final int MOST_QUERY_BYTES = 64 << 10;
 
+  private static final int BYTES_PER_ROW = 112; // of heap, besides its key and value
+
+  /** Decides whether a read waits. */
+  public interface Waiter {
+    /** Returns true once the missed rows were added, or false if the read goes on without them. */
+    boolean awaitRows(boolean inScan);
+  }
+
   private record Miss(Bytes from, Bytes to, boolean backward, int rows) {}
 
   private final NavigableMap<Bytes, Bytes> rows = new TreeMap<>();
   private final NavigableMap<Bytes, Bytes> known = new TreeMap<>(); // ranges that do not touch
-  private final Set<Miss> misses = new LinkedHashSet<>();
+  private final SequencedSet<Miss> misses = new LinkedHashSet<>();
   private final Deque<Bytes> collections = new ArrayDeque<>(); // keys whose ends may be unknown
-  private long bytes;
+  private final Waiter waiter;
+  private final long mostBytes;
+  private long bytes; // of heap
+  private boolean overflowed;
+  private long hits; // since the last query
+  private long valueBytes;
+
+  /**
+   * @param mostBytes the heap above which the next query drops all rows
+   */
+  public FetchedRows(Waiter waiter, long mostBytes) {
+    this.waiter = waiter;
+    this.mostBytes = mostBytes;
+  }
 
   /** A new table on these rows. Its changes stay in it. */
   public Table table() {
+    valueBytes = 0;
     return new LayeredTable(new LayeredStore(null, this));
   }
 
@@ -52,54 +75,64 @@ public final class FetchedRows implements EngineReader {
   }
 
   /**
-   * The query for the rows that were missed. Those that it has no room for are missed again.
+   * The query for the first rows that were missed.
    *
-   * @param ahead how many further rows to ask for, which later runs may need
+   * @param ahead how many further rows to ask for, which later reads may need
    */
   public Bytes takeQuery(int ahead) {
-    if (ahead > 0 && hasMisses()) {
-      readAhead(misses.iterator().next().from, ahead);
+    if (bytes > mostBytes) {
+      rows.clear();
+      known.clear();
+      collections.clear();
+      bytes = 0;
     }
     ByteWriter out = new ByteWriter();
-    for (Miss miss : misses) {
-      if (out.size() < MOST_QUERY_BYTES) {
-        out.putBytes(miss.from);
-        out.putBytes(miss.to);
-        out.putBoolean(miss.backward);
-        out.putVarint(miss.rows);
-      }
+    var _ = misses.stream().allMatch(miss -> ask(miss, out));
+    if (ahead > 0 && hasMisses()) {
+      // Without room for all, only reads that have used their neighbours get many of them.
+      int more = overflowed ? Math.clamp(4 * hits, 1, ahead) : ahead;
+      readAhead(misses.getFirst().from, more, out);
     }
-    misses.clear();
+    hits = 0;
     return out.toBytes();
   }
 
+  /** Returns whether the query has room for more. */
+  private static boolean ask(Miss miss, ByteWriter out) {
+    out.putBytes(miss.from);
+    out.putBytes(miss.to);
+    out.putBoolean(miss.backward);
+    out.putVarint(miss.rows);
+    return out.size() < MOST_QUERY_BYTES;
+  }
+
   /** Asks for the unknown rows on both sides of one, and for the ends of further collections. */
-  private void readAhead(Bytes row, int ahead) {
+  private void readAhead(Bytes row, int ahead, ByteWriter out) {
     if (row.at(0) == RowKind.KEY.code) {
-      readAround(row, RowKind.KEY.row(new byte[0]), RowKind.KEY.end(), ahead);
+      readAround(row, RowKind.KEY.row(new byte[0]), RowKind.KEY.end(), ahead, out);
     } else if (row.at(0) == RowKind.ELEMENT.code) {
       long number = Elements.numberOf(Arrays.copyOfRange(row.array(), 1, row.length()));
       byte[] end = RowKind.ELEMENT.row(Elements.prefix(number + 1));
-      readAround(row, RowKind.ELEMENT.row(Elements.prefix(number)), end, ahead);
+      readAround(row, RowKind.ELEMENT.row(Elements.prefix(number)), end, ahead, out);
     }
-    for (int i = 0; i < ahead && !collections.isEmpty(); i++) {
-      missRow(collections.remove()); // the ends come with a key that is asked for alone
+    for (int i = 0; i < ahead && !collections.isEmpty() && out.size() < MOST_QUERY_BYTES; i++) {
+      ask(missOf(collections.remove()), out); // the ends come with a key that is asked for alone
     }
   }
 
-  private void readAround(Bytes row, byte[] first, byte[] end, int ahead) {
+  private void readAround(Bytes row, byte[] first, byte[] end, int ahead, ByteWriter out) {
     Bytes after = knownUntil(Bytes.wrap(OrderedCells.after(row.array())));
     Bytes before = knownFrom(row);
     if (after.compareTo(Bytes.wrap(end)) < 0) {
-      misses.add(new Miss(after, Bytes.wrap(end), false, ahead));
+      ask(new Miss(after, Bytes.wrap(end), false, ahead), out);
     }
     if (before.compareTo(Bytes.wrap(first)) > 0) {
-      misses.add(new Miss(Bytes.wrap(first), before, true, ahead));
+      ask(new Miss(Bytes.wrap(first), before, true, ahead), out);
     }
   }
 
-  private void missRow(Bytes row) {
-    misses.add(new Miss(row, Bytes.wrap(OrderedCells.after(row.array())), false, 1));
+  private static Miss missOf(Bytes row) {
+    return new Miss(row, Bytes.wrap(OrderedCells.after(row.array())), false, 1);
   }
 
   /** Forgets a key that has another revision by now. Its elements go when it is fetched again. */
@@ -115,11 +148,17 @@ public final class FetchedRows implements EngineReader {
     return RowCodec.decode(new ByteReader(row.array(), 1, row.length() - 1), new ByteReader(value));
   }
 
-  /** The size of all answers so far. */
-  public long bytes() {
-    return bytes;
+  /** Whether rows were dropped for room, or are about to be. */
+  public boolean hasOverflowed() {
+    return overflowed;
   }
 
+  /** The bytes of the keys' values that the last table has returned. Its reader may hold them. */
+  public long valueBytes() {
+    return valueBytes;
+  }
+
+  /** Misses that it does not answer stay, unless there is no room for their rows. */
   public void add(Bytes answer) {
     bytes += answer.length();
     ByteReader in = new ByteReader(answer);
@@ -131,6 +170,7 @@ public final class FetchedRows implements EngineReader {
         Bytes value = in.takeBytes();
         if (knownUntil(row).equals(row)) {
           rows.put(row, value);
+          bytes += BYTES_PER_ROW;
           forgetElementsOf(row, value);
         }
       }
@@ -139,6 +179,16 @@ public final class FetchedRows implements EngineReader {
       known.subMap(first, end).clear();
       known.put(first, end);
     }
+    while (hasMisses() && (bytes > mostBytes || isAnswered(misses.getFirst()))) {
+      misses.removeFirst();
+    }
+    overflowed |= bytes > mostBytes;
+  }
+
+  private boolean isAnswered(Miss miss) {
+    return miss.backward
+        ? !knownFrom(miss.to).equals(miss.to)
+        : !knownUntil(miss.from).equals(miss.from);
   }
 
   /** Rows with the number of a new key's collection are of another key, or of an earlier time. */
@@ -176,44 +226,66 @@ public final class FetchedRows implements EngineReader {
   @Override
   public byte @Nullable [] get(byte[] key) {
     Bytes row = Bytes.wrap(key);
-    Bytes value = rows.get(row);
-    if (value == null && knownUntil(row).equals(row)) {
-      missRow(row);
+    Bytes value;
+    while ((value = rows.get(row)) == null && knownUntil(row).equals(row)) {
+      misses.add(missOf(row));
+      if (!waiter.awaitRows(false)) {
+        return null;
+      }
     }
+    hits++;
+    valueBytes += value != null && key[0] == RowKind.KEY.code ? value.length() : 0;
     return value == null ? null : value.array();
   }
 
   @Override
   public void scan(byte[] first, byte[] last, Visitor visitor) {
-    Bytes from = Bytes.wrap(first);
-    Bytes to = Bytes.wrap(last);
-    Bytes end = Collections.min(List.of(knownUntil(from), to));
-    if (from.compareTo(to) < 0) {
-      visit(rows.subMap(from, end), visitor, new Miss(end, to, false, 0));
-    }
+    scan(Bytes.wrap(first), Bytes.wrap(last), false, visitor);
   }
 
   @Override
   public void scanBackward(byte[] first, byte[] last, Visitor visitor) {
-    Bytes from = Bytes.wrap(first);
-    Bytes to = Bytes.wrap(last);
-    Bytes start = Collections.max(List.of(knownFrom(to), from));
-    if (from.compareTo(to) < 0) {
-      visit(rows.subMap(start, to).reversed(), visitor, new Miss(from, start, true, 0));
-    }
+    scan(Bytes.wrap(first), Bytes.wrap(last), true, visitor);
   }
 
-  /** The pages of a long scan grow, so that it needs few queries. */
-  private void visit(Map<Bytes, Bytes> present, Visitor visitor, Miss rest) {
-    int visited = 0;
-    for (Map.Entry<Bytes, Bytes> row : present.entrySet()) {
-      if (!visitor.visit(row.getKey().array(), row.getValue().array())) {
+  /**
+   * It visits copies of a few rows, since the visitor's own reads may wait, and change the rows.
+   */
+  private void scan(Bytes from, Bytes to, boolean backward, Visitor visitor) {
+    for (long visited = 0; from.compareTo(to) < 0; ) {
+      Bytes edge =
+          backward
+              ? Collections.max(List.of(knownFrom(to), from))
+              : Collections.min(List.of(knownUntil(from), to));
+      if (edge.equals(backward ? to : from)) {
+        // The pages of a long scan grow, so that it needs few queries.
+        misses.add(new Miss(from, to, backward, Math.clamp(4 * visited, FEWEST_ROWS, 1 << 20)));
+        if (waiter.awaitRows(true)) {
+          continue;
+        }
         return;
       }
-      visited++;
-    }
-    if (!rest.from.equals(rest.to)) {
-      misses.add(new Miss(rest.from, rest.to, rest.backward, Math.max(FEWEST_ROWS, 4 * visited)));
+      int most = Math.clamp(visited, 4, 1024);
+      List<Map.Entry<Bytes, Bytes>> some = new ArrayList<>(most);
+      var present = backward ? rows.subMap(edge, to).reversed() : rows.subMap(from, edge);
+      for (var all = present.entrySet().iterator(); all.hasNext() && some.size() < most; ) {
+        some.add(Map.Entry.copyOf(all.next()));
+      }
+      for (Map.Entry<Bytes, Bytes> row : some) {
+        hits++;
+        if (!visitor.visit(row.getKey().array(), row.getValue().array())) {
+          return;
+        }
+      }
+      visited += some.size();
+      if (backward) {
+        to = some.size() < most ? edge : some.getLast().getKey();
+      } else {
+        from =
+            some.size() < most
+                ? edge
+                : Bytes.wrap(OrderedCells.after(some.getLast().getKey().array()));
+      }
     }
   }
 

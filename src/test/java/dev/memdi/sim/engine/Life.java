@@ -20,6 +20,7 @@ final class Life {
   private final Timers timers;
   private final Queue<SimPacket> held = new ArrayDeque<>();
   private final List<@Nullable ReliableLink> reliableLinks = new ArrayList<>();
+  private final List<Thread> coroutines = new ArrayList<>();
   private boolean ended;
 
   private @Nullable ActorSystem<?> system;
@@ -48,6 +49,13 @@ final class Life {
     ended = true;
     ready.clear();
     held.clear();
+    coroutines.forEach(Thread::interrupt);
+  }
+
+  /** A coroutine works only while the world's thread waits for it. */
+  void startCoroutine(Runnable task) {
+    coroutines.removeIf(thread -> !thread.isAlive());
+    coroutines.add(Thread.ofPlatform().daemon().start(task));
   }
 
   // ---- tasks and timers ---------------------------------------------------------------------

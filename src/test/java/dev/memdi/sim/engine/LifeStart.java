@@ -1,6 +1,7 @@
 package dev.memdi.sim.engine;
 
 import com.typesafe.config.Config;
+import dev.memdi.coordination.CoroutineSetup;
 import dev.memdi.durable.disk.DiskSetup;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -35,6 +36,7 @@ final class LifeStart {
                 Optional.of(SimConfig.over(config, life.node())),
                 Optional.empty()),
             new LifeSetup(life),
+            new CoroutineSetup(life::startCoroutine),
             new DiskSetup(
                 directory -> life.node().disks().open(directory, life), new LifeStamps(life)));
     life.node().world().clockwork().seedThreadLocalRandom();

@@ -25,17 +25,21 @@ class FetchedRowsTest {
   private static final int MOST_ROUNDS = 500;
 
   private final Table table = new MemoryTable();
-  private final FetchedRows rows = new FetchedRows();
+  private FetchedRows rows = new FetchedRows(_ -> false, Long.MAX_VALUE);
   private long pageBytes = 1 << 20;
   private int ahead;
   private int rounds;
+  private int waits;
 
   @ParameterizedTest(name = "seed {0}")
-  @ValueSource(longs = {1, 2, 3, 4, 5, 6})
+  @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
   void eachReadEndsWithTheResultOfTheTable(long seed) {
     RandomGenerator random = new SplittableRandom(seed);
     ahead = (int) (seed % 3);
     pageBytes = seed % 2 == 0 ? 200 : 1 << 20;
+    if (seed > 6) {
+      waitWithRoomFor(2_000);
+    }
     for (int n = 0; n < 40; n += 1 + random.nextInt(2)) {
       if (random.nextInt(3) == 0) {
         addHash("k" + n, 1 + random.nextInt(150), "v");
@@ -90,6 +94,36 @@ class FetchedRowsTest {
     addHash("h", 5_000, "v");
     assertThat(fetch(valuesOf("h"))).hasSize(5_000);
     assertThat(rounds).isLessThanOrEqualTo(5);
+  }
+
+  @Test
+  void aScanGoesOnWhereItWasAfterItsVisitorHasWaitedForOtherRows() {
+    long other = addHash("other", 3_000, "w");
+    long number = addHash("h", 3_000, "v");
+    ahead = 1 << 15;
+    waitWithRoomFor(100_000);
+    pageBytes = 20_000;
+
+    List<StoredValue> seen = new ArrayList<>();
+    OrderedCells cells = rows.table().elements().cells();
+    cells.scan(
+        Elements.prefix(number),
+        Elements.prefix(number + 1),
+        row -> seen.add(cells.get(Elements.withNumber(row.key().array(), other))));
+
+    assertThat(seen).hasSize(3_000).doesNotContainNull().doesNotHaveDuplicates();
+    assertThat(rows.hasOverflowed()).isTrue();
+    assertThat(waits).isLessThan(100);
+  }
+
+  private void waitWithRoomFor(long bytes) {
+    rows =
+        new FetchedRows(
+            _ -> {
+              rows.add(RowPages.answer(table, rows.takeQuery(ahead), pageBytes));
+              return ++waits > 0;
+            },
+            bytes);
   }
 
   @Test

@@ -1,0 +1,201 @@
+package dev.memdi.sim;
+
+import static java.util.stream.Collectors.joining;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.typesafe.config.ConfigFactory;
+import dev.memdi.api.Ack;
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Consistency;
+import dev.memdi.api.Durability;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.ReplyValue;
+import dev.memdi.api.Request;
+import dev.memdi.command.registry.DataCommands;
+import dev.memdi.sim.engine.RunTrace;
+import dev.memdi.sim.engine.SimNode;
+import dev.memdi.sim.engine.World;
+import dev.memdi.store.StoreRules;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Large commands and scripts over shards, wherever their data are. The keys {@code high} and {@code
+ * low} are in shards 1 and 2. The limits are so low that the fetched rows have no room.
+ */
+@Tag("long")
+class LargeTransactionsSimulationTest {
+  private static final int MEMBERS = 6_000;
+  private static final Duration LONG = Duration.ofSeconds(120);
+  private static final String SETTINGS =
+      """
+      memdi.limits { key = 1KiB, value = 64KiB, session-pending-bytes = 256KiB, message = 8MiB }
+      memdi.raft { batch-bytes = 64KiB, window-bytes = 1MiB, snapshot.chunk-bytes = 64KiB }
+      """;
+
+  /** Each read depends on the one before, and visits another member, far from that one. */
+  private static final String WALK =
+      """
+      local at, sum = 0, 0
+      for i = 1, tonumber(ARGV[1]) do
+        at = tonumber(redis.call('zscore', 'low', 'member:' .. at))
+        sum = sum + at
+      end
+      redis.call('set', 'high', sum)
+      return sum
+      """;
+
+  @ParameterizedTest
+  @ValueSource(strings = {"three", "engine", "six"})
+  void theResultsDoNotDependOnWhereTheDataAre(String kind) {
+    try (Run run = new Run(kind, 1, StoreRules.SOUND)) {
+      assertThat(run.call("rename high low")).isEqualTo(ReplyValue.OK);
+      assertThat(run.reply(TransactionClients.script(WALK, List.of(), "" + MEMBERS)))
+          .isEqualTo(ReplyValue.integer(MEMBERS * (MEMBERS - 1L) / 2));
+      assertThat(run.call("zunionstore high 2 low low")).isEqualTo(ReplyValue.integer(MEMBERS));
+      assertThat(run.call("zinter 2 high low")).isEqualTo(run.call("zrange low 0 -1"));
+      assertThat(run.call("sort high alpha store low")).isEqualTo(ReplyValue.integer(MEMBERS));
+      assertThat(run.call("lindex low -1")).isEqualTo(ReplyValue.text("member:999"));
+    }
+  }
+
+  @ParameterizedTest(name = "{0}, the leader of shard {1}")
+  @CsvSource({"three, 0", "three, 2", "engine, 0", "six, 0", "six, 1", "six, 2"})
+  void aKillInTheMiddleLeavesAllOrNothing(String kind, int shard) {
+    try (Run run = new Run(kind, shard, StoreRules.SOUND)) {
+      run.renameWithKills(shard);
+    }
+  }
+
+  @Test
+  void aDecisionThatIsNotCompletedIsNoticed() {
+    StoreRules bug =
+        new StoreRules() {
+          @Override
+          public boolean completesLastDecision() {
+            return false;
+          }
+        };
+    try (Run run = new Run("six", 0, bug)) {
+      assertThatThrownBy(() -> run.renameWithKills(0)).hasMessageContaining("all or nothing");
+    }
+  }
+
+  private static final class Run implements AutoCloseable {
+    private final World world;
+    private final Cluster cluster;
+    private final SimNode edge;
+
+    Run(String kind, long seed, StoreRules rules) {
+      boolean six = kind.equals("six");
+      var scenario =
+          new Scenario(
+                  six ? 6 : 3,
+                  3,
+                  3,
+                  0,
+                  Duration.ZERO,
+                  Durability.SYNC,
+                  Optional.empty(),
+                  Bug.of("", rules))
+              .with(kind.equals("engine") ? Scenario.Tables.IN_ENGINE : Scenario.Tables.IN_MEMORY);
+      world = new World(seed, RunTrace.ofHash());
+      var watchers = new Watchers(world, new Coverage(), scenario.bug().lossRules());
+      cluster = new Cluster(world, scenario, watchers, false, ConfigFactory.parseString(SETTINGS));
+      edge = cluster.addWithoutData("gateway", true);
+      cluster.start(edge);
+      cluster.remind();
+      await(() -> cluster.lives().size() == scenario.nodes() + 1 && cluster.isWhole(3));
+      if (six) {
+        cluster.assign(0, new TreeSet<>(List.of("n1", "n2", "n3")));
+        cluster.assign(1, new TreeSet<>(List.of("n4", "n5", "n6")));
+        cluster.assign(2, new TreeSet<>(List.of("n4", "n5", "n6")));
+        await(cluster::matchesAssignments);
+      }
+      world.run(Duration.ofSeconds(5));
+      for (int from = 0; from < MEMBERS; from += 1000) {
+        call(
+            IntStream.range(from, from + 1000)
+                .mapToObj(n -> (n + 1777) % MEMBERS + " member:" + n)
+                .collect(joining(" ", "zadd high ", "")));
+      }
+    }
+
+    /** Kills a leader at evenly spread times of a rename, which goes back and forth. */
+    void renameWithKills(int shard) {
+      ReplyValue all = call("zrange high 0 -1 withscores");
+      long start = world.nanos();
+      call("rename high low");
+      call("exists high low"); // waits for the releases
+      long took = world.nanos() - start;
+      List<String> keys = List.of("low", "high");
+      for (int tenths = 1; tenths < 10; tenths++) {
+        var renamed = submit(operation("rename " + String.join(" ", keys)));
+        world.run(Duration.ofNanos(took * tenths / 10));
+        SimNode leader = cluster.leaderOf(shard).orElseThrow();
+        leader.kill();
+        await(renamed::isDone);
+        cluster.start(leader);
+        await(() -> cluster.isWhole(3));
+        if (renamed.resultNow() instanceof Outcome.Done
+            || call("exists " + keys.getFirst()).equals(ReplyValue.integer(0))) {
+          keys = keys.reversed();
+        }
+        assertThat(
+                call("exists high low").equals(ReplyValue.integer(1))
+                    && call("zrange " + keys.getFirst() + " 0 -1 withscores").equals(all))
+            .as("all or nothing, after %s", renamed.resultNow())
+            .isTrue();
+      }
+    }
+
+    private static Operation operation(String command) {
+      return DataCommands.operation(
+          Stream.of(command.split(" ")).map(Bytes::utf8).toList(), 0, 1, 1);
+    }
+
+    ReplyValue call(String command) {
+      return reply(operation(command));
+    }
+
+    ReplyValue reply(Operation operation) {
+      CompletableFuture<Outcome> outcome = submit(operation);
+      await(outcome::isDone);
+      return QueueClients.reply(outcome.resultNow());
+    }
+
+    private CompletableFuture<Outcome> submit(Operation operation) {
+      CompletableFuture<Outcome> outcome = new CompletableFuture<>();
+      var request = new Request(operation, Ack.QUORUM, Consistency.LINEARIZABLE, LONG.dividedBy(2));
+      cluster
+          .life(edge)
+          .orElseThrow()
+          .routers()
+          .byDefault()
+          .submit(request, done -> outcome.complete(DataCommands.outcome(done)));
+      return outcome;
+    }
+
+    private void await(BooleanSupplier condition) {
+      assertThat(world.runUntil(condition, LONG)).as(cluster::describe).isTrue();
+    }
+
+    @Override
+    public void close() {
+      world.close();
+    }
+  }
+}
