@@ -2,14 +2,20 @@ package dev.memdi.multijvm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.MemdiClient;
 import dev.memdi.Ports;
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Key;
 import dev.memdi.edge.resp.RawRespClient;
 import dev.memdi.testing.Await;
+import java.io.IOException;
+import java.net.http.HttpRequest.BodyPublishers;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -18,39 +24,59 @@ import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Three nodes with small heaps bear clients that make them send each other large values. */
+/**
+ * Three nodes send each other large values: many with small heaps, and huge ones with large heaps.
+ */
 @Tag("long")
 class LargeMessagesIT {
   private static final String SMALL = "s".repeat(100_000);
   private static final String LARGE = "l".repeat(1 << 20);
   private static final String HUGE = "h".repeat(8 << 20);
 
+  /** Above a frame of the transport by default. The real sizes are 100 and 5000000. */
+  private static final int VALUE_MB = Integer.getInteger("large.megabytes", 40);
+
+  private static final int ELEMENTS = Integer.getInteger("large.elements", 50_000);
+
+  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+  private Path logs;
+
   private final List<Node> nodes = new ArrayList<>();
   private final List<Integer> ports = List.of(Ports.free(), Ports.free(), Ports.free());
 
-  @BeforeEach
-  void start(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path logs) throws Exception {
+  private void startWithSmallHeaps() throws Exception {
+    start(
+        256,
+        Map.of(
+            "memdi.requests.timeout",
+            "60s", // scripts queue while 500 MiB are sent
+            "memdi.keyspaces",
+            "[{name=default},{name=one,mode=leaderless},"
+                + "{name=quorum,mode=leaderless,read=quorum},"
+                + "{name=spread,mode=leaderless,copies=1}]"));
+  }
+
+  private void start(int heapMb, Map<String, String> settings) throws Exception {
     List<String> seeds = ports.stream().map(_ -> "127.0.0.1:" + Ports.free()).toList();
     for (int i = 0; i < 3; i++) {
-      Map<String, String> settings =
-          Map.of(
-              "memdi.cluster.expect", "3",
-              "memdi.requests.timeout", "60s", // scripts queue while 500 MiB are sent
-              "memdi.node.resp.enabled", "on",
-              "memdi.node.resp.port", ports.get(i).toString(),
-              "memdi.keyspaces",
-                  "[{name=default},{name=one,mode=leaderless},"
-                      + "{name=quorum,mode=leaderless,read=quorum},"
-                      + "{name=spread,mode=leaderless,copies=1}]");
-      List<String> jvm = List.of("-Xmx256m", "-XX:-UseSerialGC", "-XX:+UseG1GC");
-      nodes.add(new Node("n" + i, seeds.get(i), seeds, settings, "dev.memdi.Main", jvm, logs));
+      List<String> jvm = List.of("-Xmx" + heapMb + "m", "-XX:-UseSerialGC", "-XX:+UseG1GC");
+      Node node = new Node("n" + i, seeds.get(i), seeds, settings, "dev.memdi.Main", jvm, logs);
+      node.set("memdi.node.resp.enabled", "on");
+      node.set("memdi.node.resp.port", ports.get(i));
+      node.keepIn(logs.resolve("data" + i));
+      nodes.add(node);
     }
+    startAll(nodes);
+  }
+
+  private static void startAll(List<Node> nodes) throws Exception {
     Node.startAtOnce(nodes);
     for (Node node : nodes) {
       Await.until(node + " to be ready", () -> Await.unless(node.isReady(), "it is not"));
@@ -67,6 +93,7 @@ class LargeMessagesIT {
 
   @Test
   void readersOfALeaderlessKeyspaceAreServed() throws Exception {
+    startWithSmallHeaps();
     for (String keyspace : List.of("quorum", "one")) {
       run(1, keyspace, client -> expect(client.call("SET", "large", LARGE), "+OK"));
       run(1, keyspace, client -> expect(client.call("SET", "huge", HUGE), "+OK"));
@@ -87,6 +114,7 @@ class LargeMessagesIT {
 
   @Test
   void readersAtANodeWithoutTheKeyAreServed() throws Exception {
+    startWithSmallHeaps();
     for (String key : List.of("largea", "largeb", "largec")) { // not all are at the asked node
       run(1, "spread", client -> expect(client.call("SET", key, LARGE), "+OK"));
       run(200, "spread", client -> expect(client.call("GET", key), LARGE));
@@ -95,7 +123,183 @@ class LargeMessagesIT {
   }
 
   @Test
+  void sizesThatASmallHeapCannotHoldAreRefused() throws Exception {
+    startWithSmallHeaps();
+    String value = "v".repeat(16 << 20);
+    for (int port : ports) {
+      try (RawRespClient client = new RawRespClient(port)) {
+        assertThat(client.call("SET", "k", "v".repeat(100_000_000))).contains("memdi.limits.value");
+        assertThat(client.call("MSET", "a", value, "b", value, "c", value))
+            .contains("memdi.limits.message");
+        expect(client.call("SET", "k", value), "+OK");
+        expect(client.call("GET", "k"), value);
+        assertThat(client.call("MGET", "k", "k", "k")).contains("over the limit");
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"memory", "sync"})
+  void hugeValuesAndRepliesPassEveryNodeWithoutAnElection(String durability) throws Exception {
+    start(
+        50 * VALUE_MB,
+        Map.of(
+            "memdi.keyspaces",
+            "[{name=default,durability=" + durability + "},{name=one,mode=leaderless}]"));
+    String value = "0123456789".repeat(VALUE_MB * 100_000);
+    Await.until("one node to lead all shards", this::leadersHaveGathered);
+    long elections = elections();
+
+    for (int i = 0; i < 5; i++) {
+      String key = "k" + i;
+      at(i, "SET", client -> expect(client.call("SET", key, value), "+OK"));
+      at(i + 1, "GET", client -> expectBulks(client, "GET " + key, "", 1, value));
+    }
+    for (int i = 0; i < 3; i++) {
+      at(i, "MGET", client -> expectBulks(client, "MGET k0 k1 k2 k3 k4", "*5\r\n", 5, value));
+    }
+    at(0, "DEL", client -> expect(client.call("DEL", "k1", "k2", "k3", "k4"), ":4"));
+    readHugeList();
+    useOtherProtocols(value);
+    run(
+        1,
+        "one",
+        client ->
+            assertThat(client.call("SET", "k", value))
+                .contains("memdi.limits.session-pending-bytes"));
+    assertThat(elections()).isEqualTo(elections);
+
+    catchUpBySnapshot(value);
+    if (durability.equals("sync")) {
+      Node.killAtOnce(nodes);
+      startAll(nodes);
+      at(0, "GET after a restart", client -> expectBulks(client, "GET k0", "", 1, value));
+      at(1, "HGET after a restart", client -> expectBulks(client, "HGET h a", "", 1, value));
+    }
+  }
+
+  private void readHugeList() {
+    String element = "e".repeat(5 * VALUE_MB * 1_000_000 / ELEMENTS);
+    List<String> push = new ArrayList<>(List.of("RPUSH", "l"));
+    push.addAll(Collections.nCopies(ELEMENTS / 2, element));
+    String head = "*" + ELEMENTS + "\r\n";
+    for (int i = 0; i < 2; i++) {
+      at(
+          i,
+          "RPUSH",
+          client -> assertThat(client.call(push.toArray(String[]::new))).startsWith(":"));
+    }
+    for (int i = 0; i < 3; i++) {
+      at(i, "LRANGE", client -> expectBulks(client, "LRANGE l 0 -1", head, ELEMENTS, element));
+    }
+    int follower = (primary() + 1) % 3;
+    String multi = "MULTI\r\nLRANGE l 0 -1\r\nEXEC";
+    at(
+        follower,
+        "MULTI",
+        client -> expectBulks(client, multi, "+OK\r\n+QUEUED\r\n*1\r\n" + head, ELEMENTS, element));
+    String script = "EVAL \"return redis.call('mget', 'k0', 'k0', 'k0')\" 1 k0";
+    String value = "0123456789".repeat(VALUE_MB * 100_000);
+    at(follower, "EVAL", client -> expectBulks(client, script, "*3\r\n", 3, value));
+    at(
+        follower,
+        "LPOP",
+        client -> expectBulks(client, "LPOP l " + ELEMENTS, head, ELEMENTS, element));
+  }
+
+  private void useOtherProtocols(String value) throws Exception {
+    int follower = (primary() + 1) % 3;
+    Node node = nodes.get(follower);
+    assertThat(node.send("PUT", "/kv/http", BodyPublishers.ofString(value)).statusCode())
+        .isEqualTo(201);
+    expect(node.send("GET", "/kv/http").body(), value);
+    try (MemdiClient client = MemdiClient.connect("memdi://127.0.0.1:" + ports.get(follower))) {
+      Key key = Key.of("http");
+      client.keyValues().set(key, Bytes.utf8(value)).toCompletableFuture().get();
+      expect(
+          client.keyValues().get(key).toCompletableFuture().get().orElseThrow().value().utf8(),
+          value);
+    }
+    String file = logs.resolve("backup").toString();
+    at(follower, "HSET", client -> expect(client.call("HSET", "h", "a", value), ":1"));
+    assertThat(Commands.memdi(node, "backup", file).exitCode()).isZero();
+    at(follower, "DEL", client -> expect(client.call("DEL", "k0", "http", "h"), ":3"));
+    Commands.Said restored = Commands.memdi(node, "restore", file);
+    assertThat(restored.exitCode()).as("%s", restored).isZero();
+    at(follower, "HGET", client -> expectBulks(client, "HGET h a", "", 1, value));
+  }
+
+  private void catchUpBySnapshot(String value) throws Exception {
+    int primary = primary();
+    Node follower = nodes.get((primary + 1) % 3);
+    follower.kill();
+    for (String field : List.of("b", "c", "d")) {
+      at(primary, "HSET", client -> expect(client.call("HSET", "h", field, value), ":1"));
+    }
+    startAll(List.of(follower));
+    Await.until(
+        "a snapshot",
+        () -> Await.unless(follower.metric("memdi_raft_snapshots_installed_total") > 0, "none"));
+    nodes.get((primary + 2) % 3).kill(); // so that writes need the follower
+    at(
+        primary,
+        "HSET with the follower",
+        client -> expect(client.call("HSET", "h", "e", "1"), ":1"));
+  }
+
+  private Optional<String> leadersHaveGathered() throws Exception {
+    for (Node node : nodes) {
+      if (node.metric("memdi_raft_leader{keyspace=\"default\"") == 8) {
+        return Optional.empty();
+      }
+    }
+    return Optional.of("they have not");
+  }
+
+  private int primary() {
+    try (RawRespClient client = new RawRespClient(ports.getFirst())) {
+      String address = client.call("SENTINEL", "GET-MASTER-ADDR-BY-NAME", "mymaster");
+      return ports.indexOf(Integer.valueOf(address.replaceAll(".* |]", "")));
+    }
+  }
+
+  private long elections() throws IOException {
+    long count = 0;
+    for (Node node : nodes) {
+      count += node.said().lines().filter(line -> line.contains("became leader")).count();
+    }
+    return count;
+  }
+
+  /** Prints the time that a step takes, for the manual. */
+  private void at(int node, String what, Consumer<RawRespClient> step) {
+    long begin = System.nanoTime();
+    try (RawRespClient client = new RawRespClient(ports.get(node % 3))) {
+      step.accept(client);
+    }
+    System.out.printf(
+        "%s at n%d: %d ms%n", what, node % 3, (System.nanoTime() - begin) / 1_000_000);
+  }
+
+  private static void expectBulks(
+      RawRespClient client, String request, String head, int count, String each) {
+    client.write(request + "\r\n");
+    String start = head + "$" + each.length() + "\r\n";
+    if (!client.readRaw(start)) {
+      throw new AssertionError(
+          "%s: the reply goes on with %.200s".formatted(request, client.read()));
+    }
+    String next = each + "\r\n$" + each.length() + "\r\n";
+    assertThat(
+            IntStream.range(1, count).allMatch(_ -> client.readRaw(next))
+                && client.readRaw(each + "\r\n"))
+        .as(request)
+        .isTrue();
+  }
+
+  @Test
   void scriptsThatPublishAreServed() throws Exception {
+    startWithSmallHeaps();
     String publish = "EVAL \"return redis.call('publish', 'news', redis.call('get', 'k'))\" 0\r\n";
     run(1, "default", client -> expect(client.call("SET", "k", LARGE), "+OK"));
     run(100, "default", client -> pipeline(client, 5, _ -> publish, ":0"));

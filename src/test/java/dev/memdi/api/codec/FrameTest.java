@@ -10,12 +10,14 @@ import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import net.jqwik.api.EdgeCasesMode;
 import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.PropertyDefaults;
 import net.jqwik.api.constraints.Size;
+import org.junit.jupiter.api.Test;
 
 /** Heads and bulks of frames, whatever they are written to and read from. */
 @PropertyDefaults(edgeCases = EdgeCasesMode.NONE)
@@ -27,6 +29,24 @@ class FrameTest {
           heap -> heap.duplicate().order(ByteOrder.LITTLE_ENDIAN),
           heap -> ByteBuffer.allocateDirect(heap.remaining()).put(heap.duplicate()).flip(),
           heap -> ByteBuffer.allocate(heap.remaining() + 9).position(9).slice().put(heap).flip());
+
+  @Test
+  void largeFrameIsInPiecesThatShareItsLargeValues() {
+    Bytes large = Bytes.utf8("large".repeat(20_000));
+    FrameWriter out = new FrameWriter();
+    for (int i = 0; i < 100_000; i++) {
+      out.head().putInt(i);
+    }
+    out.head().putBytes(large);
+    out.putBulk(large);
+
+    assertThat(out.pieces()).filteredOn(piece -> piece.array() == large.array()).hasSize(2);
+    assertThat(out.pieces()).allMatch(piece -> piece.remaining() <= 256 << 10);
+    FrameReader in = new FrameReader(out.toArray());
+    assertThat(IntStream.range(0, 100_000).allMatch(i -> in.head().takeInt() == i)).isTrue();
+    assertThat(List.of(in.head().takeBytes(), in.takeBulk())).containsExactly(large, large);
+    in.expectEnd();
+  }
 
   @Property
   void roundtrip(

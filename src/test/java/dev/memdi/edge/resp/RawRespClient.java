@@ -110,7 +110,7 @@ public final class RawRespClient implements AutoCloseable {
   }
 
   /** Whether what comes next are these very bytes. */
-  boolean readRaw(String expected) {
+  public boolean readRaw(String expected) {
     try {
       byte[] bytes = in.readNBytes(expected.length());
       return new String(bytes, StandardCharsets.ISO_8859_1).equals(expected);

@@ -257,6 +257,23 @@ class LeaderReplicationTest {
   }
 
   @Test
+  void entriesInTransitAreNotOverdue() {
+    Subject leader = Subject.leader("b", "c");
+    leader.propose("slow");
+
+    leader.after(leader.core.parameters().overdueNanos(100) / 1_000_000 + 1);
+    leader.tell(new Input.InTransit(Subject.id("b")));
+    leader.tell(new Input.Heartbeat());
+
+    assertThat(leader.appends("b"))
+        .singleElement()
+        .satisfies(beat -> assertThat(beat.previousIndex()).isEqualTo(1));
+    assertThat(leader.appends("c"))
+        .singleElement()
+        .satisfies(beat -> assertThat(beat.previousIndex()).isEqualTo(2));
+  }
+
+  @Test
   void theLargerTheEntriesTheLongerTheyMayTake() {
     Subject leader = Subject.leader("b", "c");
     leader.propose("x".repeat(1_000_000));

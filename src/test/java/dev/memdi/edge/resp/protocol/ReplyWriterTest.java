@@ -2,8 +2,17 @@ package dev.memdi.edge.resp.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.api.ReplyValue;
+import dev.memdi.edge.output.PacedOutput;
+import dev.memdi.routing.ClientMemory;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.embedded.EmbeddedChannel;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -50,6 +59,39 @@ class ReplyWriterTest {
   void lineBreakFromAClientDoesNotEndAnError() {
     assertThat(written(2, Reply.error("ERR unknown 'a\r\n+OK\r\n'")))
         .isEqualTo("-ERR unknown 'a  +OK  '\r\n");
+  }
+
+  @Test
+  void restOfALargeReplyIsEncodedAsTheClientReads() {
+    ReplyValue small = ReplyValue.text("s".repeat(10_000));
+    ReplyValue inner = ReplyValue.array(ReplyValue.integer(7), ReplyValue.text("l".repeat(20_000)));
+    List<ReplyValue> halves = new ArrayList<>(Collections.nCopies(999, small));
+    halves.add(inner);
+    ClientMemory memory = new ClientMemory(1 << 30, Runnable::run);
+    EmbeddedChannel channel = new EmbeddedChannel();
+    PacedOutput output = PacedOutput.of(channel, "test", memory);
+    channel.pipeline().addLast(output, new ChannelInboundHandlerAdapter());
+
+    ReplyWriter.write(
+        Reply.array(Reply.of(ReplyValue.pairs(halves)), Reply.OK),
+        3,
+        channel.pipeline().lastContext());
+    assertThat(output.moved()).as("in one turn of the thread").isLessThan(5 << 20);
+    while (output.unsent() > 0) {
+      channel.flush().runPendingTasks();
+    }
+
+    String one = written(3, Reply.of(small));
+    ByteBuf all = Unpooled.wrappedBuffer(channel.outboundMessages().toArray(new ByteBuf[0]));
+    String expected =
+        "*2\r\n*500\r\n"
+            + ("*2\r\n" + one + one).repeat(499)
+            + "*2\r\n"
+            + one
+            + written(3, Reply.of(inner))
+            + "+OK\r\n";
+    assertThat(all.toString(StandardCharsets.UTF_8).equals(expected)).isTrue();
+    assertThat(memory.used()).isZero();
   }
 
   private static String written(int version, Reply reply) {

@@ -3,6 +3,7 @@ package dev.memdi.edge.resp.protocol;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.memdi.api.Bytes;
 import dev.memdi.command.Words;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -100,7 +101,30 @@ class RequestParserTest {
     skipped("*4\r\n" + word.repeat(4), "2000 bytes (memdi.limits.message)");
     skipped(
         "*2\r\n$1002\r\n" + "QUIT\r\n".repeat(167) + "\r\n" + word, "1000 (memdi.limits.value)");
-    skipped("*1048577\r\n" + "$0\r\n\r\n".repeat(1048577), "1048576");
+    skipped("*1025\r\n" + "$0\r\n\r\n".repeat(1025), "1024 (memdi.limits.message)");
+  }
+
+  @Test
+  void largeWordIsGatheredAsItArrives() throws Exception {
+    byte[] word = new byte[1_500_001];
+    new Random(1).nextBytes(word);
+    ByteBuf whole = Unpooled.buffer();
+    write(whole, "*1\r\n$" + word.length + "\r\n");
+    whole.writeBytes(word);
+    RequestParser parser = new RequestParser(() -> word.length, word.length, () -> false);
+    InputBuffer there = new InputBuffer();
+    while (whole.isReadable()) {
+      there.append(whole.readSlice(Math.min(60_000, whole.readableBytes())));
+      assertThat(parser.next(there)).isNull();
+      assertThat(there.isEmpty()).isTrue();
+    }
+    assertThat(parser.parsed()).isEqualTo(word.length);
+
+    write(whole, "\r\nPING\r\n");
+    there.append(whole);
+
+    assertThat(parser.next(there).words()).containsExactly(Bytes.wrap(word));
+    assertThat(parser.next(there).name()).isEqualTo("ping");
   }
 
   private static void skipped(String request, String limit) {
