@@ -214,7 +214,7 @@ class LargeMessagesIT {
         .isEqualTo(201);
     expect(node.send("GET", "/kv/http").body(), value);
     try (MemdiClient client = MemdiClient.connect("memdi://127.0.0.1:" + ports.get(follower))) {
-      Key key = Key.of("http");
+      Key key = new Key(Bytes.utf8("http"));
       client.keyValues().set(key, Bytes.utf8(value)).toCompletableFuture().get();
       expect(
           client.keyValues().get(key).toCompletableFuture().get().orElseThrow().value().utf8(),
@@ -249,7 +249,7 @@ class LargeMessagesIT {
 
   private Optional<String> leadersHaveGathered() throws Exception {
     for (Node node : nodes) {
-      if (node.metric("memdi_raft_leader{keyspace=\"default\"") == 8) {
+      if (node.metric("memdi_raft_role{keyspace=\"default\"") == 8 * 4) {
         return Optional.empty();
       }
     }

@@ -185,7 +185,7 @@ final class WriteQueue {
     Set<ActorRef<Answers>> edges = new LinkedHashSet<>();
     requesters.values().forEach(all -> all.forEach(one -> one.edge().ifPresent(edges::add)));
     waiting.forEach(one -> one.write().ifPresent(write -> edges.add(write.replyTo())));
-    Answers report = new Answers(shard, List.of(Answers.LOCK_PROGRESS));
+    Answers report = Answers.busy(shard);
     edges.forEach(edge -> sender.send(edge, report, MessageSize.of(report)));
   }
 

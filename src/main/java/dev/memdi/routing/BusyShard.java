@@ -20,6 +20,9 @@ public final class BusyShard {
   /** A request may have been lost, and other clients may keep the shard busy for good. */
   private static final long REPEAT_NANOS = 30_000_000_000L;
 
+  /** A large request or answer may also be on a network as slow as 100 kB/s. */
+  private static final long NANOS_PER_BYTE = 10_000;
+
   /** The callback of a write that also gets the reports while it waits. */
   public record Observer(Consumer<Outcome> whenDone, Runnable whenBusy)
       implements Consumer<Outcome> {
@@ -52,7 +55,9 @@ public final class BusyShard {
 
   /** Whether an unanswered operation probably just waits, so that a copy would be of no use. */
   boolean delaysRepeat(PendingOperation pending, long now) {
-    return wasReportedWithin(VALID_NANOS, now) && now - pending.sentAt < REPEAT_NANOS;
+    long bytes = pending.bytes + (pending.room == null ? 0 : pending.room.bytes());
+    return wasReportedWithin(VALID_NANOS, now)
+        && now - pending.sentAt < REPEAT_NANOS + bytes * NANOS_PER_BYTE;
   }
 
   /** What keeps the shard from running an operation that has timed out, if that is a read. */

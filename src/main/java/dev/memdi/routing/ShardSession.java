@@ -543,6 +543,13 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
 
   private void tick() {
     long now = clock.nanos();
+    if (sender.bytesUnderWay(answersTo) > 0
+        || search
+            .leader()
+            .filter(leader -> sender.bytesUnderWay(refs.replicator(leader)) > 0)
+            .isPresent()) {
+      pending.answered(Answers.busy(shard), now); // a large request or answer is on its way
+    }
     pending.expire(now);
     var _ = backlog.admit();
     if (pending.isEmpty() && backlog.isEmpty()) {

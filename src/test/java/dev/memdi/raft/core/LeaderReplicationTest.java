@@ -262,7 +262,7 @@ class LeaderReplicationTest {
     leader.propose("slow");
 
     leader.after(leader.core.parameters().overdueNanos(100) / 1_000_000 + 1);
-    leader.tell(new Input.InTransit(Subject.id("b")));
+    leader.tell(new Input.InTransit(Subject.ids("b").getFirst()));
     leader.tell(new Input.Heartbeat());
 
     assertThat(leader.appends("b"))

@@ -78,7 +78,8 @@ class ReplyWriterTest {
         channel.pipeline().lastContext());
     assertThat(output.moved()).as("in one turn of the thread").isLessThan(5 << 20);
     while (output.unsent() > 0) {
-      channel.flush().runPendingTasks();
+      channel.flush();
+      channel.runPendingTasks();
     }
 
     String one = written(3, Reply.of(small));
