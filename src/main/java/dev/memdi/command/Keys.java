@@ -51,6 +51,16 @@ public interface Keys {
    */
   void setString(Key key, Bytes value, boolean keepsTtl, Cause cause);
 
+  /** Like {@link #string}, without a copy. */
+  @Nullable StringView stringView(Key key);
+
+  /**
+   * Changes parts of a string, which need not exist. It keeps its TTL.
+   *
+   * @param length the new length, which is at least the old one; zeros fill the gaps
+   */
+  void editString(Key key, int length, List<StringView.Patch> patches, Cause cause);
+
   /** Throws if a value may not be so long. Call it before a large one is allocated. */
   void checkLength(Key key, long length);
 

@@ -38,6 +38,16 @@ final class NoKeys implements Keys {
   }
 
   @Override
+  public @Nullable StringView stringView(Key key) {
+    throw CommandException.syntax();
+  }
+
+  @Override
+  public void editString(Key key, int length, List<StringView.Patch> patches, Cause cause) {
+    throw CommandException.syntax();
+  }
+
+  @Override
   public void checkLength(Key key, long length) {
     throw CommandException.syntax();
   }

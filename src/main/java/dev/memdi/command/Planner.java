@@ -10,6 +10,11 @@ public interface Planner extends DataCommand.Action {
   /** Throws {@link CommandException} if the arguments are invalid. */
   StepPlan plan(Words in);
 
+  /** Whether an edge sends the steps. If not, it sends the words. */
+  default boolean sendsSteps(CommandContext context) {
+    return true;
+  }
+
   @Override
   default ReplyValue run(Words in, Keys keys) {
     return plan(in).runOn(keys);

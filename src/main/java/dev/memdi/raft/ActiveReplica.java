@@ -122,7 +122,8 @@ final class ActiveReplica extends AbstractBehavior<ShardReplica.Command> {
         }
       }
       case ShardReplica.ReadChanges read ->
-          store.tell(new Store.ReadChanges(read.prefix(), read.from(), read.replyTo()));
+          store.tell(
+              new Store.ReadChanges(read.prefix(), read.from(), read.values(), read.replyTo()));
       case ShardReplica.AwaitKeys(var keys, var to) -> store.tell(new Store.AwaitKeys(keys, to));
       case ShardReplica.ViewChanged changed -> {
         replica.cluster = changed;

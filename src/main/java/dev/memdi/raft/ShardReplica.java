@@ -74,8 +74,12 @@ public final class ShardReplica {
   sealed interface AtAnyTime extends Command {}
 
   /** See {@code Router.changes}. */
-  public record ReadChanges(Bytes prefix, long from, ActorRef<Changes> replyTo)
-      implements AtAnyTime, RemoteMessage {}
+  public record ReadChanges(Bytes prefix, long from, boolean values, ActorRef<Changes> replyTo)
+      implements AtAnyTime, RemoteMessage {
+    public ReadChanges(Bytes prefix, long from, ActorRef<Changes> replyTo) {
+      this(prefix, from, true, replyTo);
+    }
+  }
 
   /** Asks for the next change of each key from its revision on, for blocking commands. */
   public record AwaitKeys(Map<Key, Long> keys, ActorRef<Changes> replyTo)

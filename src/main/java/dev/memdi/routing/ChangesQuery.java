@@ -133,7 +133,8 @@ final class ChangesQuery extends AbstractBehavior<ChangesQuery.Command> {
   }
 
   private void ask(ActorRef<ShardReplica.Command> replica, ActorRef<Changes> replyTo) {
-    replica.tell(new ShardReplica.ReadChanges(question.prefix(), position, replyTo));
+    replica.tell(
+        new ShardReplica.ReadChanges(question.prefix(), position, question.values(), replyTo));
   }
 
   /** An adapter of its own, since an answer does not name its sender. */

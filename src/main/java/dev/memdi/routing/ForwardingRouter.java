@@ -118,6 +118,11 @@ public abstract class ForwardingRouter implements Router {
   }
 
   @Override
+  public void changedKeys(int shard, long from, Consumer<Changes> whenDone) {
+    delegate().changedKeys(shard, from, whenDone);
+  }
+
+  @Override
   public void copies(
       Key key, List<String> voters, int needed, Duration timeout, Consumer<Copies> whenDone) {
     delegate().copies(key, voters, needed, timeout, whenDone);

@@ -164,6 +164,14 @@ public interface Router {
   void changes(int shard, Bytes prefix, long from, Consumer<Changes> whenDone);
 
   /**
+   * Like {@link #changes} of all keys, for a caller that needs no values. The events may lack them,
+   * so that a small change of a long string costs little.
+   */
+  default void changedKeys(int shard, long from, Consumer<Changes> whenDone) {
+    changes(shard, Bytes.EMPTY, from, whenDone);
+  }
+
+  /**
    * Reads a key from each replica of its shard separately. Answers when {@code needed} replicas
    * have answered, or at the timeout with fewer.
    *

@@ -266,11 +266,21 @@ public final class ShardRouter implements Router {
 
   @Override
   public void changes(int shard, Bytes prefix, long from, Consumer<Changes> whenDone) {
+    poll(shard, prefix, from, true, whenDone);
+  }
+
+  @Override
+  public void changedKeys(int shard, long from, Consumer<Changes> whenDone) {
+    poll(shard, Bytes.EMPTY, from, !limits.has(Feature.LARGE_DATA), whenDone);
+  }
+
+  private void poll(
+      int shard, Bytes prefix, long from, boolean values, Consumer<Changes> whenDone) {
     sessions
         .get(shard)
         .tell(
             new ShardSession.Poll(
-                prefix, from, changes -> whenDone.accept(changes.ofShard(shard))));
+                prefix, from, values, changes -> whenDone.accept(changes.ofShard(shard))));
   }
 
   @Override

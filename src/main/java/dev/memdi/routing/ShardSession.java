@@ -75,7 +75,12 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
       implements Command {}
 
   /** See {@link Router#changes}. */
-  public record Poll(Bytes prefix, long from, Consumer<Changes> whenDone) implements Command {}
+  public record Poll(Bytes prefix, long from, boolean values, Consumer<Changes> whenDone)
+      implements Command {
+    public Poll(Bytes prefix, long from, Consumer<Changes> whenDone) {
+      this(prefix, from, true, whenDone);
+    }
+  }
 
   /** See {@link Router#copy}. */
   public record OpenSnapshot(Consumer<ShardCopy.Opening> whenDone) implements Command {}

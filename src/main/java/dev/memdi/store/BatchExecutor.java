@@ -51,7 +51,7 @@ public final class BatchExecutor {
   private final MergedTable table;
   private final Scripts scripts;
   private final BooleanSupplier mustStop;
-  private final History history = new History(Long.MAX_VALUE, 0, StoreRules.SOUND);
+  private final History history = new History(History.UNWATCHED, 0, StoreRules.SOUND);
   private final WriteExecutor executor;
   private final ScriptClock clock;
   private final List<Runnable> afterCommit = new ArrayList<>();

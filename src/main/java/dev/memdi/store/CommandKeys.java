@@ -16,6 +16,7 @@ import dev.memdi.command.CollectionView;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.Keys;
 import dev.memdi.command.OwnRefusals;
+import dev.memdi.command.StringView;
 import dev.memdi.command.registry.DataCommands;
 import dev.memdi.engine.EngineException;
 import dev.memdi.store.eviction.KeyAccesses;
@@ -222,15 +223,43 @@ final class CommandKeys implements Keys {
 
   @Override
   public @Nullable Bytes string(Key key) {
-    StoredValue stored = get(key);
+    StoredValue stored = getString(key);
     if (stored == null) {
       return null;
     }
-    if (stored.isCollection()) {
+    spendOn(stored.stringLength());
+    return stored.string(elements);
+  }
+
+  private @Nullable StoredValue getString(Key key) {
+    StoredValue stored = get(key);
+    if (stored != null && stored.isCollection()) {
       throw new CommandException(TableReader.wrongType(key, stored));
     }
-    spendOn(stored.length());
-    return stored.value();
+    return stored;
+  }
+
+  @Override
+  public @Nullable StringView stringView(Key key) {
+    StoredValue stored = getString(key);
+    if (stored == null) {
+      return null;
+    }
+    if (transaction != null && !transaction.bounds().allowsLargeData() && !stored.isInPieces()) {
+      spendOn(stored.length()); // as earlier releases count
+      return new StoredString(stored, elements, _ -> {});
+    }
+    return new StoredString(stored, elements, this::spendOn);
+  }
+
+  @Override
+  public void editString(Key key, int length, List<StringView.Patch> patches, Cause cause) {
+    checkLength(key, length);
+    StoredValue before = getString(key);
+    StringWriter strings = transaction().strings();
+    spendOn(strings.editsPieces(before, length) ? 0 : length);
+    strings.edit(key, before, length, patches, Causes.of(cause));
+    forget(key);
   }
 
   @Override

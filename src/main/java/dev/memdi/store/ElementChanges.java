@@ -26,14 +26,14 @@ final class ElementChanges {
   private int created;
   private long held; // see CommandMemory
 
-  /** One of {@code key} and {@code range} tells what was changed. */
+  /** It has either a {@code key} or an {@code undo}. */
   @SuppressWarnings("ArrayRecordComponent") // changes are never compared
   private record Change(
       int after,
       long growth,
       byte @Nullable [] key,
       @Nullable StoredValue before,
-      Elements.@Nullable Removed range) {}
+      @Nullable Runnable undo) {}
 
   ElementChanges(Elements elements) {
     this.elements = elements;
@@ -108,9 +108,14 @@ final class ElementChanges {
   long removeRange(int after, byte[] from, byte[] to) {
     Elements.Removed range = elements.removeRange(from, to);
     if (range.count() > 0) {
-      changes.add(new Change(after, -range.weight(), null, null, range));
+      changes.add(new Change(after, -range.weight(), null, null, range.undo()));
     }
     return range.count();
+  }
+
+  /** Notes a change that the caller has made. */
+  void changed(int after, long growth, Runnable undo) {
+    changes.add(new Change(after, growth, null, null, undo));
   }
 
   /** By how much the changes since the one of that number have added to the data. */
@@ -125,8 +130,8 @@ final class ElementChanges {
   void undoDownTo(int size) {
     while (!changes.isEmpty() && changes.getLast().after >= size) {
       Change change = changes.removeLast();
-      if (change.range != null) {
-        change.range.undo().run();
+      if (change.undo != null) {
+        change.undo.run();
       } else if (change.before != null) {
         elements.put(change.before);
       } else if (change.key != null) {
@@ -137,22 +142,23 @@ final class ElementChanges {
 
   /** A key has changed. Call it for all of them, in order, and then {@link #publish}. */
   void replaced(@Nullable StoredValue before, @Nullable StoredValue after) {
-    if (before != null && before.isCollection() && !holds(after, before.number())) {
+    if (before != null && before.hasElements() && !holds(after, before.number())) {
       lost.add(before.number());
     }
-    if (!lost.isEmpty() && after != null && after.isCollection()) {
+    if (!lost.isEmpty() && after != null && after.hasElements()) {
       lost.remove(after.number());
     }
   }
 
   private static boolean holds(@Nullable StoredValue stored, long number) {
-    return stored != null && stored.isCollection() && stored.number() == number;
+    return stored != null && stored.hasElements() && stored.number() == number;
   }
 
   /** Removes the elements of collections that no key has any more. */
-  void publish() {
+  void publish(History history) {
     changes.clear();
     while (!lost.isEmpty()) {
+      history.removing(lost.first(), elements.cells());
       elements.removeAll(lost.removeFirst());
     }
   }

@@ -7,11 +7,15 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Revision;
 import dev.memdi.store.history.ChangeRing;
 import dev.memdi.store.history.HistoryRecord;
+import dev.memdi.store.history.StringHistory;
+import dev.memdi.table.OrderedCells;
 import dev.memdi.table.StoredValue;
+import dev.memdi.table.StringPieces;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -34,9 +38,13 @@ final class History {
   /** The history reaches back over at most this many skips, which is about one for each term. */
   static final int MOST_SKIPS = 256;
 
+  /** The capacity of a history that keeps all changes, and whose values nobody reads. */
+  static final long UNWATCHED = Long.MAX_VALUE;
+
   private long capacity;
   private final StoreRules rules;
   private ChangeRing ring = new ChangeRing();
+  private StringHistory strings = new StringHistory();
   private long bytes;
   private long first;
   private long expired; // keys, also those whose changes were dropped
@@ -59,6 +67,19 @@ final class History {
     bytes += weight(ring.add(change, ofChange));
     expired += ofChange.contains(Cause.EXPIRED) ? 1 : 0;
     lastRemoval = change.isRemoval() ? change.revision() : lastRemoval;
+    if (change.isInPieces() && capacity != UNWATCHED) {
+      strings.changed(change.pieces(), change.revision(), capacity);
+    }
+  }
+
+  /** A write has replaced these bytes. Call it before its changes are added. */
+  void overwritten(StringHistory.Overwritten old, long revision) {
+    strings.overwritten(old, revision);
+  }
+
+  /** The elements with that number are about to leave the table. */
+  void removing(long number, OrderedCells cells) {
+    strings.removing(number, cells, capacity);
   }
 
   long expired() {
@@ -85,19 +106,22 @@ final class History {
    * split.
    */
   void trim() {
-    while (ring.size() > 0 && (bytes > capacity || ring.get(0).revision() < first)) {
+    while (ring.size() > 0
+        && (bytes + strings.bytes() > capacity || ring.get(0).revision() < first)) {
       long dropped = ring.get(0).revision();
       while (ring.size() > 0 && ring.get(0).revision() == dropped) {
         bytes -= weight(ring.get(0));
         ring.removeFirst();
       }
       first = Math.max(first, dropped + 1);
+      strings.trim(first);
     }
   }
 
   /** Empties the history, which is complete from {@code newFirst} on. */
   void restart(long newFirst) {
     ring = new ChangeRing();
+    strings = new StringHistory();
     bytes = 0;
     first = newFirst;
     lastRemoval = newFirst - 1;
@@ -107,11 +131,19 @@ final class History {
   /**
    * The changes from revision {@code from} to the applied index {@code applied}, of keys with the
    * prefix. Returns at most {@code maxBytes} of them, unless the first revision alone is larger.
+   *
+   * @param elements those of the table; null for changes without their values
    */
-  Changes read(int shard, Bytes prefix, long from, long applied, long maxBytes) {
-    long start = firstKnown(from);
-    boolean gap = start != from;
-    List<Changes.Event> events = new ArrayList<>();
+  Changes read(
+      int shard,
+      Bytes prefix,
+      long from,
+      long applied,
+      long maxBytes,
+      @Nullable OrderedCells elements) {
+    long start = elements == null ? firstKnown(from) : firstWithValues(prefix, firstKnown(from));
+    long next = Math.max(start, applied + 1);
+    List<Integer> found = new ArrayList<>();
     long size = 0;
     long last = -1;
     int wholeEvents = 0; // events of the revisions before the last one
@@ -121,19 +153,68 @@ final class History {
         continue;
       }
       if (change.revision() != last || !rules.revisionsStayWhole()) {
-        wholeEvents = events.size();
+        wholeEvents = found.size();
       }
-      size += weight(change);
+      StringPieces string = elements == null ? null : change.pieces();
+      size += weight(change) + (string == null ? 0 : string.length());
       if (size > maxBytes && wholeEvents > 0) {
         // The next piece starts after the last revision that is complete in this one.
-        long end = events.get(wholeEvents - 1).revision().index() + 1;
-        return new Changes(shard, start, end, gap, events.subList(0, wholeEvents));
+        found = found.subList(0, wholeEvents);
+        next = ring.get(found.getLast()).revision() + 1;
+        break;
       }
       last = change.revision();
-      events.add(
-          new Changes.Event(change.key(), new Revision(last), ring.value(i), change.causes()));
+      found.add(i);
     }
-    return new Changes(shard, start, Math.max(start, applied + 1), gap, events);
+    return new Changes(shard, start, next, start != from, events(found, elements));
+  }
+
+  /**
+   * A watch may lag by as many bytes of values as the history has room for. Otherwise each small
+   * change of a long string would put a slow watch further behind, and it would never get a gap.
+   */
+  private long firstWithValues(Bytes prefix, long from) {
+    long size = 0;
+    for (int i = ring.size() - 1; i >= 0 && !strings.isEmpty(); i--) {
+      HistoryRecord change = ring.get(i);
+      if (change.revision() < from) {
+        break;
+      }
+      StringPieces string = change.pieces();
+      if (string != null && change.startsWith(prefix)) {
+        size += string.length();
+        if (size > capacity || !strings.knows(string, change.revision())) {
+          return firstKnown(change.revision() + 1);
+        }
+      }
+    }
+    return from;
+  }
+
+  private List<Changes.Event> events(List<Integer> found, @Nullable OrderedCells elements) {
+    if (found.isEmpty()) {
+      return List.of();
+    }
+    StringHistory.Rewind rewind = elements == null ? null : strings.rewind(elements);
+    for (int i : strings.isEmpty() ? List.<Integer>of() : found.reversed()) {
+      StringPieces string = ring.get(i).pieces();
+      if (rewind != null && string != null) {
+        rewind.load(string);
+      }
+    }
+    List<Changes.Event> events = new ArrayList<>(found.size());
+    for (int i : found.reversed()) {
+      HistoryRecord change = ring.get(i);
+      StringPieces string = change.pieces();
+      Optional<Bytes> value = Optional.empty();
+      if (rewind != null) {
+        value =
+            string == null ? ring.value(i) : Optional.of(rewind.value(string, change.revision()));
+      }
+      events.add(
+          new Changes.Event(change.key(), new Revision(change.revision()), value, change.causes()));
+    }
+    return events.reversed();
   }
 
   /** Visits the changes from that revision on, without copying their values. */

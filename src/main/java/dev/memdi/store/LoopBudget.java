@@ -72,9 +72,13 @@ public final class LoopBudget {
     }
   }
 
-  /** Like {@link #spend}, for one copy of what a key holds, without its elements. */
+  /** Like {@link #spend}, for one copy of a key's string. */
   void spendOn(@Nullable StoredValue stored) {
-    spend(stored == null ? 1 : 1 + stored.length() / BYTES_PER_UNIT);
+    spendOnBytes(stored == null ? 0 : stored.stringLength());
+  }
+
+  void spendOnBytes(long bytes) {
+    spend(1 + bytes / BYTES_PER_UNIT);
   }
 
   /** Like {@link #spend}, for a query of a key's collection. */

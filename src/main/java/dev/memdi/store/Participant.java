@@ -267,8 +267,8 @@ final class Participant {
     if (before != null && before.isDue(shardTime)) {
       executor.removeExpired(key, before); // a lock of the whole shard has left it
     } else if (before != null
-        && before.isCollection()
-        && (write.isNew() || !after.isCollection() || after.number() != before.number())) {
+        && before.hasElements()
+        && (write.isNew() || !after.hasElements() || after.number() != before.number())) {
       transaction.remove(key, List.of());
     }
   }
@@ -285,6 +285,8 @@ final class Participant {
           elements.remove(prefix.concat(place).array());
       case ShardEffects.ElementWrite.RemoveRange(Bytes from, Bytes to) ->
           elements.removeRange(prefix.concat(from).array(), prefix.concat(to).array());
+      case ShardEffects.ElementWrite.Patch(Bytes place, int offset, Bytes bytes) ->
+          transaction.strings().patch(prefix.concat(place).array(), offset, bytes);
       case ShardEffects.ElementWrite.Packed packed -> packed.forEach(one -> apply(one, prefix));
     }
   }

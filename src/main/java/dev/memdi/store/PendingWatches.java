@@ -15,13 +15,15 @@ final class PendingWatches {
   private static final class Parked {
     final Bytes prefix;
     final long from;
+    final boolean values;
     final ActorRef<Changes> replyTo;
     final long sinceNanos;
     long next; // no matching change lies between from and here
 
-    Parked(Bytes prefix, long from, ActorRef<Changes> replyTo, long sinceNanos) {
+    Parked(Bytes prefix, long from, boolean values, ActorRef<Changes> replyTo, long sinceNanos) {
       this.prefix = prefix;
       this.from = from;
+      this.values = values;
       this.replyTo = replyTo;
       this.sinceNanos = sinceNanos;
       this.next = from;
@@ -44,8 +46,14 @@ final class PendingWatches {
   }
 
   /** Answers at once if there are changes; otherwise the watch waits. */
-  void ask(StateMachine state, Bytes prefix, long from, ActorRef<Changes> replyTo, long nowNanos) {
-    Parked watch = new Parked(prefix, from, replyTo, nowNanos);
+  void ask(
+      StateMachine state,
+      Bytes prefix,
+      long from,
+      boolean values,
+      ActorRef<Changes> replyTo,
+      long nowNanos) {
+    Parked watch = new Parked(prefix, from, values, replyTo, nowNanos);
     if (tell(watch, state)) {
       return;
     }
@@ -92,7 +100,10 @@ final class PendingWatches {
     if (watch.from == 0) {
       return tellPresent(watch, state);
     }
-    Changes changes = state.changes(watch.prefix, watch.next, bounds.pieceBytes());
+    Changes changes =
+        watch.values
+            ? state.changes(watch.prefix, watch.next, bounds.pieceBytes())
+            : state.changedKeys(watch.prefix, watch.next, bounds.pieceBytes());
     if (changes.gap()) {
       tell(watch, changes);
       return true;

@@ -11,6 +11,7 @@ import dev.memdi.store.eviction.Evictor;
 import dev.memdi.store.eviction.KeyAccesses;
 import dev.memdi.store.transaction.BatchId;
 import dev.memdi.store.transaction.ShardLock;
+import dev.memdi.table.BPlusTree;
 import dev.memdi.table.MemoryTable;
 import dev.memdi.table.OrderedCells;
 import dev.memdi.table.StoredValue;
@@ -43,6 +44,7 @@ public final class PublishedTable {
   private static final long DIRECT_WORK = 5_000;
 
   private static final Result MISSING = new Result.Missing();
+  private static final OrderedCells NO_ELEMENTS = new BPlusTree().view();
 
   private volatile @Nullable View view;
   private volatile boolean wanted;
@@ -166,13 +168,18 @@ public final class PublishedTable {
         return stored == null ? null : MISSING;
       }
       if (hasDueField(stored, shardTime)
-          || (withValue && stored != null && stored.length() > LARGEST_VALUE)) {
+          || (withValue && stored != null && stored.stringLength() > LARGEST_VALUE)) {
         return null;
       }
       if (stored != null && stored.isDue(shardTime)) {
         return hidesDue ? MISSING : null;
       }
-      return TableReader.look(key, stored, withValue, shardTime);
+      OrderedCells elements = table.elements();
+      if (withValue && elements == null && stored != null && stored.isInPieces()) {
+        return null;
+      }
+      return TableReader.look(
+          key, stored, withValue, elements == null ? NO_ELEMENTS : elements, shardTime);
     }
 
     private boolean hasDueField(@Nullable StoredValue stored, long shardTime) {

@@ -27,7 +27,8 @@ final class SetRunExecutor {
   Outcome execute(SetRun run, WriteBounds bounds, long firstIndex, long stamp) {
     if (bounds.room() != WriteBounds.Room.FREE
         || run.sizeInBytes() > bounds.operation()
-        || table.nextDeadline() <= stamp) {
+        || table.nextDeadline() <= stamp
+        || (bounds.allowsLargeData() && hasLongValue(run))) {
       return executeAsSteps(run, bounds, firstIndex, stamp);
     }
     // Three short loops are faster than one. Each store into the tree passes a memory fence of the
@@ -53,6 +54,17 @@ final class SetRunExecutor {
       transaction.publish();
     }
     return WriteTransaction.done(new Result.Counted(cells.length));
+  }
+
+  private boolean hasLongValue(SetRun run) {
+    StringWriter strings = writes.transaction().strings();
+    int end = strings.isLong(run.sizeInBytes()) ? run.start() + run.sizeInBytes() : 0;
+    for (int at = run.start(); at < end; at = run.next(at)) {
+      if (strings.isLong(run.valueLength(at))) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Takes the general path, since a set may be refused or may replace an expired key. */

@@ -250,7 +250,7 @@ public final class ShardSnapshot {
 
   private static void encode(StoredValue stored, boolean isElement, ByteWriter out) {
     byte[] cell = stored.cell();
-    out.putByte(isElement ? ROW_ELEMENT : stored.isCollection() ? ROW_COLLECTION : ROW_KEY);
+    out.putByte(isElement ? ROW_ELEMENT : stored.hasElements() ? ROW_COLLECTION : ROW_KEY);
     out.putVarint(Cell.keyLength(cell));
     out.putRaw(cell, Cell.keyAt(cell), Cell.keyLength(cell));
     out.putVarint(stored.length());

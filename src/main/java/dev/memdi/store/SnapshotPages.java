@@ -126,12 +126,12 @@ final class SnapshotPages {
     }
 
     boolean value(StoredValue stored) {
-      bytes += BPlusTree.weight(stored.cell());
+      bytes += BPlusTree.weight(stored.cell()) - stored.length() + stored.stringLength();
       if (bytes > maxBytes && rank > firstRank) {
         return endAt(stored);
       }
       if (!stored.isDue(shardTime) && !stored.isCollection()) {
-        entries.add(TableReader.entry(stored, stored.value(), shardTime));
+        entries.add(TableReader.entry(stored, stored.string(table.elements()), shardTime));
       }
       rank++;
       return true;

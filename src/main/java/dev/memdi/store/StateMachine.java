@@ -384,7 +384,17 @@ public final class StateMachine implements WaitedKeys.Source {
    * maxBytes} of them, and where to continue.
    */
   public Changes changes(Bytes prefix, long from, long maxBytes) {
-    return history.read(shard, prefix, from, appliedIndex, maxBytes);
+    return history.read(shard, prefix, from, appliedIndex, maxBytes, table.elements().cells());
+  }
+
+  /** Like {@link #changes}, but no event has a value. */
+  public Changes changedKeys(Bytes prefix, long from, long maxBytes) {
+    return history.read(shard, prefix, from, appliedIndex, maxBytes, null);
+  }
+
+  /** See {@link StringWriter#usePieces}. */
+  void usePieces(int bytes) {
+    executor.transaction().strings().usePieces(bytes);
   }
 
   @Override

@@ -17,6 +17,7 @@ import dev.memdi.api.codec.Allowance;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.OwnRefusals;
 import dev.memdi.command.Popped;
+import dev.memdi.command.StringView;
 import dev.memdi.command.registry.DataCommands;
 import dev.memdi.command.registry.KeyUses;
 import dev.memdi.store.history.Causes;
@@ -24,7 +25,6 @@ import dev.memdi.table.StoredValue;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -202,7 +202,8 @@ final class StepExecutor {
     if (stored != null && from > transaction.stamp()) {
       from = Math.min(from, stored.deadline() - 1); // the TTL of a key that exists is positive
     }
-    return TableReader.outcome(TableReader.look(key, stored, withValue, from));
+    return TableReader.outcome(
+        TableReader.look(key, stored, withValue, transaction.elements().cells(), from));
   }
 
   private Outcome retime(Key key, @Nullable Duration ttl, Step.When when) {
@@ -241,22 +242,20 @@ final class StepExecutor {
     if (stored != null && stored.isCollection()) {
       return CollectionExecutor.wrongType(splice.key(), stored);
     }
-    Bytes value = stored == null ? Bytes.EMPTY : stored.value();
+    int length = stored == null ? 0 : stored.stringLength();
     boolean atEnd = splice.offset() == Step.Splice.END;
     if (splice.bytes().isEmpty() && (!atEnd || stored != null)) {
-      return WriteTransaction.done(new Result.Counted(value.length()));
+      return WriteTransaction.done(new Result.Counted(length));
     }
-    long offset = atEnd ? value.length() : splice.offset();
-    long size =
-        Math.max(value.length(), Math.addExact(Math.min(offset, FAR), splice.bytes().length()));
+    long offset = atEnd ? length : splice.offset();
+    long size = Math.max(length, Math.addExact(Math.min(offset, FAR), splice.bytes().length()));
     Outcome.@Nullable Refused tooLarge = transaction.tooLarge(splice.key(), size);
     if (tooLarge != null) {
       return tooLarge;
     }
-    byte[] whole = Arrays.copyOf(value.array(), (int) size);
-    System.arraycopy(splice.bytes().array(), 0, whole, (int) offset, splice.bytes().length());
-    transaction.update(
-        splice.key(), Bytes.wrap(whole), stored, atEnd ? Causes.APPEND : Causes.OVERWRITE);
+    var patches = List.of(new StringView.Patch((int) offset, splice.bytes()));
+    List<Cause> causes = atEnd ? Causes.APPEND : Causes.OVERWRITE;
+    transaction.strings().edit(splice.key(), stored, (int) size, patches, causes);
     return WriteTransaction.done(new Result.Counted(size));
   }
 
@@ -265,7 +264,7 @@ final class StepExecutor {
     if (stored != null && stored.isCollection()) {
       return CollectionExecutor.wrongType(key, stored);
     }
-    return switch (Sums.add(key, stored == null ? null : stored.value(), delta)) {
+    return switch (Sums.add(key, transaction.stringOf(stored), delta)) {
       case Sums.Sum(Bytes text) -> transaction.update(key, text, stored, Causes.ADD_DECIMAL);
       case Sums.None(Refusal refusal) -> new Outcome.Refused(refusal);
     };
@@ -296,7 +295,7 @@ final class StepExecutor {
             from.deadline(),
             renames ? Causes.RENAME_TO : Causes.of(Cause.MOVE_TO));
       } else if (!from.isCollection()) {
-        transaction.put(copy.to(), from, from.deadline(), Causes.COPY_TO);
+        transaction.strings().copy(copy.to(), from, from.deadline(), Causes.COPY_TO);
       } else {
         Outcome.@Nullable Refused tooLarge = collections.copy(copy.to(), from, 0, Causes.COPY_TO);
         if (tooLarge != null) {
@@ -311,7 +310,7 @@ final class StepExecutor {
   private Outcome.@Nullable Refused copyToOtherShard(Step.Copy copy, StoredValue from, long shift) {
     List<Cause> causes = copy.move() ? Causes.RENAME_TO : Causes.COPY_TO;
     if (!from.isCollection()) {
-      transaction.put(copy.to(), from, from.shiftedDeadline(shift), causes);
+      transaction.strings().copy(copy.to(), from, from.shiftedDeadline(shift), causes);
     } else {
       Outcome.@Nullable Refused tooLarge = collections.copy(copy.to(), from, shift, causes);
       if (tooLarge != null) {

@@ -118,7 +118,7 @@ public final class Store extends AbstractBehavior<Store.Command> {
   public record LimitHistory(long bytes) implements Command {}
 
   /** Asks for changes, as described at {@code dev.memdi.routing.Router#changes}. */
-  public record ReadChanges(Bytes prefix, long from, ActorRef<Changes> replyTo)
+  public record ReadChanges(Bytes prefix, long from, boolean values, ActorRef<Changes> replyTo)
       implements Command {}
 
   /** See {@link WaitedKeys#ask}. */
@@ -380,8 +380,8 @@ public final class Store extends AbstractBehavior<Store.Command> {
       case Run(Runnable task) -> task.run();
       case Damaged(EngineException cause) -> throw cause;
       case LimitHistory(long bytes) -> state.limitHistory(bytes);
-      case ReadChanges(Bytes prefix, long from, ActorRef<Changes> replyTo) -> {
-        watches.ask(state, prefix, from, replyTo, clock.nanos());
+      case ReadChanges(Bytes prefix, long from, boolean values, ActorRef<Changes> replyTo) -> {
+        watches.ask(state, prefix, from, values, replyTo, clock.nanos());
         armWatchTimer();
       }
       case AwaitKeys await -> waited.ask(await.keys, await.replyTo, clock.nanos());

@@ -84,7 +84,8 @@ final class TableReader {
     Result result =
         switch (read) {
           case Operation.Get(Key key) -> get(key, shardTime);
-          case Operation.Contains(Key key) -> look(key, visible(key, shardTime), false, shardTime);
+          case Operation.Contains(Key key) ->
+              look(key, visible(key, shardTime), false, table.elements().cells(), shardTime);
           case Operation.GetVersions(Key key) ->
               new Result.Versions(
                   get(key, shardTime) instanceof Result.Found found ? List.of(found) : List.of(),
@@ -154,11 +155,16 @@ final class TableReader {
   private Result get(Key key, long shardTime) {
     StoredValue stored = visible(key, shardTime);
     budget.spendOn(stored);
-    return look(key, stored, true, shardTime);
+    return look(key, stored, true, table.elements().cells(), shardTime);
   }
 
   /** The result for a key that holds {@code stored}; without its value, the result has the type. */
-  static Result look(Key key, @Nullable StoredValue stored, boolean withValue, long shardTime) {
+  static Result look(
+      Key key,
+      @Nullable StoredValue stored,
+      boolean withValue,
+      OrderedCells cells,
+      long shardTime) {
     if (stored == null) {
       return MISSING;
     }
@@ -166,7 +172,7 @@ final class TableReader {
       return new Result.Failed(wrongType(key, stored));
     }
     return new Result.Found(
-        withValue ? stored.value() : type(stored),
+        withValue ? stored.string(cells) : type(stored),
         new Revision(stored.revision()),
         ttl(stored, shardTime));
   }
@@ -231,9 +237,9 @@ final class TableReader {
       case Step.Look(Key key) -> {
         StoredValue stored = keys.apply(key);
         budget.spendOn(stored);
-        yield look(key, stored, true, shardTime);
+        yield look(key, stored, true, cells, shardTime);
       }
-      case Step.Peek(Key key) -> look(key, keys.apply(key), false, shardTime);
+      case Step.Peek(Key key) -> look(key, keys.apply(key), false, cells, shardTime);
       case Step.AsOf(long asked, Step.Peek(Key key)) -> {
         StoredValue stored = keys.apply(key);
         boolean near = Math.abs(asked - shardTime) <= Step.AsOf.TOLERANCE.toMillis();
@@ -241,6 +247,7 @@ final class TableReader {
             key,
             stored,
             false,
+            cells,
             near && stored != null ? Math.min(asked, stored.deadline() - 1) : shardTime);
       }
       case Step.Inspect(Operation.Elements read) ->
@@ -283,7 +290,12 @@ final class TableReader {
           if (isGone(stored, shardTime) || (values && stored.isCollection())) {
             return true;
           }
-          Result.Entry entry = entry(stored, values ? stored.value() : type(stored), shardTime);
+          if (values && !entries.isEmpty() && bytes[0] + stored.stringLength() > pageBytes) {
+            more[0] = true; // before a long string is copied in vain
+            return false;
+          }
+          Bytes value = values ? stored.string(table.elements().cells()) : type(stored);
+          Result.Entry entry = entry(stored, value, shardTime);
           bytes[0] += SizeEstimate.of(entry);
           more[0] = entries.size() == scan.limit() || (!entries.isEmpty() && bytes[0] > pageBytes);
           if (!more[0]) {

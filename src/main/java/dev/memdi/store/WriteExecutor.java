@@ -14,6 +14,7 @@ import dev.memdi.api.Step;
 import dev.memdi.api.WriteBounds;
 import dev.memdi.api.codec.Allowance;
 import dev.memdi.api.codec.LoggedCommand;
+import dev.memdi.command.StringView;
 import dev.memdi.store.history.Causes;
 import dev.memdi.table.StoredValue;
 import dev.memdi.table.WritableTable;
@@ -183,7 +184,7 @@ final class WriteExecutor {
         set.condition() instanceof Condition.Always && !(set.expiry() instanceof Expiry.Keep);
     StoredValue old =
         blind ? null : table.get(set.key()); // the most frequent write does not need the old value
-    if (!blind && !WriteTransaction.holds(set.condition(), old)) {
+    if (!blind && !transaction.holds(set.condition(), old)) {
       return WriteTransaction.conditionFailed(set.key(), old);
     }
     long deadline =
@@ -201,7 +202,7 @@ final class WriteExecutor {
 
   private Outcome delete(Key key, Condition condition) {
     StoredValue before = table.get(key);
-    if (!WriteTransaction.holds(condition, before)) {
+    if (!transaction.holds(condition, before)) {
       return WriteTransaction.conditionFailed(key, before);
     }
     if (before != null) {
@@ -215,7 +216,7 @@ final class WriteExecutor {
     if (before != null && before.isCollection()) {
       return CollectionExecutor.wrongType(key, before);
     }
-    return switch (Sums.add(key, before == null ? null : before.value(), delta)) {
+    return switch (Sums.add(key, transaction.stringOf(before), delta)) {
       case Sums.Sum(Bytes text) -> transaction.update(key, text, before, Causes.INCREMENT);
       case Sums.None(Refusal refusal) -> new Outcome.Refused(refusal);
     };
@@ -226,12 +227,18 @@ final class WriteExecutor {
     if (before != null && before.isCollection()) {
       return CollectionExecutor.wrongType(key, before);
     }
-    Bytes value = before == null ? Bytes.EMPTY : before.value();
-    Outcome.@Nullable Refused tooLarge =
-        transaction.tooLarge(key, (long) value.length() + suffix.length());
-    return tooLarge == null
-        ? transaction.update(key, value.concat(suffix), before, Causes.APPEND)
-        : tooLarge;
+    int end = before == null ? 0 : before.stringLength();
+    Outcome.@Nullable Refused tooLarge = transaction.tooLarge(key, (long) end + suffix.length());
+    if (tooLarge != null) {
+      return tooLarge;
+    }
+    Bytes value =
+        Objects.requireNonNullElse(transaction.stringOf(before), Bytes.EMPTY).concat(suffix);
+    long written = transaction.written();
+    var patches = List.of(new StringView.Patch(end, suffix));
+    transaction.strings().edit(key, before, value.length(), patches, Causes.APPEND);
+    transaction.setWritten(written + value.length()); // the answer has the whole value
+    return WriteTransaction.done(new Result.Updated(value, transaction.revision()));
   }
 
   WriteTransaction transaction() {

@@ -18,6 +18,7 @@ import dev.memdi.store.eviction.KeyAccesses;
 import dev.memdi.store.transaction.MergedTable;
 import dev.memdi.table.BPlusTree;
 import dev.memdi.table.StoredValue;
+import dev.memdi.table.StringPieces;
 import dev.memdi.table.WritableTable;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -40,6 +41,7 @@ final class WriteTransaction {
   private final History history;
   private ArrayList<Change> changes = new ArrayList<>();
   private final ElementChanges elements;
+  private final StringWriter strings;
 
   private final LoopBudget budget = new LoopBudget();
   private final KeyAccesses accesses = new KeyAccesses();
@@ -70,6 +72,7 @@ final class WriteTransaction {
     this.merged = table instanceof MergedTable several ? several : null;
     this.history = history;
     this.elements = new ElementChanges(table.elements());
+    this.strings = new StringWriter(this, table.elements());
   }
 
   /**
@@ -246,13 +249,23 @@ final class WriteTransaction {
   /** Returns the previous value. */
   @Nullable StoredValue put(Key key, Bytes value, long deadline, List<Cause> causes) {
     written += value.length();
+    if (strings.splits(value.length())) {
+      return put(key, strings.split(value.array(), value.length()), deadline, causes);
+    }
     return put(key, StoredValue.of(key.bytes(), value, index, deadline), causes);
   }
 
   /** Gives a key what another one holds, or the same key another deadline. */
   @Nullable StoredValue put(Key key, StoredValue content, long deadline, List<Cause> causes) {
-    written += content.isCollection() ? 0 : content.length();
+    if (!content.hasElements() && strings.splits(content.length())) {
+      return put(key, content.value(), deadline, causes);
+    }
+    written += content.hasElements() ? 0 : content.length();
     return put(key, content.as(key.bytes(), index, deadline), causes);
+  }
+
+  @Nullable StoredValue put(Key key, StringPieces string, long deadline, List<Cause> causes) {
+    return put(key, string.entry(key.bytes(), index, deadline), causes);
   }
 
   /** Stores a cell that has the revision of this write. */
@@ -313,6 +326,16 @@ final class WriteTransaction {
     return elements;
   }
 
+  StringWriter strings() {
+    return strings;
+  }
+
+  /** The string of a key that holds no collection; null if there is no key. */
+  @Nullable Bytes stringOf(@Nullable StoredValue stored) {
+    budget.spendOn(stored);
+    return stored == null ? null : stored.string(elements.cells());
+  }
+
   /** The number of changes of keys so far. */
   int size() {
     return changes.size();
@@ -346,7 +369,8 @@ final class WriteTransaction {
         elements.replaced(change.before, change.after);
       }
     }
-    elements.publish();
+    strings.publish(history, index);
+    elements.publish(history);
     if (!twice || changes.size() == 1) {
       changes.forEach(this::publish);
     } else if (!changes.isEmpty()) {
@@ -425,6 +449,7 @@ final class WriteTransaction {
     long growth = elements.growth(since);
     for (Change change : changes.subList(since, changes.size())) {
       growth += BPlusTree.growth(change.before, change.after);
+      growth += strings.growth(change.before, change.after);
     }
     return growth > 0 ? new Outcome.Refused(bounds.lackOfRoom()) : outcome;
   }
@@ -449,7 +474,7 @@ final class WriteTransaction {
     return null;
   }
 
-  static boolean holds(Condition condition, @Nullable StoredValue stored) {
+  boolean holds(Condition condition, @Nullable StoredValue stored) {
     return switch (condition) {
       case Condition.Always _ -> true;
       case Condition.Absent _ -> stored == null;
@@ -457,7 +482,10 @@ final class WriteTransaction {
       case Condition.AtRevision(Revision revision) ->
           stored != null && stored.revision() == revision.index();
       case Condition.Holds(Bytes value) ->
-          stored != null && !stored.isCollection() && stored.value().equals(value);
+          stored != null
+              && !stored.isCollection()
+              && stored.stringLength() == value.length()
+              && value.equals(stringOf(stored));
       case Condition.Seen _ -> false; // refused before: it would need a keyspace without leaders
     };
   }

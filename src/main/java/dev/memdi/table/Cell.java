@@ -13,7 +13,7 @@ import java.util.Arrays;
  *   revision   8 bytes
  *   key length 4 bytes; its highest bit is set if there is a deadline, the next one if the key was
  *              removed, which only occurs in a history of changes, and the third one if the key
- *              holds a collection
+ *              has elements: a collection, or {@link StringPieces}
  *   deadline   8 bytes, or absent
  *   key
  *   value      of a collection: its type, 1 byte, and its number, 8 bytes; if fields of a hash

@@ -106,6 +106,24 @@ public abstract class Elements {
   public abstract @Nullable StoredValue remove(byte[] key);
 
   /**
+   * What a {@link #patch} has done.
+   *
+   * @param growth of the weight
+   */
+  public record Patched(Bytes replaced, long growth, boolean isNew) {}
+
+  /** Overwrites a part of one of {@link StringPieces}, which need not exist. */
+  public Patched patch(byte[] key, int offset, Bytes bytes) {
+    StoredValue before = cells().get(key);
+    StoredValue after = StringPieces.patched(key, before, offset, bytes);
+    put(key, after);
+    return new Patched(
+        StringPieces.slice(before, offset, bytes.length()),
+        BPlusTree.growth(before, after),
+        before == null);
+  }
+
+  /**
    * Elements that were removed at once.
    *
    * @param undo brings them back, after all later changes were undone

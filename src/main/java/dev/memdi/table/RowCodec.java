@@ -24,7 +24,7 @@ public final class RowCodec {
     ByteWriter head = new ByteWriter(LONGEST_HEAD);
     head.putByte(
         (stored.hasDeadline() ? HAS_DEADLINE : 0)
-            | (stored.isCollection() ? COLLECTION : 0)
+            | (stored.hasElements() ? COLLECTION : 0)
             | (stored.isRemoval() ? REMOVAL : 0));
     head.putVarint(stored.revision());
     if (stored.hasDeadline()) {

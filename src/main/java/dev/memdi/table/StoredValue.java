@@ -69,11 +69,15 @@ public final class StoredValue {
   }
 
   /**
-   * Restores the entry for a key with a collection from one with the same bytes as its value. Empty
-   * if these do not name a collection.
+   * Restores the entry for a key with elements from one with the same bytes as its value. Empty if
+   * these name neither a collection nor {@link StringPieces}.
    */
   public static Optional<StoredValue> collectionOf(StoredValue bytes) {
     StoredValue stored = new StoredValue(Cell.asCollection(bytes.cell.clone()));
+    if (bytes.length() == StringPieces.BYTES && stored.isInPieces()) {
+      StringPieces pieces = stored.pieces();
+      return Optional.of(stored).filter(_ -> pieces.length() >= 0 && pieces.pieceBytes() > 0);
+    }
     boolean valid =
         stored.hasFieldDeadlines()
             ? Cell.type(stored.cell) == CollectionType.HASH.code()
@@ -101,7 +105,17 @@ public final class StoredValue {
     return Bytes.wrap(Cell.key(cell));
   }
 
-  /** A copy of the value. */
+  /** A copy of the string that the key holds, which may be in pieces among these elements. */
+  public Bytes string(OrderedCells elements) {
+    return isInPieces() ? Bytes.wrap(pieces().read(elements, 0, stringLength())) : value();
+  }
+
+  /** The length of the string that the key holds, which may be in pieces. */
+  public int stringLength() {
+    return isInPieces() ? pieces().length() : length();
+  }
+
+  /** A copy of the value in the cell. For a key, see {@link #string}. */
   public Bytes value() {
     int at = Cell.valueAt(cell);
     return at == cell.length ? Bytes.EMPTY : Bytes.copyOf(cell, at, cell.length);
@@ -112,7 +126,7 @@ public final class StoredValue {
     return new ByteReader(cell, Cell.valueAt(cell), length());
   }
 
-  /** The length of the value. */
+  /** The length of the value in the cell. */
   public int length() {
     return cell.length - Cell.valueAt(cell);
   }
@@ -124,7 +138,21 @@ public final class StoredValue {
 
   /** Whether the key holds a collection instead of a value. */
   public boolean isCollection() {
+    return hasElements() && Cell.type(cell) != StringPieces.TYPE;
+  }
+
+  /** Whether the key holds a string as {@link #pieces}. */
+  public boolean isInPieces() {
+    return hasElements() && Cell.type(cell) == StringPieces.TYPE;
+  }
+
+  /** Whether the key has a {@link #number}: it holds a collection, or a string in pieces. */
+  public boolean hasElements() {
     return Cell.isCollection(cell);
+  }
+
+  public StringPieces pieces() {
+    return StringPieces.at(cell, Cell.valueAt(cell));
   }
 
   /** The type of the collection. */

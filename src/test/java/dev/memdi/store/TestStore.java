@@ -214,7 +214,7 @@ final class TestStore {
   }
 
   void watch(String prefix, long from) {
-    tell(new Store.ReadChanges(TestShard.bytes(prefix), from, watcher.getRef()));
+    tell(new Store.ReadChanges(TestShard.bytes(prefix), from, true, watcher.getRef()));
   }
 
   /** The edge's answers since the last call, as text: "sequence result". */

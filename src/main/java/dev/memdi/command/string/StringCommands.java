@@ -17,8 +17,11 @@ import dev.memdi.api.Step;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.KeySpec;
+import dev.memdi.command.Keys;
+import dev.memdi.command.PartReader;
 import dev.memdi.command.StepAnswers;
 import dev.memdi.command.StepPlan;
+import dev.memdi.command.StringView;
 import dev.memdi.command.Words;
 import dev.memdi.command.key.Ttl;
 import dev.memdi.command.key.TtlUnit;
@@ -33,6 +36,10 @@ import java.util.stream.IntStream;
 public final class StringCommands {
 
   private static final KeySpec PAIRS = KeySpec.range(1, -1, 2, KeySpec.Access.WRITE);
+  private static final PartReader STRLEN =
+      new PartReader(StringCommands::strlen, StringCommands::strlenInShard);
+  private static final PartReader GETRANGE =
+      new PartReader(StringCommands::getrange, StringCommands::getrangeInShard);
 
   private StringCommands() {}
 
@@ -80,9 +87,9 @@ public final class StringCommands {
                 "Appends bytes to a value")
             .denyOom()
             .fast(),
-        read("strlen", 2, StringCommands::strlen, "Returns the length of a value in bytes").fast(),
-        read("getrange", 4, StringCommands::getrange, "Returns a part of a value"),
-        read("substr", 4, StringCommands::getrange, "The old name of GETRANGE"),
+        read("strlen", 2, STRLEN, "Returns the length of a value in bytes").fast(),
+        read("getrange", 4, GETRANGE, "Returns a part of a value"),
+        read("substr", 4, GETRANGE, "The old name of GETRANGE"),
         write(
                 "setrange",
                 4,
@@ -225,6 +232,11 @@ public final class StringCommands {
         new Step.Look(in.key(1)), answers -> ReplyValue.integer(valueOf(answers).length()));
   }
 
+  private static ReplyValue strlenInShard(Words in, Keys keys) {
+    StringView string = keys.stringView(in.key(1));
+    return ReplyValue.integer(string == null ? 0 : string.length());
+  }
+
   private static Bytes valueOf(StepAnswers answers) {
     return answers.result(0) instanceof Result.Found found ? found.value() : Bytes.EMPTY;
   }
@@ -233,19 +245,33 @@ public final class StringCommands {
     long start = in.integer(2);
     long end = in.integer(3);
     return StepPlan.one(
-        new Step.Look(in.key(1)), answers -> ReplyValue.bulk(range(valueOf(answers), start, end)));
+        new Step.Look(in.key(1)),
+        answers -> {
+          Bytes value = valueOf(answers);
+          Range range = Range.of(start, end, value.length());
+          return ReplyValue.bulk(Bytes.copyOf(value.array(), range.from, range.to));
+        });
   }
 
-  /** Both ends are inclusive; negative positions count from the end of the value. */
-  private static Bytes range(Bytes value, long start, long end) {
-    if (start < 0 && end < 0 && start > end) {
-      return Bytes.EMPTY;
+  private static ReplyValue getrangeInShard(Words in, Keys keys) {
+    long start = in.integer(2);
+    long end = in.integer(3);
+    StringView string = keys.stringView(in.key(1));
+    if (string == null) {
+      return ReplyValue.bulk(Bytes.EMPTY);
     }
-    long length = value.length();
-    long from = Math.max(start < 0 ? length + start : start, 0);
-    long to = Math.min(Math.max(end < 0 ? length + end : end, 0), length - 1);
-    return from > to || length == 0
-        ? Bytes.EMPTY
-        : Bytes.copyOf(value.array(), (int) from, (int) to + 1);
+    Range range = Range.of(start, end, string.length());
+    return ReplyValue.bulk(Bytes.wrap(string.read(range.from, range.to)));
+  }
+
+  /** The bytes from {@code from} on and before {@code to}. */
+  private record Range(int from, int to) {
+    /** Both ends are inclusive; negative positions count from the end of the value. */
+    static Range of(long start, long end, int length) {
+      long from = Math.max(start < 0 ? length + start : start, 0);
+      long last = Math.min(Math.max(end < 0 ? length + end : end, 0), length - 1L);
+      boolean isEmpty = from > last || (start < 0 && end < 0 && start > end);
+      return isEmpty ? new Range(0, 0) : new Range((int) from, (int) last + 1);
+    }
   }
 }

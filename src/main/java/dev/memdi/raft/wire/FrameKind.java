@@ -9,6 +9,9 @@ enum FrameKind {
   READ("r1"),
   READ_LOCAL("l1"),
   READ_CHANGES("c1"),
+
+  /** Asks for changes without their values. */
+  READ_CHANGED_KEYS("c2"),
   AWAIT_KEYS("y1"),
   OPEN_SNAPSHOT("o1"),
   PULL_PAGE("g1"),

@@ -71,9 +71,10 @@ final class RequestCodec {
     refs.write(read.replyTo(), out);
   }
 
-  ReadChanges readReadChanges(ByteReader in) {
+  ReadChanges readReadChanges(ByteReader in, boolean values) {
     Bytes prefix = in.takeBytes();
-    return new ReadChanges(prefix, in.takeUpTo(Long.MAX_VALUE, "a revision"), refs.read(in));
+    return new ReadChanges(
+        prefix, in.takeUpTo(Long.MAX_VALUE, "a revision"), values, refs.read(in));
   }
 
   void writeAwaitKeys(AwaitKeys await, ByteWriter out) {

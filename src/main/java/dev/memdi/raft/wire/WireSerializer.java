@@ -112,7 +112,8 @@ public final class WireSerializer extends SerializerWithStringManifest
       case ShardReplica.Dismiss _ -> FrameKind.DISMISS;
       case ShardReplica.AskIfNeeded _ -> FrameKind.ASK_IF_NEEDED;
       case ShardReplica.NotNeeded _ -> FrameKind.NOT_NEEDED;
-      case ShardReplica.ReadChanges _ -> FrameKind.READ_CHANGES;
+      case ShardReplica.ReadChanges read ->
+          read.values() ? FrameKind.READ_CHANGES : FrameKind.READ_CHANGED_KEYS;
       case ShardReplica.AwaitKeys _ -> FrameKind.AWAIT_KEYS;
       case ElectionCoordinator.Ask _ -> FrameKind.ASK;
       case ElectionCoordinator.Answer answer ->
@@ -170,7 +171,8 @@ public final class WireSerializer extends SerializerWithStringManifest
       case WRITE -> requests.readWrite(in);
       case READ -> requests.readRead(head);
       case READ_LOCAL -> requests.readReadLocal(head);
-      case READ_CHANGES -> requests.readReadChanges(head);
+      case READ_CHANGES -> requests.readReadChanges(head, true);
+      case READ_CHANGED_KEYS -> requests.readReadChanges(head, false);
       case AWAIT_KEYS -> requests.readAwaitKeys(head);
       case OPEN_SNAPSHOT -> exports.readOpen(head);
       case PULL_PAGE -> exports.readPull(head);

@@ -10,7 +10,7 @@
  *   w1      Replicator.Write               RequestCodec    number, burst, sequences, two actors
  *   r1      Replicator.Read                RequestCodec    number, reads, two actors
  *   l1      Replicator.ReadLocal           RequestCodec    reads, an actor
- *   c1      ShardReplica.ReadChanges       RequestCodec    prefix, from, an actor
+ *   c1, c2  ShardReplica.ReadChanges       RequestCodec    prefix, from, an actor; no values
  *   y1      ShardReplica.AwaitKeys         RequestCodec    keys with revisions, an actor
  *   h1      Replicator.TransferLeadership  ReplicaCodec    perhaps a node
  *   b1      ShardReplica.BootstrapMessage  BootstrapCodec  to, tag, its fields

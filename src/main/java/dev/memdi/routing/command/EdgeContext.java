@@ -28,7 +28,7 @@ public interface EdgeContext extends CommandContext {
    * caller has checked the number of words.
    */
   default StepPlan plan(DataCommand command, List<Bytes> words) {
-    if (command.action() instanceof Planner planner) {
+    if (command.action() instanceof Planner planner && planner.sendsSteps(this)) {
       return planner.plan(new Words(command.name(), words, this));
     }
     Step.Call step = command.step(words, database(), epochMillis(), seed());

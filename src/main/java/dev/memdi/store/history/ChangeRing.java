@@ -64,7 +64,7 @@ public final class ChangeRing {
     return new HistoryRecord(chunks.get(chunkOf(place)), (int) place);
   }
 
-  /** The value that the change at that index has set; empty for a removal or a collection. */
+  /** The value that the change at that index has set; empty unless it is a whole string. */
   public Optional<Bytes> value(int index) {
     HistoryRecord change = get(index);
     return change.isCopied()

@@ -5,11 +5,13 @@ import dev.memdi.api.Cause;
 import dev.memdi.api.Key;
 import dev.memdi.table.Cell;
 import dev.memdi.table.StoredValue;
+import dev.memdi.table.StringPieces;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A view of one change in an array of a {@link ChangeRing}. It is valid until that change is
@@ -39,6 +41,7 @@ public final class HistoryRecord {
   private static final byte LARGE = 1;
   private static final byte COLLECTION = 2;
   private static final byte REMOVAL = 3;
+  private static final byte PIECES = 4;
 
   private final byte[] bytes;
   private final int at;
@@ -49,15 +52,19 @@ public final class HistoryRecord {
   }
 
   static int sizeOf(StoredValue change, List<Cause> causes) {
-    int value = kindOf(change) == COPIED ? change.length() : 0;
+    int value = hasCopy(kindOf(change)) ? change.length() : 0;
     return HEADER + causes.size() + Cell.keyLength(change.cell()) + value;
   }
 
   private static byte kindOf(StoredValue change) {
-    if (change.isRemoval() || change.isCollection()) {
-      return change.isRemoval() ? REMOVAL : COLLECTION;
+    if (change.isRemoval() || change.hasElements()) {
+      return change.isRemoval() ? REMOVAL : change.isInPieces() ? PIECES : COLLECTION;
     }
     return change.length() > LARGEST_COPY ? LARGE : COPIED;
+  }
+
+  private static boolean hasCopy(byte kind) {
+    return kind == COPIED || kind == PIECES;
   }
 
   void write(StoredValue change, List<Cause> causes) {
@@ -70,7 +77,7 @@ public final class HistoryRecord {
     for (int i = 0; i < causes.size(); i++) {
       bytes[at + HEADER + i] = (byte) causes.get(i).code();
     }
-    int end = bytes[at + KIND] == COPIED ? cell.length : Cell.valueAt(cell);
+    int end = hasCopy(bytes[at + KIND]) ? cell.length : Cell.valueAt(cell);
     System.arraycopy(cell, Cell.keyAt(cell), bytes, keyAt(), end - Cell.keyAt(cell));
   }
 
@@ -109,6 +116,11 @@ public final class HistoryRecord {
   /** As {@link StoredValue#length}. */
   public int valueLength() {
     return (int) INT.get(bytes, at + VALUE_LENGTH);
+  }
+
+  /** The string of the change, if it is in pieces. {@link StringHistory} has its bytes. */
+  public @Nullable StringPieces pieces() {
+    return bytes[at + KIND] == PIECES ? StringPieces.at(bytes, keyAt() + keyLength()) : null;
   }
 
   boolean isLarge() {

@@ -47,6 +47,7 @@ final class MergedElements extends Elements implements OrderedCells {
   private final Elements created = changed.elements();
   private final List<Origin> ofShards = new ArrayList<>();
   private final Map<Long, List<ElementWrite.RemoveRange>> ranges = new HashMap<>();
+  private final PatchedBytes patches = new PatchedBytes();
   private long bytes; // of these ranges, and of the values for these names
 
   /** Returns the number that a collection of a shard has here. */
@@ -60,6 +61,11 @@ final class MergedElements extends Elements implements OrderedCells {
     long number = stored.number();
     Origin origin = origin(number);
     ElementPacker writes = new ElementPacker(packs);
+    if (stored.isInPieces() && number >= FIRST_OF_SHARDS) {
+      patches.addTo(writes, number, this);
+      return new ShardEffects.KeyWrite(
+          stored.withNumber(origin.number), causes, false, writes.finish());
+    }
     ranges
         .getOrDefault(number, List.of())
         .forEach(range -> writes.add(range, range.from().length() + range.to().length()));
@@ -85,7 +91,7 @@ final class MergedElements extends Elements implements OrderedCells {
 
   /** About the heap that the changes take, and an upper bound for their encoded size. */
   long writtenBytes() {
-    return changed.footprint() + bytes;
+    return changed.footprint() + bytes + patches.footprint();
   }
 
   @Override
@@ -108,6 +114,15 @@ final class MergedElements extends Elements implements OrderedCells {
       note(key, before, null);
     }
     return merged(before, key);
+  }
+
+  @Override
+  public Patched patch(byte[] key, int offset, Bytes bytes) {
+    if (numberOf(key) >= FIRST_OF_SHARDS) {
+      patches.note(key, offset, bytes.length());
+    }
+    Origin origin = origin(key);
+    return origin.elements.patch(origin.key(key), offset, bytes);
   }
 
   @Override

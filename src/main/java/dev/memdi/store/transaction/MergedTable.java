@@ -145,7 +145,7 @@ public final class MergedTable implements WritableTable {
   /** The write that gives a key in its shard the state that it has here. */
   public ShardEffects.KeyWrite writeOf(Key key, List<Cause> causes) {
     StoredValue stored = Objects.requireNonNull(touched.get(key));
-    return !stored.isRemoval() && stored.isCollection()
+    return !stored.isRemoval() && stored.hasElements()
         ? elements.writeOf(stored, causes, shards.allowsLargeData())
         : new ShardEffects.KeyWrite(stored, causes, false, List.of());
   }
@@ -254,7 +254,7 @@ public final class MergedTable implements WritableTable {
     StoredValue stored = copy.get(key);
     if (stored == null || isDue(stored, shard)) {
       stored = StoredValue.removal(key.bytes(), 0);
-    } else if (stored.isCollection()) {
+    } else if (stored.hasElements()) {
       stored = stored.withNumber(elements.add(copy.elements(), stored.number()));
     }
     revisions.computeIfAbsent(shard, _ -> new LinkedHashMap<>()).put(key, stored.revision());

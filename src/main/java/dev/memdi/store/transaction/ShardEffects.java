@@ -33,6 +33,7 @@ public record ShardEffects(
   private static final int REMOVE = 1;
   private static final int REMOVE_RANGE = 2;
   private static final int PACKED = 3;
+  private static final int PATCH = 4;
 
   /**
    * The final state of a key.
@@ -56,6 +57,9 @@ public record ShardEffects(
     record Remove(Bytes place) implements ElementWrite {}
 
     record RemoveRange(Bytes from, Bytes to) implements ElementWrite {}
+
+    /** Overwrites a part of a piece of a string. */
+    record Patch(Bytes place, int offset, Bytes bytes) implements ElementWrite {}
 
     /** Many changes, whose encoding has that length: see {@link ElementPacker}. */
     record Packed(int length, Bytes deflated) implements ElementWrite {
@@ -109,7 +113,7 @@ public record ShardEffects(
       out.putByte(REMOVAL);
       return;
     }
-    out.putByte(!stored.isCollection() ? VALUE : write.isNew ? NEW_COLLECTION : OLD_COLLECTION);
+    out.putByte(!stored.hasElements() ? VALUE : write.isNew ? NEW_COLLECTION : OLD_COLLECTION);
     out.putBytes(stored.value());
     out.putBoolean(stored.hasDeadline());
     if (stored.hasDeadline()) {
@@ -133,6 +137,12 @@ public record ShardEffects(
         out.putByte(REMOVE_RANGE);
         out.putBytes(from);
         out.putBytes(to);
+      }
+      case ElementWrite.Patch(Bytes place, int offset, Bytes bytes) -> {
+        out.putByte(PATCH);
+        out.putBytes(place);
+        out.putVarint(offset);
+        out.putBytes(bytes);
       }
       case ElementWrite.Packed(int length, Bytes deflated) -> {
         out.putByte(PACKED);
@@ -168,10 +178,13 @@ public record ShardEffects(
   }
 
   static ElementWrite takeElement(ByteReader in) {
-    return switch ((int) in.takeUpTo(PACKED, "the kind of a change")) {
+    return switch ((int) in.takeUpTo(PATCH, "the kind of a change")) {
       case PUT -> new ElementWrite.Put(in.takeBytes(), in.takeBytes());
       case REMOVE -> new ElementWrite.Remove(in.takeBytes());
       case REMOVE_RANGE -> new ElementWrite.RemoveRange(in.takeBytes(), in.takeBytes());
+      case PATCH ->
+          new ElementWrite.Patch(
+              in.takeBytes(), (int) in.takeUpTo(Integer.MAX_VALUE, "an offset"), in.takeBytes());
       default ->
           new ElementWrite.Packed(
               (int) in.takeUpTo(ElementPacker.MOST_BLOCK_BYTES, "the length of a block"),

@@ -197,7 +197,7 @@ public final class FetchedRows implements EngineReader {
       return;
     }
     StoredValue stored = decode(row, value);
-    if (stored.isCollection()) {
+    if (stored.hasElements()) {
       collections.add(row);
       forget(RowKind.ELEMENT, stored.number());
       forget(RowKind.SIZE, stored.number());

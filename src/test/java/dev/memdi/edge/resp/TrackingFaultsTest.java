@@ -118,6 +118,11 @@ class TrackingFaultsTest {
     }
 
     @Override
+    public void changedKeys(int shard, long from, Consumer<Changes> whenDone) {
+      changes(shard, Bytes.EMPTY, from, whenDone);
+    }
+
+    @Override
     public void changes(int shard, Bytes prefix, long from, Consumer<Changes> whenDone) {
       Fault whenAsked = fault;
       router.changes(

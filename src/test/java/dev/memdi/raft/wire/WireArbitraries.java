@@ -180,7 +180,8 @@ final class WireArbitraries {
         Combinators.combine(
                 counts(), counts(), flags(), ApiArbitraries.entries().list().ofMaxSize(3))
             .as(SnapshotExporter.Page::new),
-        Combinators.combine(ApiArbitraries.bytes(), counts(), this.<dev.memdi.api.Changes>refs())
+        Combinators.combine(
+                ApiArbitraries.bytes(), counts(), flags(), this.<dev.memdi.api.Changes>refs())
             .as(ShardReplica.ReadChanges::new));
   }
 

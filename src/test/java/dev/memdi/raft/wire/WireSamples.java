@@ -216,6 +216,8 @@ final class WireSamples {
     samples.put("read-local", new Replicator.ReadLocal(reads, answersTo));
     samples.put("await-keys", new ShardReplica.AwaitKeys(Map.of(Key.utf8("q"), 50L), changesTo));
     samples.put("read-changes", new ShardReplica.ReadChanges(Bytes.utf8("p"), 50, changesTo));
+    samples.put(
+        "read-changed-keys", new ShardReplica.ReadChanges(Bytes.utf8("p"), 50, false, changesTo));
   }
 
   private void answers() {

@@ -65,9 +65,8 @@ final class TrackingFeed {
   void poll() {
     long from = next;
     long number = ++polls;
-    router.changes(
+    router.changedKeys(
         shard,
-        Bytes.EMPTY,
         from,
         page -> {
           boolean moves = page.gap() || page.next() > from;

@@ -73,9 +73,8 @@ public final class KeyspaceEvents {
     if (isStale(begun)) {
       return;
     }
-    router.changes(
+    router.changedKeys(
         last.shard(),
-        Bytes.EMPTY,
         last.next(),
         changes -> {
           if (!isStale(begun)) {

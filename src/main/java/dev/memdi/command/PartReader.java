@@ -1,0 +1,25 @@
+package dev.memdi.command;
+
+import dev.memdi.api.ReplyValue;
+import dev.memdi.api.feature.Feature;
+
+/**
+ * A command that needs only a part of a string. Its steps fetch the whole string, so an edge sends
+ * them only to shards that can't read a part.
+ */
+public record PartReader(Planner whole, DataCommand.Action part) implements Planner {
+  @Override
+  public StepPlan plan(Words in) {
+    return whole.plan(in);
+  }
+
+  @Override
+  public boolean sendsSteps(CommandContext context) {
+    return !context.has(Feature.COMMANDS) || !context.has(Feature.LARGE_DATA);
+  }
+
+  @Override
+  public ReplyValue run(Words in, Keys keys) {
+    return part.run(in, keys);
+  }
+}

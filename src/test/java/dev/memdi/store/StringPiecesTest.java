@@ -1,0 +1,173 @@
+package dev.memdi.store;
+
+import static dev.memdi.store.StringShards.LARGE;
+import static dev.memdi.store.StringShards.step;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.management.ThreadMXBean;
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Changes;
+import dev.memdi.api.Condition;
+import dev.memdi.api.Key;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Refusal;
+import dev.memdi.api.ReplyValue;
+import dev.memdi.api.Result;
+import dev.memdi.api.Step;
+import dev.memdi.api.WriteBounds;
+import java.lang.management.ManagementFactory;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+/** The cost of a change of a string follows the change. */
+class StringPiecesTest {
+  private static final Key KEY = Key.utf8("k");
+
+  private final StringShards shards = new StringShards(new Random(1));
+
+  private record Cost(long allocated, long delta, long effects) {}
+
+  @Test
+  void smallCommandsCostTheSameOnALongString() {
+    var _ = cost(20_000); // loads the classes
+    Cost small = cost(20_000);
+    Cost large = cost(1_000_000);
+    assertThat(large.allocated).isLessThan(small.allocated * 3 / 2);
+    assertThat(large.delta).isLessThan(small.delta * 3 / 2).isLessThan(20_000);
+    assertThat(large.effects).isLessThan(200);
+  }
+
+  private static Cost cost(int length) {
+    StringShards shards = new StringShards(new Random(1));
+    shards.run("set", "k", ones(length));
+    shards.twins.flush();
+    ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    long before = threads.getCurrentThreadAllocatedBytes();
+    shards.twins.apply(LARGE, smallCommands(length / 2, 0));
+    shards.coordinate(smallCommands(length / 2, 1));
+    assertThat(shards.twins.layered.state.changedKeys(Bytes.EMPTY, 1, 1000).gap()).isFalse();
+    return new Cost(
+        threads.getCurrentThreadAllocatedBytes() - before,
+        shards.twins.layered.state.footprint(),
+        shards.effectBytes);
+  }
+
+  private static Operation.Steps smallCommands(int at, int bit) {
+    return StringShards.pipeline(
+        List.of(
+            step("setbit", "k", 8 * at, bit),
+            step("getbit", "k", 8 * at),
+            step("bitfield", "k", "incrby", "u8", 8 * at + 4, 1),
+            step("setrange", "k", at + 9, "abc"),
+            step("getrange", "k", at, at + 20),
+            step("append", "k", "z"),
+            step("strlen", "k"),
+            step("bitcount", "k", at, at + 20),
+            step("bitpos", "k", 0, at),
+            step("expire", "k", 100),
+            step("persist", "k"),
+            step("type", "k"),
+            step("rename", "k", "other"),
+            step("rename", "other", "k")));
+  }
+
+  @Test
+  void manyBitsOfOneWriteCountOnlyAsThemselves() {
+    List<Step> steps = new ArrayList<>();
+    for (int i = 0; i < 500; i++) {
+      steps.add(step("setbit", "k", 9_600_000 - 1000 * i, 1));
+    }
+    var bounds = new WriteBounds(2 << 20, 2 << 20, 2 << 20, WriteBounds.Room.FREE);
+    assertThat(StringShards.results(shards.twins.apply(bounds, StringShards.pipeline(steps))))
+        .containsOnly(new Result.Replied(ReplyValue.integer(0)));
+    assertThat(shards.run("bitcount", "k")).isEqualTo(ReplyValue.integer(500));
+  }
+
+  @Test
+  void anEarlierLevelKeepsStringsWholeUntilTheirFirstEdit() {
+    shards.run(WriteBounds.WIDEST, "set", "k", ones(100_000));
+    shards.run(WriteBounds.WIDEST, "setbit", "k", 3, 0);
+    assertThat(isInPieces()).isFalse();
+    shards.run("setbit", "k", 3, 1);
+    assertThat(isInPieces()).isTrue();
+    assertThat(shards.run("get", "k")).isEqualTo(ReplyValue.bulk(Bytes.wrap(ones(100_000))));
+  }
+
+  private boolean isInPieces() {
+    return shards.twins.memory.state.cached().keys().get(KEY.bytes().array()).isInPieces();
+  }
+
+  @Test
+  void aWatchOfValuesGetsAGapOnceTheyExceedTheHistory() {
+    StateMachine state = shards.twins.layered.state; // with 1 MiB of history
+    for (int i = 0; i < 5; i++) {
+      shards.run("setrange", "k", 299_999, i);
+    }
+    Changes values = state.changes(Bytes.EMPTY, 1, 1 << 30);
+    assertThat(values.gap()).isTrue();
+    assertThat(values.events())
+        .extracting(event -> event.value().orElseThrow().from(299_999).utf8())
+        .containsExactly("2", "3", "4");
+    assertThat(state.changes(Bytes.utf8("other"), 1, 1000).gap()).isFalse();
+    assertThat(state.changedKeys(Bytes.EMPTY, 1, 1000).events()).hasSize(5);
+  }
+
+  @Test
+  void theHistoryCountsThePiecesOfReplacedStrings() {
+    for (int i = 0; i < 8; i++) {
+      shards.run("set", "k", ones(200_000));
+    }
+    assertThat(shards.twins.memory.state.changedKeys(Bytes.EMPTY, 1, 1000).from()).isEqualTo(3);
+  }
+
+  @Test
+  void fullMemoryRefusesOnlyGrowth() {
+    WriteBounds full = LARGE.with(WriteBounds.Room.FULL);
+    shards.run("set", "k", ones(100_000));
+    assertThat(shards.run(full, "set", "k", ones(100_000))).isInstanceOf(Result.Replied.class);
+    assertThat(shards.run(full, "setbit", "k", 9, 0)).isInstanceOf(Result.Replied.class);
+    assertThat(shards.run(full, "rename", "k", "l")).isInstanceOf(Result.Replied.class);
+    long bytes = shards.twins.memory.state.bytes();
+    Result refused = new Result.Failed(Refusal.Busy.FULL);
+    assertThat(shards.run(full, "set", "l", ones(100_001))).isEqualTo(refused);
+    assertThat(shards.run(full, "append", "l", "x")).isEqualTo(refused);
+    assertThat(shards.run(full, "setbit", "l", 8_000_000, 1)).isEqualTo(refused);
+    assertThat(shards.run(full, "copy", "l", "m")).isEqualTo(refused);
+    assertThat(shards.twins.memory.state.bytes()).isEqualTo(bytes);
+  }
+
+  @Test
+  void operationsOnWholeValuesSeeOneString() {
+    shards.run("setrange", "k", 0, "0".repeat(299) + "7");
+    assertThat(isInPieces()).isTrue();
+    Bytes value = Bytes.utf8("0".repeat(299) + "7");
+    assertThat(apply(new Operation.Increment(KEY, 1)))
+        .isEqualTo(new Outcome.Refused(new Refusal.NotAnInteger(KEY)));
+    var appended = (Outcome.Done) apply(new Operation.Append(KEY, Bytes.utf8("1")));
+    assertThat(((Result.Updated) appended.result()).value())
+        .isEqualTo(value.concat(Bytes.utf8("1")));
+    assertThat(apply(new Operation.Delete(KEY, new Condition.Holds(value))))
+        .isInstanceOf(Outcome.Refused.class);
+    var holds = new Condition.Holds(value.concat(Bytes.utf8("1")));
+    var check = new Operation.Check(KEY, holds);
+    assertThat(apply(new Operation.Batch(List.of(check), List.of())))
+        .isInstanceOf(Outcome.Done.class);
+    assertThat(shards.run(LARGE, "sadd", "k", "x").toString()).contains("holds a string");
+    assertThat(shards.run("type", "k")).isEqualTo(new ReplyValue.Simple("string"));
+    assertThat(shards.run("incrbyfloat", "k", 1)).isEqualTo(ReplyValue.text("72"));
+  }
+
+  private Outcome apply(Operation.Write write) {
+    return shards.twins.apply(LARGE, write);
+  }
+
+  private static byte[] ones(int length) {
+    byte[] bytes = new byte[length];
+    Arrays.fill(bytes, (byte) -1);
+    return bytes;
+  }
+}
