@@ -1,5 +1,6 @@
 package dev.memdi.store;
 
+import java.util.Objects;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Cause;
 import dev.memdi.api.CollectionType;
@@ -201,7 +202,7 @@ final class CommandKeys implements Keys {
     if (accesses == null) {
       throw new CommandException(OwnRefusals.USE_IN_A_WRITE);
     }
-    return accesses.use(key, frequency, fieldTime);
+    return accesses.use(key, Objects.requireNonNull(get(key)).revision(), frequency, fieldTime);
   }
 
   @Override

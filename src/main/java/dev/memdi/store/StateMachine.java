@@ -134,7 +134,6 @@ public final class StateMachine implements WaitedKeys.Source {
           applyWithinBudget(command, index, i, outcomes);
         }
         index += command.indices();
-        accesses().fit(table);
       }
     }
     appliedIndex = lastIndex;

@@ -196,7 +196,7 @@ final class StepExecutor {
   }
 
   private Outcome look(Key key, boolean withValue) {
-    StoredValue stored = transaction.get(key);
+    StoredValue stored = withValue ? transaction.get(key) : transaction.peek(key);
     transaction.budget().spendOn(withValue ? stored : null);
     long from = transaction.ttlsFrom();
     if (stored != null && from > transaction.stamp()) {

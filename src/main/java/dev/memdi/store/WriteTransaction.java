@@ -45,7 +45,7 @@ final class WriteTransaction {
 
   private final LoopBudget budget = new LoopBudget();
   private final KeyAccesses accesses = new KeyAccesses();
-  private Set<Key> used = new LinkedHashSet<>(); // only while accesses are recorded
+  private final List<Key> used = new ArrayList<>(); // only while accesses are recorded
   private final List<Runnable> givenUses = new ArrayList<>(); // they override this write's access
   private WriteBounds bounds = WriteBounds.WIDEST;
   private long index;
@@ -203,10 +203,19 @@ final class WriteTransaction {
   @Nullable StoredValue get(Key key) {
     Change last = lastChangeIfOf(key);
     StoredValue stored = last == null ? table.get(key) : last.after;
-    if (stored != null && accesses.isOn()) {
+    if (stored != null && accesses.isOn() && stored.revision() != index && !isLastUsed(key)) {
       used.add(key);
     }
     return stored;
+  }
+
+  /** Like {@link #get}, for a check that does not count as a use of the key. */
+  @Nullable StoredValue peek(Key key) {
+    return merged == null ? table.get(key) : merged.peek(key);
+  }
+
+  private boolean isLastUsed(Key key) {
+    return !used.isEmpty() && used.getLast().equals(key);
   }
 
   /** Pipelines often change one collection many times. A merged table must see each use. */
@@ -226,16 +235,21 @@ final class WriteTransaction {
 
   /** A write counts once for each key that it has read or changed. */
   private void recordAccesses() {
-    for (Change change : changes) {
-      if (change.after == null) {
-        used.remove(change.key);
+    if (accesses.recordsWrites()) {
+      changes.forEach(change -> used.add(change.key));
+    } else {
+      accesses.wrote(index, stamp);
+    }
+    if (!used.isEmpty()) {
+      (used.size() == 1 ? used : new LinkedHashSet<>(used)).forEach(key -> accesses.touch(key, stamp));
+      used.clear();
+    }
+    for (int i = 0; twice && i < changes.size(); i++) { // each removal sets it
+      Change change = changes.get(i);
+      if (change.after == null && (changes.size() == 1 || table.get(change.key) == null)) {
         accesses.forget(change.key);
-      } else {
-        used.add(change.key);
       }
     }
-    used.forEach(key -> accesses.touch(key, stamp));
-    used = new LinkedHashSet<>(); // clear() would stay slow after one large write
     givenUses.forEach(Runnable::run);
     givenUses.clear();
   }
@@ -279,6 +293,9 @@ final class WriteTransaction {
   void stored(Key key, @Nullable StoredValue before, StoredValue after, List<Cause> causes) {
     twice |= before != null && before.revision() == index;
     heldByKeys += CommandMemory.CHANGED_KEY + key.bytes().length();
+    if (isLastUsed(key)) {
+      used.removeLast(); // the change stands for it
+    }
     changes.add(new Change(key, before, after, causes));
   }
 
@@ -466,7 +483,7 @@ final class WriteTransaction {
   /** The first check that does not hold. */
   Outcome.@Nullable Refused firstFailure(List<Operation.Check> checks) {
     for (Operation.Check check : checks) {
-      StoredValue stored = table.get(check.key());
+      StoredValue stored = check.condition() instanceof Condition.Always ? null : peek(check.key());
       if (!holds(check.condition(), stored)) {
         return conditionFailed(check.key(), stored);
       }

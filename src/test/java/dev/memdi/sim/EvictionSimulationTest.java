@@ -1,5 +1,7 @@
 package dev.memdi.sim;
 
+import org.junit.jupiter.params.provider.CsvSource;
+import java.util.stream.IntStream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -87,6 +89,15 @@ class EvictionSimulationTest {
         });
   }
 
+  /** The cold keys share a hash tag, so the other shards have only hot ones. */
+  @ParameterizedTest
+  @CsvSource({"ALLKEYS_LRU, true", "ALLKEYS_LFU, false", "VOLATILE_TTL, false"})
+  void hotKeysStayIfOneShardHasAllColdOnes(EvictionPolicy policy, boolean gathered) {
+    try (World world = new World(2, RunTrace.ofHash())) {
+      new HotAndCold(world, policy, gathered).run();
+    }
+  }
+
   private static void assertCaught(String message, StoreRules bug) {
     assertThatThrownBy(() -> LongStream.of(3, 6, 9, 12).forEach(seed -> run(seed, bug)))
         .hasStackTraceContaining(message);
@@ -102,6 +113,76 @@ class EvictionSimulationTest {
         };
     try (World world = new World(seed, RunTrace.ofHash())) {
       new Overload(world, scenario, POLICIES.get(Math.floorMod(seed, POLICIES.size()))).run();
+    }
+  }
+
+  private static final class HotAndCold {
+    private static final int SHARDS = 3;
+    private static final List<Key> HOT =
+        IntStream.range(0, 30).mapToObj(i -> Key.utf8("hot" + i)).toList();
+
+    private final World world;
+    private final boolean gathered;
+    private final Cluster cluster;
+
+    HotAndCold(World world, EvictionPolicy policy, boolean gathered) {
+      this.world = world;
+      this.gathered = gathered;
+      Scenario scenario = Scenario.threeNodes().withoutClients().ofShards(SHARDS);
+      String config =
+          "memdi.cluster { eviction = %s, leaders = %s }"
+              .formatted(policy.text(), gathered ? "primary" : "spread");
+      Watchers watchers = new Watchers(world, new Coverage(), scenario.bug().lossRules());
+      this.cluster =
+          new Cluster(world, scenario, watchers, gathered, ConfigFactory.parseString(config));
+    }
+
+    void run() {
+      cluster.remind();
+      assertThat(world.runUntil(this::areLeadersPlaced, Duration.ofSeconds(60))).isTrue();
+      set(HOT, 1, Duration.ofDays(2));
+      for (int round = 0; round < 40; round++) {
+        var quotas = new NodeGuardian.QuotasChanged(Map.of("default", new Quota(100_000, 0, 0)));
+        cluster.lives().forEach(life -> life.guardian().tell(quotas));
+        String prefix = "{shop}:" + round + ":";
+        set(
+            IntStream.range(0, 10).mapToObj(i -> Key.utf8(prefix + i)).toList(),
+            1000,
+            Duration.ofDays(1));
+        assertThat(((Result.Many) call(new Operation.GetMany(HOT))).results())
+            .as("the hot keys in round %d", round)
+            .allMatch(Result.Found.class::isInstance);
+        world.run(Duration.ofMillis(10));
+      }
+      assertThat(((Result.Counted) call(new Operation.Count(Bytes.utf8("{shop}")))).keys())
+          .isBetween(80L, 110L);
+    }
+
+    private boolean areLeadersPlaced() {
+      return cluster.isWhole(3)
+          && IntStream.range(0, SHARDS).mapToObj(cluster::leaderOf).distinct().count()
+              == (gathered ? 1 : SHARDS);
+    }
+
+    private void set(List<Key> keys, int bytes, Duration ttl) {
+      Bytes value = Bytes.wrap(new byte[bytes]);
+      List<Step> steps =
+          keys.stream()
+              .map(key -> new Operation.Set(key, value, new Expiry.After(ttl), Condition.ALWAYS))
+              .<Step>map(Step.Make::new)
+              .toList();
+      assertThat(((Result.Many) call(new Operation.Steps(List.of(), steps))).results())
+          .allMatch(Result.Written.class::isInstance);
+    }
+
+    private Result call(Operation operation) {
+      CompletableFuture<Outcome> outcome = new CompletableFuture<>();
+      var request =
+          new Request(operation, Ack.QUORUM, Consistency.LINEARIZABLE, Duration.ofSeconds(4));
+      List.copyOf(cluster.lives()).getFirst().routers().byDefault().submit(request, outcome::complete);
+      assertThat(world.runUntil(outcome::isDone, Duration.ofSeconds(5))).isTrue();
+      assertThat(outcome.resultNow()).isInstanceOf(Outcome.Done.class);
+      return ((Outcome.Done) outcome.resultNow()).result();
     }
   }
 

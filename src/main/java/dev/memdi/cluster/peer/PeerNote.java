@@ -12,7 +12,8 @@ public record PeerNote(Topic topic, int kind, long number, Bytes name, Bytes bod
     CURSORS,
     CLIENTS,
     TRACKING,
-    PRIMARY
+    PRIMARY,
+    EVICTION
   }
 
   /** The publishers of larger messages pause while a queue is full. */

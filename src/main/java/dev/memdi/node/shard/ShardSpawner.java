@@ -91,6 +91,7 @@ public final class ShardSpawner {
                 parts.limits(),
                 NodeCursors.of(context.getSystem()),
                 new AtomicLong()));
+    SharedKeySamples.share(parts.memory().samples(), channels.peers(), parts.clock());
     this.revisions = new RevisionClock(parts.clock());
     this.pace =
         new MovePace(

@@ -90,6 +90,7 @@ public final class DataMemory {
   private final long limit;
   private final AtomicLong used = new AtomicLong();
   private final Map<Integer, Share> shares = new ConcurrentHashMap<>();
+  private final KeySamples samples = new KeySamples();
   private volatile List<Limit> limits = List.of();
   private volatile Map<String, Shortage> reported = Map.of();
   private volatile boolean diskFullHere;
@@ -116,6 +117,11 @@ public final class DataMemory {
   /** The shard was dropped. Its share still counts until its owner has given the bytes back. */
   public void forget(int shard) {
     shares.remove(shard);
+    samples.forget(shard);
+  }
+
+  public KeySamples samples() {
+    return samples;
   }
 
   public void viewChanged(ClusterView view) {

@@ -97,6 +97,15 @@ public final class KeyspaceUse {
     return shards;
   }
 
+  /** The shards that this node has a replica of. */
+  Set<Integer> replicas() {
+    return held.keySet();
+  }
+
+  boolean leads(int shard) {
+    return led.contains(shard);
+  }
+
   /** This node leads the shard, or does no longer. */
   public void leads(int shard, boolean leads) {
     if (leads) {
@@ -184,8 +193,11 @@ public final class KeyspaceUse {
 
   /** The part of its quota that the keyspace uses; 0 without one. */
   double fill() {
-    Quota limits = quota;
-    return Math.max(part(bytes.get(), limits.bytes()), part(keys.get(), limits.keys()));
+    return Math.max(part(bytes.get(), quota.bytes()), fillByKeys());
+  }
+
+  double fillByKeys() {
+    return part(keys.get(), quota.keys());
   }
 
   private double part(long counted, long limit) {

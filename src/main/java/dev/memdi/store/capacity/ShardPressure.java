@@ -1,13 +1,16 @@
 package dev.memdi.store.capacity;
 
+import java.util.Optional;
+import java.util.List;
+import java.util.ArrayList;
+import dev.memdi.store.eviction.KeySample;
 import dev.memdi.api.EvictionPolicy;
 import dev.memdi.api.Quota;
 import dev.memdi.store.eviction.Evictor;
 import java.time.Duration;
 
 /**
- * Tells a shard's leader how much to evict, and when writes must wait for that. The methods of
- * {@link Evictor.Demand} are thread-safe; only the replicator calls {@link #admission}.
+ * Tells a shard's leader how much to evict, and when writes must wait for that. Only the store calls {@link #cutoff}, and only the replicator {@link #admission}. The other methods are thread-safe.
  */
 public final class ShardPressure implements Evictor.Demand {
   /** Writes wait at this part of a node's limit. The rest is for keyspaces that can't evict. */
@@ -18,6 +21,17 @@ public final class ShardPressure implements Evictor.Demand {
 
   /** Eviction counts as stuck if no key of the keyspace was evicted for this time. */
   private static final long STUCK_NANOS = Duration.ofMillis(2500).toNanos();
+
+  private static final long SEND_SAMPLE_MILLIS = 10;
+
+  /** A leader with an older sample is woken by that of another shard. */
+  private static final long RENEW_SAMPLE_MILLIS = 20;
+
+  /** When eviction begins, a leader waits this long for the samples of the others. */
+  private static final long AWAIT_SAMPLES_MILLIS = 500;
+
+  /** If writes wait and no colder shard evicts for this time, each shard evicts its own keys. */
+  private static final long AWAIT_OTHERS_MILLIS = 1_000;
 
   /** What happens to writes. */
   public enum Admission {
@@ -37,10 +51,25 @@ public final class ShardPressure implements Evictor.Demand {
   private long evicted;
   private long evictedAt;
 
-  public ShardPressure(int shard, DataMemory memory, KeyspaceUse use) {
+  private long samplingSince;
+  private long sentAt = Long.MIN_VALUE;
+  private long seenEvicted;
+  private long progressAt;
+
+  /**
+   * @param review has the shard's {@link Evictor} review; any thread may call it
+   */
+  public ShardPressure(int shard, DataMemory memory, KeyspaceUse use, Runnable review) {
     this.shard = shard;
     this.memory = memory;
     this.use = use;
+    memory.samples().watch(shard, (other, now) -> {
+      if (use.leads(shard)
+          && use.replicas().contains(other)
+          && !memory.samples().hasSince(shard, now - RENEW_SAMPLE_MILLIS)) {
+        review.run();
+      }
+    });
   }
 
   @Override
@@ -55,7 +84,48 @@ public final class ShardPressure implements Evictor.Demand {
 
   @Override
   public double fill() {
-    return Math.max(use.fill(), memory.fill(shard) / OF_MEMORY);
+    return fill(shard);
+  }
+
+  private double fill(int of) {
+    return Math.max(use.fill(), memory.fill(of) / OF_MEMORY);
+  }
+
+  @Override
+  public boolean canEvict() {
+    return use.canEvict();
+  }
+
+  @Override
+  public Optional<KeySample.Cutoff> cutoff(KeySample own, long now) {
+    KeySamples samples = memory.samples();
+    double fill = fill();
+    boolean begins = samples.of(shard, now).isEmpty();
+    samplingSince = begins ? now : samplingSince;
+    if (begins || fill < 1 || use.evicted() != seenEvicted) {
+      seenEvicted = use.evicted();
+      progressAt = now;
+    }
+    samples.put(shard, own, now);
+    if (now >= sentAt + SEND_SAMPLE_MILLIS) {
+      sentAt = now;
+      samples.send(shard, own);
+    }
+    List<KeySample> all = new ArrayList<>(List.of(own));
+    for (int other : use.replicas()) {
+      // a shard on other nodes than the full one makes no room there
+      if (other != shard && fill(other) >= Math.min(fill, 1) * 0.99) {
+        Optional<KeySample> sample = samples.of(other, now).filter(it -> it.policy() == own.policy());
+        if (sample.isEmpty() && now - samplingSince < AWAIT_SAMPLES_MILLIS) {
+          return Optional.empty();
+        }
+        sample.ifPresent(all::add);
+      }
+    }
+    return Optional.of(
+        all.size() == 1 || now - progressAt > AWAIT_OTHERS_MILLIS
+            ? KeySample.Cutoff.NONE
+            : own.among(all, use.fillByKeys() >= fill() ? KeySample::keys : KeySample::bytes));
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.memdi.store.eviction;
 
+import java.util.Optional;
 import dev.memdi.api.Burst;
 import dev.memdi.api.Clock;
 import dev.memdi.api.EvictionPolicy;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Makes a shard's leader evict keys while its keyspace or a node is nearly full, one log entry at a
- * time. All shards evict the same fraction of their keys, so their leaders need no messages.
+ * time. It evicts the more, the colder its {@link KeySample} is than those of the other shards.
  */
 public final class Evictor {
   /** The time between two evictions, unless writes wait. */
@@ -32,6 +33,7 @@ public final class Evictor {
 
   private static final int MOST_KEYS = 1024;
   private static final long LOST_AFTER_MILLIS = 1_000;
+  private static final KeySample.Cutoff NOTHING_YET = new KeySample.Cutoff(Long.MIN_VALUE, 0);
 
   /** What the keyspace and the nodes ask of the shard. */
   public interface Demand {
@@ -42,6 +44,12 @@ public final class Evictor {
 
     /** The use of the tightest limit. Writes wait from 1 on. */
     double fill();
+
+    /** Whether any shard seems to have a key for the policy. */
+    boolean canEvict();
+
+    /** Publishes the shard's sample, and compares it. Empty while it waits for the others'. */
+    Optional<KeySample.Cutoff> cutoff(KeySample own, long nowMillis);
 
     /** The heap that the shard's {@link KeyAccesses} may take. */
     long accessBytes();
@@ -85,6 +93,7 @@ public final class Evictor {
   public void lead(long offsetMillis) {
     leading = true;
     offset = offsetMillis;
+    followPolicy();
   }
 
   public void follow() {
@@ -93,12 +102,11 @@ public final class Evictor {
     accesses.stop();
   }
 
-  /** Starts or stops recording accesses, if the policy has changed. */
+  /** Has a leader record the accesses that its policy needs. */
   public void followPolicy() {
     Demand wanted = leading ? demand.get() : null;
-    if (wanted != null && wanted.policy().evicts()) {
-      accesses.start(wanted.policy().isLfu(), shardTime(), wanted.accessBytes());
-      accesses.fit(table);
+    if (wanted != null) {
+      accesses.start(wanted.policy(), this::shardTime, wanted.accessBytes());
     } else if (accesses.isOn()) {
       accesses.stop();
     }
@@ -108,7 +116,7 @@ public final class Evictor {
   public void changed(long applied) {
     boolean arrived = applied != evictions;
     evictions = applied;
-    Demand wanted = accesses.isOn() ? demand.get() : null;
+    Demand wanted = accesses.recordsWrites() ? demand.get() : null;
     if (wanted != null) {
       lostAt = arrived ? Long.MIN_VALUE : lostAt;
       if (arrived && wanted.fill() >= 1) {
@@ -123,25 +131,31 @@ public final class Evictor {
    */
   public void review() {
     followPolicy();
-    Demand wanted = accesses.isOn() ? demand.get() : null;
+    Demand wanted = accesses.recordsWrites() ? demand.get() : null;
     if (wanted == null || shardTime() < lostAt) {
       return;
     }
     EvictionPolicy policy = wanted.policy();
     double fill = wanted.allows(policy) ? wanted.fill() : 0;
-    boolean isEmpty =
-        policy.isVolatile() ? table.nextDeadline() == Long.MAX_VALUE : table.count() == 0;
-    if (fill <= TARGET || isEmpty || !policy.evicts()) {
+    if (fill <= TARGET || !policy.evicts() || !wanted.canEvict()) {
       return;
     }
-    double share =
-        Math.max(GAIN * table.count() * (1 - TARGET / fill), fill >= 1 ? LEAST_WHEN_FULL : 0);
+    KeySample.Cutoff cutoff =
+        policy == EvictionPolicy.ALLKEYS_RANDOM || policy == EvictionPolicy.VOLATILE_RANDOM
+            ? KeySample.Cutoff.NONE
+            : wanted.cutoff(victims.sample(policy, shardTime()), clock.nanos() / 1_000_000).orElse(NOTHING_YET);
+    if (policy.isVolatile() ? table.nextDeadline() == Long.MAX_VALUE : table.count() == 0) {
+      return;
+    }
+    double part = GAIN * table.count() * (1 - TARGET / fill) * cutoff.factor();
+    double share = Math.max(part, fill >= 1 && part > 0 ? LEAST_WHEN_FULL : 0);
     int count = (int) Math.min(MOST_KEYS, share + random.nextDouble());
-    Map<Key, Long> chosen = count == 0 ? Map.of() : victims.choose(policy, count, shardTime());
+    Map<Key, Long> chosen =
+        count == 0 ? Map.of() : victims.choose(policy, count, cutoff.worth(), shardTime());
     if (!chosen.isEmpty() && wanted.allows(policy)) { // both may have changed meanwhile
       lostAt = shardTime() + LOST_AFTER_MILLIS;
       proposer.accept(BurstEncoder.evict(chosen));
-    } else if (count == 0 && fill >= 1) {
+    } else if (fill >= 1 && (count == 0 || !cutoff.equals(KeySample.Cutoff.NONE))) {
       reviewSoon.run();
     }
   }

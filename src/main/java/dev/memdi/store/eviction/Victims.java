@@ -41,8 +41,20 @@ final class Victims {
     this.random = random;
   }
 
-  /** At most {@code count} keys, with their revisions. */
-  Map<Key, Long> choose(EvictionPolicy policy, int count, long now) {
+  KeySample sample(EvictionPolicy policy, long now) {
+    long keys =
+        policy.isVolatile()
+            ? table.ttls().toList().stream().mapToLong(Long::longValue).sum()
+            : table.count();
+    return new KeySample(
+        policy,
+        keys,
+        keys * (table.bytes() / Math.max(1, table.count())),
+        candidates(policy, 0, now).stream().map(Candidate::worth).toList());
+  }
+
+  /** The keys among which to choose {@code count}; for 0, a sample that is not biased. */
+  private List<Candidate> candidates(EvictionPolicy policy, int count, long now) {
     int samples = Math.max(FEWEST_SAMPLES, count * SAMPLES_FOR_EACH);
     List<Candidate> candidates = new ArrayList<>();
     Consumer<Key> withTtl =
@@ -52,7 +64,7 @@ final class Victims {
             add(stored, policy, now, candidates);
           }
         };
-    if (policy == EvictionPolicy.VOLATILE_TTL) {
+    if (policy == EvictionPolicy.VOLATILE_TTL && count > 0) {
       table.due(StoredValue.NO_DEADLINE - 1, count + FEWEST_SAMPLES).forEach(withTtl);
     }
     if (!policy.isVolatile()) {
@@ -63,6 +75,13 @@ final class Victims {
           samples,
           row -> withTtl.accept(new Key(Bytes.wrap(Deadlines.keyOf(row)))));
     }
+    return candidates;
+  }
+
+  /** At most {@code count} keys that are worth {@code most} or less, with their revisions. */
+  Map<Key, Long> choose(EvictionPolicy policy, int count, long most, long now) {
+    List<Candidate> candidates = candidates(policy, count, now);
+    candidates.removeIf(candidate -> candidate.worth > most);
     // A new leader knows no accesses yet, and so evicts what was written first.
     candidates.sort(
         Comparator.comparingLong(Candidate::worth).thenComparingLong(Candidate::revision));
@@ -81,7 +100,7 @@ final class Victims {
     if (Database.of(key) != Database.SCRIPTS) {
       long worth =
           switch (policy) {
-            case VOLATILE_TTL -> stored.deadline();
+            case VOLATILE_TTL -> stored.deadline() - now;
             case VOLATILE_RANDOM, ALLKEYS_RANDOM -> random.nextLong();
             default -> accesses.worth(key, now);
           };
