@@ -47,11 +47,6 @@ public interface CommandContext {
   /** Throws the command's error unless the keyspace has that feature. */
   default void require(Feature feature) {}
 
-  /** Whether the keyspace records the use of keys. A shard can't tell: its replicas must agree. */
-  default boolean recordsAccesses() {
-    return false;
-  }
-
   /** Whether the client wants linearizable reads. */
   default boolean readsAtLeaders() {
     return true;

@@ -8,7 +8,6 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Step;
 import java.util.List;
-import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  * undoes all changes of the command. A command that needs too much memory is refused.
  */
 public interface Keys {
+  long NO_KEY = -1;
+  long NOT_RECORDED = -2;
+
   /** The type of a key's collection; null if it holds a string or does not exist. */
   @Nullable CollectionType collectionType(Key key);
 
@@ -31,11 +33,11 @@ public interface Keys {
   }
 
   /**
-   * Redis' logarithmic count of a key's accesses, or the seconds since the last one. Empty if this
-   * replica does not record that.
+   * Redis' logarithmic count of a key's accesses, or the seconds since the last one; else {@link
+   * #NO_KEY} or {@link #NOT_RECORDED}. The question is no access.
    */
-  default OptionalLong use(Key key, boolean frequency) {
-    return OptionalLong.empty();
+  default long use(Key key, boolean frequency) {
+    return exists(key) ? NOT_RECORDED : NO_KEY;
   }
 
   /** Sets what {@link #use} tells of a key that this command writes, if it is recorded. */

@@ -31,6 +31,9 @@ public interface ScriptKeys {
   /** The first keys with a prefix, in order, as {@link Operation.Names} finds them. */
   List<Key> names(Bytes prefix, Optional<Key> after, int limit);
 
+  /** The number of these keys. */
+  long count(Bytes prefix);
+
   /**
    * The script's Unix time in microseconds. It stands still, and is later than that of each earlier
    * script on the same keys.

@@ -12,6 +12,7 @@ import dev.memdi.store.transaction.CommitRules;
 import dev.memdi.store.transaction.MergedTable;
 import dev.memdi.store.transaction.PendingRevisions;
 import dev.memdi.store.transaction.ShardEffects;
+import dev.memdi.store.transaction.ShardQuestion;
 import dev.memdi.table.MemoryTable;
 import dev.memdi.table.StoredValue;
 import dev.memdi.table.Table;
@@ -296,7 +297,13 @@ final class BatchRun implements MergedTable.Shards {
     return room;
   }
 
-  boolean lacksData() {
+  @Override
+  public long ask(int shard, ShardQuestion question) {
+    return copy(shard) == null ? 0 : shards.apply(shard).answers.to(question);
+  }
+
+  @Override
+  public boolean lacksData() {
     for (int shard : copies.keySet()) {
       if (shards.apply(shard).lacksData()) {
         return true;

@@ -31,6 +31,7 @@ final class BatchShard {
   private static final int FIRST_ROUND_AHEAD = 4;
 
   final int number;
+  final ShardAnswers answers;
   private final CoordinatorHost host;
   private final CommitRules rules;
   private final FetchedRows.Waiter waiter;
@@ -51,6 +52,7 @@ final class BatchShard {
       FetchedRows.Waiter waiter,
       long mostBytes) {
     this.waiter = waiter;
+    this.answers = new ShardAnswers(waiter);
     this.mostBytes = mostBytes;
     this.number = number;
     this.host = host;
@@ -82,6 +84,7 @@ final class BatchShard {
     }
     if (lock.whole()) {
       wholeAt = OptionalLong.of(reply.index());
+      answers.forgetCounts();
       fetched = null;
     }
   }
@@ -133,7 +136,7 @@ final class BatchShard {
   }
 
   boolean lacksData() {
-    return lacksView || (fetched != null && fetched.hasMisses());
+    return lacksView || answers.hasMisses() || (fetched != null && fetched.hasMisses());
   }
 
   /** Most runs need few rounds. Those whose reads depend on each other get twice as much each. */
@@ -144,20 +147,23 @@ final class BatchShard {
   /** Gets the data that were lacking, and tells whether the shard has answered. */
   void load(Duration timeout, Consumer<Boolean> whenDone) {
     FetchedRows rows = fetched;
-    if (rows == null) {
+    boolean asks = answers.hasMisses();
+    if (!asks && rows == null) {
       lacksView = false;
       askedReplica = true;
       host.askReplica(number, () -> whenDone.accept(true));
       return;
     }
+    Consumer<Bytes> add = rows == null || asks ? answers::add : rows::add;
     host.submit(
         number,
-        new Operation.Fetch(rows.takeQuery(rowsAhead())),
+        new Operation.Fetch(
+            rows == null || asks ? answers.takeQuery() : rows.takeQuery(rowsAhead())),
         timeout,
         outcome -> {
           Optional<Bytes> answer = ShardMessenger.payload(outcome);
-          answer.ifPresent(rows::add);
-          if (answer.isPresent() && rows.hasMisses()) {
+          answer.ifPresent(add);
+          if (answer.isPresent() && lacksData()) {
             host.worksLong();
             load(timeout, whenDone);
           } else {

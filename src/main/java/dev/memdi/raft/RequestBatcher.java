@@ -98,7 +98,12 @@ final class RequestBatcher {
     this.driver = driver;
     this.pressure = driver.pressure();
     this.requests = new RequestCounter(actors.reads()::served);
-    this.eviction = new ShardPressure(shard, environment.memory(), environment.use(), () -> store.tell(new Store.ReviewEviction()));
+    this.eviction =
+        new ShardPressure(
+            shard,
+            environment.memory(),
+            environment.use(),
+            () -> store.tell(new Store.ReviewEviction()));
     table.evictOn(eviction);
     environment.listener().counting(shard, requests);
     environment.listener().limitedBy(shard, environment.use());

@@ -96,7 +96,10 @@ final class ScriptPages implements KeyPages {
 
   @Override
   public void count(int database, LongConsumer next) {
-    next.accept(walk(database, Bytes.EMPTY, Optional.empty(), Long.MAX_VALUE, _ -> {}));
+    next.accept(
+        run.request.rights().read().isAll()
+            ? run.charged(() -> run.keys.count(Database.prefix(database)))
+            : walk(database, Bytes.EMPTY, Optional.empty(), Long.MAX_VALUE, _ -> {}));
   }
 
   /** Visits at most {@code most} readable keys with a prefix in order, and counts them. */
@@ -112,8 +115,7 @@ final class ScriptPages implements KeyPages {
         int limit = (int) Math.min(most - count, PAGE + 1);
         List<Key> page = run.charged(() -> run.keys.names(prefix, from, limit));
         for (Key key : page) {
-          run.lua.allocateString(key.bytes().length());
-          run.lua.step(20);
+          run.lua.step(20 + key.bytes().length() / 32);
           if (Database.of(key) == database && readable.contains(Database.name(key))) {
             count++;
             visitor.accept(key);
@@ -137,7 +139,11 @@ final class ScriptPages implements KeyPages {
   @Override
   public boolean matches(Glob glob, Bytes name) {
     run.lua.step(glob.work(name));
-    return glob.matches(name);
+    boolean matches = glob.matches(name);
+    if (matches) {
+      run.lua.allocateString(name.length()); // the others are garbage at once
+    }
+    return matches;
   }
 
   @Override

@@ -236,6 +236,11 @@ public final class BatchExecutor {
     }
 
     @Override
+    public long count(Bytes prefix) {
+      return checked(table.count(prefix));
+    }
+
+    @Override
     public void flush(List<Bytes> prefixes) {
       WriteTransaction transaction = executor.transaction();
       int position = transaction.size();

@@ -1,6 +1,5 @@
 package dev.memdi.store;
 
-import java.util.Objects;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Cause;
 import dev.memdi.api.CollectionType;
@@ -22,12 +21,12 @@ import dev.memdi.command.registry.DataCommands;
 import dev.memdi.engine.EngineException;
 import dev.memdi.store.eviction.KeyAccesses;
 import dev.memdi.store.history.Causes;
+import dev.memdi.store.transaction.MergedTable;
 import dev.memdi.table.OrderedCells;
 import dev.memdi.table.StoredValue;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -198,11 +197,18 @@ final class CommandKeys implements Keys {
   }
 
   @Override
-  public OptionalLong use(Key key, boolean frequency) {
-    if (accesses == null) {
+  public long use(Key key, boolean frequency) {
+    MergedTable merged = transaction == null ? null : transaction.merged();
+    if (merged != null && transaction().bounds().allowsLargeData()) {
+      return merged.use(key, frequency);
+    }
+    StoredValue stored = get(key);
+    if (stored == null) {
+      return NO_KEY;
+    } else if (accesses == null) {
       throw new CommandException(OwnRefusals.USE_IN_A_WRITE);
     }
-    return accesses.use(key, Objects.requireNonNull(get(key)).revision(), frequency, fieldTime);
+    return accesses.use(key, stored.revision(), frequency, fieldTime);
   }
 
   @Override

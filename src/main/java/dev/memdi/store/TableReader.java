@@ -4,7 +4,6 @@ import dev.memdi.api.Assurance;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.CommandCall;
 import dev.memdi.api.Context;
-import dev.memdi.api.Database;
 import dev.memdi.api.ElementQuery;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
@@ -18,6 +17,7 @@ import dev.memdi.api.Step;
 import dev.memdi.api.codec.Allowance;
 import dev.memdi.command.registry.KeyUses;
 import dev.memdi.store.eviction.KeyAccesses;
+import dev.memdi.store.transaction.ShardQuestion;
 import dev.memdi.table.ElementReader;
 import dev.memdi.table.FieldDeadlines;
 import dev.memdi.table.LiveFields;
@@ -123,24 +123,17 @@ final class TableReader {
                       budget,
                       memory)
                   .read(call, answerBytes, accesses.get());
+          case Operation.Fetch(Bytes query) when ShardQuestion.isIn(query) ->
+              new Result.Replied(
+                  ReplyValue.bulk(
+                      ShardQuestion.answer(query, table, accesses.get(), fieldTime(shardTime))));
           case Operation.Fetch(Bytes query) ->
               new Result.Replied(ReplyValue.bulk(RowPages.answer(table, query, pageBytes / 4 + 1)));
           case Operation.UnchangedSince unchanged -> history.apply(unchanged, shardTime);
-          case Operation.Count(Bytes prefix) -> new Result.Counted(count(prefix, shardTime));
+          case Operation.Count(Bytes prefix) ->
+              new Result.Counted(table.countAt(prefix, shardTime));
         };
     return result instanceof Result.Many ? result : Allowance.bound(result, allowed);
-  }
-
-  /** Counts within the database of the prefix. */
-  private long count(Bytes prefix, long shardTime) {
-    long count = table.count(prefix);
-    if (count > 0) {
-      count -= table.countDue(prefix, shardTime);
-      for (Bytes other : Database.hiddenUnder(prefix)) {
-        count -= count(other, shardTime);
-      }
-    }
-    return count;
   }
 
   /** Whether the result of {@code read} depends on an expiry that is not in the log yet. */

@@ -26,7 +26,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -229,6 +228,11 @@ final class WriteTransaction {
     return budget;
   }
 
+  /** The table, if this is the run of a coordinator. */
+  @Nullable MergedTable merged() {
+    return merged;
+  }
+
   KeyAccesses accesses() {
     return accesses;
   }
@@ -241,7 +245,8 @@ final class WriteTransaction {
       accesses.wrote(index, stamp);
     }
     if (!used.isEmpty()) {
-      (used.size() == 1 ? used : new LinkedHashSet<>(used)).forEach(key -> accesses.touch(key, stamp));
+      (used.size() == 1 ? used : new LinkedHashSet<>(used))
+          .forEach(key -> accesses.touch(key, stamp));
       used.clear();
     }
     for (int i = 0; twice && i < changes.size(); i++) { // each removal sets it

@@ -176,6 +176,18 @@ public abstract class Table implements WritableTable {
     return stored != null && stored.isDue(shardTime);
   }
 
+  /** The number of keys with a prefix that have not expired, within the prefix's database. */
+  public long countAt(Bytes prefix, long shardTime) {
+    long count = count(prefix);
+    if (count > 0) {
+      count -= countDue(prefix, shardTime);
+      for (Bytes other : Database.hiddenUnder(prefix)) {
+        count -= countAt(other, shardTime);
+      }
+    }
+    return count;
+  }
+
   /** The number of keys that start with {@code prefix}. */
   public long count(Bytes prefix) {
     return prefix.isEmpty() ? count() : keys().count(prefix.array());

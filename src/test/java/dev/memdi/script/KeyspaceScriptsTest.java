@@ -54,6 +54,11 @@ class KeyspaceScriptsTest implements ScriptKeys {
   }
 
   @Override
+  public long count(Bytes prefix) {
+    return names(prefix, Optional.empty(), Integer.MAX_VALUE).size();
+  }
+
+  @Override
   public long epochMicros() {
     return 1;
   }

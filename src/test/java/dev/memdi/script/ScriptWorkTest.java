@@ -36,7 +36,7 @@ class ScriptWorkTest implements MergedTable.Shards {
     assertThat(run(executor, loop.formatted("'llen', 'l'"), 1))
         .singleElement()
         .isInstanceOf(Result.Replied.class);
-    for (String heavy : List.of("'lpos', 'l', 'x'", "'sort', 'l'", "'keys', 'none*'")) {
+    for (String heavy : List.of("'lpos', 'l', 'x'", "'sort', 'l'", "'keys', '*none'")) {
       assertThat(run(executor, loop.formatted(heavy), 1).toString())
           .as(heavy)
           .contains("more than 1000000 steps");

@@ -146,6 +146,11 @@ final class ScriptedShard implements ScriptKeys, ScriptHost {
   }
 
   @Override
+  public long count(Bytes prefix) {
+    return names(prefix, Optional.empty(), Integer.MAX_VALUE).size();
+  }
+
+  @Override
   public long epochMicros() {
     return 1_700_000_000_123_456L;
   }

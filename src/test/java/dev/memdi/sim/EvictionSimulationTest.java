@@ -1,7 +1,5 @@
 package dev.memdi.sim;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import java.util.stream.IntStream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -38,10 +36,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
@@ -179,7 +179,11 @@ class EvictionSimulationTest {
       CompletableFuture<Outcome> outcome = new CompletableFuture<>();
       var request =
           new Request(operation, Ack.QUORUM, Consistency.LINEARIZABLE, Duration.ofSeconds(4));
-      List.copyOf(cluster.lives()).getFirst().routers().byDefault().submit(request, outcome::complete);
+      List.copyOf(cluster.lives())
+          .getFirst()
+          .routers()
+          .byDefault()
+          .submit(request, outcome::complete);
       assertThat(world.runUntil(outcome::isDone, Duration.ofSeconds(5))).isTrue();
       assertThat(outcome.resultNow()).isInstanceOf(Outcome.Done.class);
       return ((Outcome.Done) outcome.resultNow()).result();

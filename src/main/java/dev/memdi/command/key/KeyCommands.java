@@ -5,13 +5,16 @@ import static dev.memdi.command.Planner.update;
 import static dev.memdi.command.Planner.write;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.CollectionType;
 import dev.memdi.api.Condition;
+import dev.memdi.api.ElementQuery;
 import dev.memdi.api.Expiry;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
+import dev.memdi.api.feature.Feature;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.KeySpec;
@@ -83,17 +86,20 @@ public final class KeyCommands {
     return count(in, Step.Peek::new, StepAnswers::found);
   }
 
-  /** Only a read of the value counts as a use. A collection refuses it, but is used too. */
+  /** Asking for the size of a hash counts as a use of any key, and reads no value. */
   private static StepPlan touch(Words in) {
-    if (!in.context().recordsAccesses()) {
+    if (!in.context().has(Feature.TRANSACTIONS)) { // no use is recorded without leaders
       return exists(in);
     }
     return new StepPlan(
-        in.keys(1).stream().<Step>map(Step.Look::new).toList(),
+        in.keys(1).stream()
+            .map(key -> new Operation.Elements(key, CollectionType.HASH, new ElementQuery.Size()))
+            .<Step>map(Step.Inspect::new)
+            .toList(),
         answers ->
             ReplyValue.integer(
                 IntStream.range(0, answers.size())
-                    .filter(at -> answers.isOfWrongType(at) || answers.found(at))
+                    .filter(at -> answers.isOfWrongType(at) || answers.counted(at) > 0)
                     .count()));
   }
 

@@ -8,6 +8,7 @@ import dev.memdi.api.Step;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.KeySpec;
+import dev.memdi.command.Keys;
 import dev.memdi.command.StepPlan;
 import dev.memdi.command.Words;
 import java.util.List;
@@ -17,7 +18,8 @@ import java.util.function.Function;
 public final class ObjectCommands {
 
   private static final String NO_IDLE_TIME =
-      "ERR An LFU maxmemory policy or noeviction is selected, idle time not tracked.";
+      "ERR An LFU maxmemory policy is selected, idle time not tracked. Please note that when"
+          + " switching between policies at runtime LRU and LFU data will take some time to adjust.";
   private static final String NO_FREQUENCY =
       "ERR An LFU maxmemory policy is not selected, access frequency not"
           + " tracked. Please note that when switching between policies at"
@@ -42,7 +44,7 @@ public final class ObjectCommands {
         use(
             "object|idletime",
             false,
-            "Returns the seconds since a key was used; needs an eviction policy other than LFU"),
+            "Returns the seconds since a key was used, unless the eviction policy is LFU"),
         use(
             "object|freq",
             true,
@@ -66,13 +68,11 @@ public final class ObjectCommands {
   private static DataCommand use(String name, boolean frequency, String summary) {
     DataCommand.AsksLeader action =
         (in, keys) -> {
-          if (!keys.exists(in.key(2))) {
-            return ReplyValue.NULL;
+          long use = keys.use(in.key(2), frequency);
+          if (use == Keys.NOT_RECORDED) {
+            throw new CommandException(frequency ? NO_FREQUENCY : NO_IDLE_TIME);
           }
-          return ReplyValue.integer(
-              keys.use(in.key(2), frequency)
-                  .orElseThrow(
-                      () -> new CommandException(frequency ? NO_FREQUENCY : NO_IDLE_TIME)));
+          return use == Keys.NO_KEY ? ReplyValue.NULL : ReplyValue.integer(use);
         };
     return DataCommand.read(name, 3, action, summary).keys(KeySpec.at(2, KeySpec.Access.READ));
   }

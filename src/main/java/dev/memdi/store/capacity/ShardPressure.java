@@ -1,16 +1,18 @@
 package dev.memdi.store.capacity;
 
-import java.util.Optional;
-import java.util.List;
-import java.util.ArrayList;
-import dev.memdi.store.eviction.KeySample;
 import dev.memdi.api.EvictionPolicy;
 import dev.memdi.api.Quota;
 import dev.memdi.store.eviction.Evictor;
+import dev.memdi.store.eviction.KeySample;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 
 /**
- * Tells a shard's leader how much to evict, and when writes must wait for that. Only the store calls {@link #cutoff}, and only the replicator {@link #admission}. The other methods are thread-safe.
+ * Tells a shard's leader how much to evict, and when writes must wait for that. Only the store
+ * calls {@link #cutoff}, and only the replicator {@link #admission}. The other methods are
+ * thread-safe.
  */
 public final class ShardPressure implements Evictor.Demand {
   /** Writes wait at this part of a node's limit. The rest is for keyspaces that can't evict. */
@@ -63,13 +65,17 @@ public final class ShardPressure implements Evictor.Demand {
     this.shard = shard;
     this.memory = memory;
     this.use = use;
-    memory.samples().watch(shard, (other, now) -> {
-      if (use.leads(shard)
-          && use.replicas().contains(other)
-          && !memory.samples().hasSince(shard, now - RENEW_SAMPLE_MILLIS)) {
-        review.run();
-      }
-    });
+    memory
+        .samples()
+        .watch(
+            shard,
+            (other, now) -> {
+              if (use.leads(shard)
+                  && use.replicas().contains(other)
+                  && !memory.samples().hasSince(shard, now - RENEW_SAMPLE_MILLIS)) {
+                review.run();
+              }
+            });
   }
 
   @Override
@@ -115,7 +121,8 @@ public final class ShardPressure implements Evictor.Demand {
     for (int other : use.replicas()) {
       // a shard on other nodes than the full one makes no room there
       if (other != shard && fill(other) >= Math.min(fill, 1) * 0.99) {
-        Optional<KeySample> sample = samples.of(other, now).filter(it -> it.policy() == own.policy());
+        Optional<KeySample> sample =
+            samples.of(other, now).filter(it -> it.policy() == own.policy());
         if (sample.isEmpty() && now - samplingSince < AWAIT_SAMPLES_MILLIS) {
           return Optional.empty();
         }

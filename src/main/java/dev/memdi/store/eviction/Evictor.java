@@ -1,6 +1,5 @@
 package dev.memdi.store.eviction;
 
-import java.util.Optional;
 import dev.memdi.api.Burst;
 import dev.memdi.api.Clock;
 import dev.memdi.api.EvictionPolicy;
@@ -9,6 +8,7 @@ import dev.memdi.api.codec.BurstEncoder;
 import dev.memdi.table.Table;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -143,7 +143,9 @@ public final class Evictor {
     KeySample.Cutoff cutoff =
         policy == EvictionPolicy.ALLKEYS_RANDOM || policy == EvictionPolicy.VOLATILE_RANDOM
             ? KeySample.Cutoff.NONE
-            : wanted.cutoff(victims.sample(policy, shardTime()), clock.nanos() / 1_000_000).orElse(NOTHING_YET);
+            : wanted
+                .cutoff(victims.sample(policy, shardTime()), clock.nanos() / 1_000_000)
+                .orElse(NOTHING_YET);
     if (policy.isVolatile() ? table.nextDeadline() == Long.MAX_VALUE : table.count() == 0) {
       return;
     }

@@ -1,18 +1,17 @@
 package dev.memdi.store.eviction;
 
-import java.util.function.LongSupplier;
-import java.util.concurrent.atomic.AtomicBoolean;
 import dev.memdi.api.EvictionPolicy;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Result;
 import dev.memdi.command.DataCommand;
+import dev.memdi.command.Keys;
 import dev.memdi.command.registry.DataCommands;
 import dev.memdi.table.OrderedCells;
-import dev.memdi.table.Table;
 import java.util.List;
-import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.function.LongSupplier;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -21,9 +20,10 @@ import org.jspecify.annotations.Nullable;
  * a race loses one, which does no harm. Only the store's thread starts and stops it. Without an
  * eviction policy it records only reads, and {@link WriteTimes} has the rest.
  *
- * <p>It is a hash table whose buckets have the size of a cache line. A key is in one of two buckets,
- * and the table doubles when both are full. At its largest size, it forgets their least used key. A
- * key without an entry counts as unused since the start. An entry has one of these forms:
+ * <p>It is a hash table whose buckets have the size of a cache line. A key is in one of two
+ * buckets, and the table doubles when both are full. At its largest size, it forgets their least
+ * used key. A key without an entry counts as unused since the start. An entry has one of these
+ * forms:
  *
  * <pre>
  *   hash 32 bits | time of the last access in ticks, 32 bits
@@ -42,7 +42,7 @@ public final class KeyAccesses {
   private static final long MOST_GIVEN_IDLE_SECONDS = 100 * 86_400;
 
   /** The frequency of a new key, as in Redis. So it is not evicted before it can be read. */
-  private static final int NEW = 5;
+  public static final int NEW = 5;
 
   private enum Measure {
     /** The coarse tick lets the time wrap around only after six years. */
@@ -229,7 +229,7 @@ public final class KeyAccesses {
     }
   }
 
-  /** See {@link dev.memdi.command.Keys#setUse}. */
+  /** See {@link Keys#setUse}. */
   public void setUse(Key key, boolean frequency, long amount, long now) {
     Entries known = entries;
     if (known != null && known.measure == (frequency ? Measure.FREQUENCY : Measure.RECENCY)) {
@@ -260,18 +260,18 @@ public final class KeyAccesses {
     return known == null ? 0 : known.worth(known.of(key, now), now);
   }
 
-  /** See {@link dev.memdi.command.Keys#use}. The key has that revision. */
-  public OptionalLong use(Key key, long revision, boolean frequency, long now) {
+  /** See {@link Keys#use}. The key has that revision. */
+  public long use(Key key, long revision, boolean frequency, long now) {
     Entries known = entries;
     if (known == null || known.lfu() != frequency) {
-      return OptionalLong.empty();
+      return Keys.NOT_RECORDED;
     }
     long entry = known.of(key, now);
     if (frequency) {
-      return OptionalLong.of(frequency(count(entry, now)));
+      return frequency(count(entry, now));
     }
     long used = Math.max(now - known.idleMillis(entry, now), known.writes.of(revision));
-    return OptionalLong.of(Math.max(0, now - used) / 1000);
+    return Math.max(0, now - used) / 1000;
   }
 
   /** The place of the entry with that hash, or -1. */

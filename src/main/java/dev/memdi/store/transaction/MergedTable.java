@@ -5,19 +5,25 @@ import dev.memdi.api.Cause;
 import dev.memdi.api.Database;
 import dev.memdi.api.HashSlot;
 import dev.memdi.api.Key;
+import dev.memdi.command.Keys;
+import dev.memdi.store.eviction.KeyAccesses;
 import dev.memdi.table.Elements;
+import dev.memdi.table.MemoryTable;
 import dev.memdi.table.StoredValue;
 import dev.memdi.table.Table;
 import dev.memdi.table.WritableTable;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +32,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MergedTable implements WritableTable {
   private static final int BYTES_PER_KEY = 48;
+
+  /** The heap for a key that was touched or asked for, besides its name. */
+  private static final int HEAP_PER_KEY = 200;
+
+  private static final int PAGE = 1000;
 
   /** Copies of the shards of a keyspace. */
   public interface Shards {
@@ -41,6 +52,16 @@ public final class MergedTable implements WritableTable {
     long epochMicros();
 
     CommitRules rules();
+
+    /** The answer of the shard's leader. It is worthless if the run then {@link #lacksData}. */
+    default long ask(int shard, ShardQuestion question) {
+      throw new UnsupportedOperationException();
+    }
+
+    /** Whether the run has missed data, and so will be repeated. */
+    default boolean lacksData() {
+      return false;
+    }
 
     /** Whether all nodes can read the effects of {@code Feature.LARGE_DATA}. */
     default boolean allowsLargeData() {
@@ -64,7 +85,7 @@ public final class MergedTable implements WritableTable {
    */
   private record Flush(Bytes prefix, long revision, int position, List<Key> hidden) {
     boolean covers(Key key) {
-      return key.bytes().startsWith(prefix) && Database.of(key) == Database.of(new Key(prefix));
+      return isUnder(prefix, key);
     }
   }
 
@@ -74,7 +95,11 @@ public final class MergedTable implements WritableTable {
   private final SortedMap<Integer, Map<Key, Long>> revisions = new TreeMap<>();
   private final Map<Integer, SeenDeadlines> deadlines = new HashMap<>();
   private final List<Flush> flushes = new ArrayList<>();
+  private final Set<Key> peeked = new HashSet<>(); // touched, but not used
+  private final Map<Bytes, Long> counts = new HashMap<>(); // of the prefixes that were counted
+  private @Nullable MergedNames names; // most runs list nothing
   private boolean listed;
+  private long heap;
   private long bytes;
   private long visited;
 
@@ -129,7 +154,16 @@ public final class MergedTable implements WritableTable {
 
   /** About how many keys all listings have read. */
   public long visited() {
-    return visited;
+    return visited + (names == null ? 0 : names.visited());
+  }
+
+  /** About the heap for the keys that the run has touched, without their changes. */
+  public long heap() {
+    return heap;
+  }
+
+  public boolean lacksData() {
+    return shards.lacksData();
   }
 
   /** An upper bound for the size of the touched keys and of all changes. */
@@ -158,7 +192,8 @@ public final class MergedTable implements WritableTable {
     Flush flush = new Flush(prefix, revision, position, new ArrayList<>());
     flushes.add(flush);
     bytes += (long) shards.count() * (BYTES_PER_KEY + prefix.length());
-    var _ = names(prefix, Optional.empty(), 0); // makes the run depend on all shards
+    counts.clear();
+    forEachShard((_, _) -> {});
     return touched.entrySet().stream()
         .filter(key -> !key.getValue().isRemoval() && flush.covers(key.getKey()))
         .map(Map.Entry::getKey)
@@ -172,6 +207,10 @@ public final class MergedTable implements WritableTable {
         && flushes.getLast().revision == revision
         && flushes.getLast().position >= position) {
       flushes.removeLast().hidden.forEach(touched::remove);
+      counts.clear();
+      if (names != null) {
+        names.forgetHidden();
+      }
     }
   }
 
@@ -191,41 +230,88 @@ public final class MergedTable implements WritableTable {
 
   /** The first keys with a prefix, in order, within the database of the prefix. */
   public List<Key> names(Bytes prefix, Optional<Key> after, int limit) {
+    if (names == null) {
+      MergedNames first = new MergedNames();
+      touched.forEach((key, stored) -> first.touched(key, !stored.isRemoval()));
+      names = first;
+    }
+    MergedNames.Page page = names.page(prefix, after.orElse(null), limit);
+    boolean isFlushed = flushOf(new Key(prefix)) != null;
+    forEachShard((copy, shard) -> {
+      if (!isFlushed) {
+        page.add(
+            shard,
+            copy,
+            stored -> {
+              Key key = new Key(stored.key());
+              return isDue(stored, shard) || flushOf(key) != null || touched.containsKey(key);
+            });
+      }
+    });
+    return page.keys;
+  }
+
+  /** The number of keys with a prefix, within its database. Later changes keep it up to date. */
+  public long count(Bytes prefix) {
+    Long count = counts.get(prefix);
+    if (count == null) {
+      count =
+          flushes.isEmpty() && shards.allowsLargeData()
+              ? countInShards(prefix)
+              : countNames(prefix);
+      counts.put(prefix, count);
+    }
+    return count;
+  }
+
+  private long countInShards(Bytes prefix) {
+    long[] count = {0};
+    forEachShard((copy, shard) -> {
+      long time = shards.shardTime(shard);
+      count[0] +=
+          copy instanceof MemoryTable
+              ? copy.countAt(prefix, time)
+              : shards.ask(shard, new ShardQuestion(ShardQuestion.Kind.COUNT, prefix, time));
+      // any deadline up to then may have counted
+      deadlines.put(shard, new SeenDeadlines(time, time + 1));
+      Objects.requireNonNull(revisions.get(shard))
+          .forEach((key, revision) -> {
+            if (isUnder(prefix, key)) {
+              count[0] +=
+                  (Objects.requireNonNull(touched.get(key)).isRemoval() ? 0 : 1)
+                      - (revision == 0 ? 0 : 1);
+            }
+          });
+    });
+    visited += touched.size();
+    return count[0];
+  }
+
+  private long countNames(Bytes prefix) {
+    List<Key> page = names(prefix, Optional.empty(), PAGE);
+    long count = page.size();
+    while (page.size() == PAGE) {
+      page = names(prefix, Optional.of(page.getLast()), PAGE);
+      count += page.size();
+    }
+    return count;
+  }
+
+  /** Makes the run depend on all keys of all shards, and visits those that it may use. */
+  private void forEachShard(ObjIntConsumer<Table> visitor) {
     listed = true;
-    visited += touched.size() / 8; // these are in memory, and most are passed over
-    List<Key> names = new ArrayList<>();
     for (int shard = 0; shard < shards.count(); shard++) {
       Table copy = shards.copy(shard);
       if (copy != null) {
-        revisions.putIfAbsent(shard, new LinkedHashMap<>());
+        revisions.computeIfAbsent(shard, _ -> new LinkedHashMap<>());
         var _ = shards.shardTime(shard);
-        if (flushOf(new Key(prefix)) != null) {
-          continue;
-        }
-        int number = shard;
-        long enough = (long) names.size() + limit;
-        copy.scan(
-            prefix,
-            after.orElse(null),
-            stored -> {
-              visited++;
-              Key key = new Key(stored.key());
-              return isDue(stored, number)
-                  || flushOf(key) != null
-                  || touched.containsKey(key)
-                  || (names.add(key) && names.size() < enough);
-            });
+        visitor.accept(copy, shard);
       }
     }
-    touched.forEach((key, stored) -> {
-      if (!stored.isRemoval()
-          && key.bytes().startsWith(prefix)
-          && Database.of(key) == Database.of(new Key(prefix))
-          && after.filter(last -> last.compareTo(key) >= 0).isEmpty()) {
-        names.add(key);
-      }
-    });
-    return names.stream().sorted().limit(limit).toList();
+  }
+
+  private static boolean isUnder(Bytes prefix, Key key) {
+    return key.bytes().startsWith(prefix) && Database.of(key) == Database.of(new Key(prefix));
   }
 
   @Override
@@ -234,8 +320,41 @@ public final class MergedTable implements WritableTable {
     if (stored == null) {
       stored = load(key);
       touched.put(key, stored);
+      heap += HEAP_PER_KEY + 2L * key.bytes().length();
+      if (names != null && !stored.isRemoval()) {
+        names.touched(key, true);
+      }
+    } else if (!peeked.isEmpty()) {
+      peeked.remove(key);
     }
     return stored.isRemoval() ? null : stored;
+  }
+
+  /** Like {@link #get}, for a check that does not count as a {@link #use}. */
+  public @Nullable StoredValue peek(Key key) {
+    boolean isUnused = !touched.containsKey(key) || peeked.contains(key);
+    StoredValue stored = get(key);
+    if (isUnused && stored != null) {
+      peeked.add(key);
+    }
+    return stored;
+  }
+
+  /** See {@link Keys#use}. The key is not touched, since its lock or check would be a use. */
+  public long use(Key key, boolean frequency) {
+    StoredValue stored = touched.get(key);
+    if (stored == null ? flushOf(key) != null : stored.isRemoval()) {
+      return Keys.NO_KEY;
+    }
+    var kind = frequency ? ShardQuestion.Kind.FREQUENCY : ShardQuestion.Kind.IDLE_TIME;
+    long use = shards.ask(shardOf(key), new ShardQuestion(kind, key.bytes(), 0));
+    heap += HEAP_PER_KEY + key.bytes().length();
+    if (stored == null || use == Keys.NOT_RECORDED) {
+      return use;
+    } else if (use == Keys.NO_KEY) {
+      return frequency ? KeyAccesses.NEW : 0;
+    }
+    return frequency || peeked.contains(key) ? use : 0;
   }
 
   private StoredValue load(Key key) {
@@ -268,6 +387,13 @@ public final class MergedTable implements WritableTable {
     StoredValue before = get(key);
     touched.put(key, stored);
     bytes += writtenBytes(stored) - writtenBytes(before); // a key counts once
+    if ((before == null) != stored.isRemoval()) {
+      counts.replaceAll((prefix, count) ->
+          !isUnder(prefix, key) ? count : before == null ? count + 1 : count - 1);
+      if (names != null) {
+        names.touched(key, before == null);
+      }
+    }
     return before;
   }
 

@@ -33,7 +33,8 @@ class ShardPressureTest {
       };
 
   private final KeyspaceUse use = new KeyspaceUse(1, new Quota(0, 100, 0));
-  private final ShardPressure pressure = new ShardPressure(0, new DataMemory(Long.MAX_VALUE), use, () -> {});
+  private final ShardPressure pressure =
+      new ShardPressure(0, new DataMemory(Long.MAX_VALUE), use, () -> {});
 
   private Admission with(long keys, long waitedMillis, long nowMillis) {
     use.holds(0, keys, keys);

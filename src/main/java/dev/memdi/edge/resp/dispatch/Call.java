@@ -55,11 +55,6 @@ public record Call(
   }
 
   @Override
-  public boolean recordsAccesses() {
-    return backend.live().eviction(client.router().keyspace()).evicts();
-  }
-
-  @Override
   public boolean readsAtLeaders() {
     return client.readsAtLeaders();
   }

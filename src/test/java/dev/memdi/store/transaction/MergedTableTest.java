@@ -1,0 +1,141 @@
+package dev.memdi.store.transaction;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Database;
+import dev.memdi.api.Key;
+import dev.memdi.store.StoreRules;
+import dev.memdi.table.MemoryTable;
+import dev.memdi.table.StoredValue;
+import dev.memdi.table.Table;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class MergedTableTest implements MergedTable.Shards {
+  private static final long NOW = 10;
+
+  private final List<Table> shards = List.of(new MemoryTable(), new MemoryTable());
+  private final MergedTable table = new MergedTable(this);
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3})
+  void pagesAndCountsFollowTheChanges(long seed) {
+    SplittableRandom random = new SplittableRandom(seed);
+    NavigableSet<Key> model = new TreeSet<>();
+    for (int i = 0; i < 400; i++) {
+      Key key = key(i % 2, i / 2);
+      boolean isDue = random.nextInt(10) == 0;
+      store(key, isDue ? NOW : StoredValue.NO_DEADLINE);
+      var _ = isDue || model.add(key);
+    }
+    for (int i = 0; i < 1000; i++) {
+      int database = random.nextInt(2);
+      Key key = key(database, random.nextInt(250));
+      Bytes prefix = Database.key(database, Bytes.utf8(random.nextBoolean() ? "" : "k1")).bytes();
+      Optional<Key> after = Optional.of(key).filter(_ -> random.nextBoolean());
+      int limit = 1 + random.nextInt(20);
+      List<Key> all = under(prefix, model);
+      assertThat(table.count(prefix)).isEqualTo(all.size());
+      assertThat(table.names(prefix, after, limit))
+          .isEqualTo(
+              all.stream()
+                  .filter(it -> after.isEmpty() || it.compareTo(key) > 0)
+                  .limit(limit)
+                  .toList());
+      if (i == 900) {
+        table.flush(prefix, 1, 0).forEach(table::remove);
+        all.forEach(model::remove);
+      } else if (random.nextInt(4) == 0) {
+        table.put(key.bytes().array(), value(key, StoredValue.NO_DEADLINE));
+        model.add(key);
+      } else {
+        table.remove(key);
+        model.remove(key);
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void scanningAndDeletingReadsEachKeyAFewTimes(boolean fromTheStart) {
+    int keys = 4000;
+    for (int i = 0; i < keys; i++) {
+      store(key(0, i), StoredValue.NO_DEADLINE);
+    }
+    Optional<Key> after = Optional.empty();
+    while (table.count(Bytes.EMPTY) > 0) {
+      List<Key> page = table.names(Bytes.EMPTY, after, 10);
+      page.forEach(table::remove);
+      after = fromTheStart ? after : Optional.of(page.getLast());
+    }
+    assertThat(table.visited()).isLessThan(5L * keys);
+  }
+
+  @Test
+  void keysReturnWhenAFlushIsUndone() {
+    for (int i = 100; i < 200; i++) {
+      store(key(0, i), StoredValue.NO_DEADLINE);
+    }
+    assertThat(table.flush(Bytes.utf8("k"), 1, 0)).isEmpty();
+    assertThat(table.count(Bytes.EMPTY)).isZero();
+    table.undoFlushes(1, 0);
+    assertThat(table.count(Bytes.EMPTY)).isEqualTo(100);
+    assertThat(table.names(Bytes.EMPTY, Optional.empty(), 1000)).hasSize(100);
+  }
+
+  private static List<Key> under(Bytes prefix, NavigableSet<Key> model) {
+    return model.stream()
+        .filter(key -> key.bytes().startsWith(prefix))
+        .filter(key -> Database.of(key) == Database.of(new Key(prefix)))
+        .toList();
+  }
+
+  private static Key key(int database, int number) {
+    return Database.key(database, Bytes.utf8("k" + number));
+  }
+
+  private static StoredValue value(Key key, long deadline) {
+    return StoredValue.of(key.bytes(), Bytes.EMPTY, 1, deadline);
+  }
+
+  private void store(Key key, long deadline) {
+    var _ = shards.get(table.shardOf(key)).put(value(key, deadline));
+  }
+
+  @Override
+  public int count() {
+    return shards.size();
+  }
+
+  @Override
+  public Table copy(int shard) {
+    return shards.get(shard);
+  }
+
+  @Override
+  public long shardTime(int shard) {
+    return NOW;
+  }
+
+  @Override
+  public long epochMicros() {
+    return 1;
+  }
+
+  @Override
+  public CommitRules rules() {
+    return StoreRules.SOUND;
+  }
+
+  @Override
+  public boolean allowsLargeData() {
+    return true;
+  }
+}
