@@ -33,6 +33,7 @@ public record ClusterView(List<Node> nodes, Reach reach) {
    *     marked it as down instead
    * @param level its feature level, at most {@link #LATEST}
    * @param holdsData false if it serves requests, but never has a replica
+   * @param commandMemory how many bytes a command may use; empty for versions without that limit
    */
   public record Node(
       NodeId id,
@@ -44,7 +45,8 @@ public record ClusterView(List<Node> nodes, Reach reach) {
       Optional<Long> memory,
       boolean stopping,
       int level,
-      boolean holdsData) {
+      boolean holdsData,
+      Optional<Long> commandMemory) {
     /** The feature level of this version. */
     public static final int LATEST = 8;
 
@@ -67,6 +69,32 @@ public record ClusterView(List<Node> nodes, Reach reach) {
     public static final int EVICTION = 6;
     public static final int FOLLOWER_COMMITS = 7;
     public static final int SET_RUNS = 7;
+
+    /** A node without a known limit on the memory of a command. */
+    public Node(
+        NodeId id,
+        String address,
+        Optional<String> http,
+        Optional<String> resp,
+        boolean reachable,
+        boolean leaving,
+        Optional<Long> memory,
+        boolean stopping,
+        int level,
+        boolean holdsData) {
+      this(
+          id,
+          address,
+          http,
+          resp,
+          reachable,
+          leaving,
+          memory,
+          stopping,
+          level,
+          holdsData,
+          Optional.empty());
+    }
 
     /** A node that holds data. */
     public Node(

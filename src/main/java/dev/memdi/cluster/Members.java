@@ -141,7 +141,8 @@ public final class Members {
                       role.memory(),
                       isStopping(member.status()),
                       role.level(),
-                      role.holdsData())));
+                      role.holdsData(),
+                      role.commandMemory())));
     }
     Set<String> alive =
         nodes.stream()

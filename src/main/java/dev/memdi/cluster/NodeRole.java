@@ -23,10 +23,10 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  *   memdi/&lt;incarnation, 16 hex digits&gt;/&lt;name&gt;/&lt;host:port of HTTP, or nothing&gt;
  *     /&lt;host:port for Redis clients, or nothing&gt;/&lt;bytes that its data may take&gt;/&lt;level&gt;
- *     /&lt;no-data, if it holds none&gt;
+ *     /&lt;no-data, if it holds none&gt;/&lt;bytes that a command may use&gt;
  * </pre>
  *
- * Name and addresses are percent-encoded. The last four fields may be missing. Later versions may
+ * Name and addresses are percent-encoded. The last five fields may be missing. Later versions may
  * add fields, which are ignored.
  *
  * @param http {@code host:port} of its HTTP edge, if other nodes can use it
@@ -34,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  * @param memory the bytes that its data may take; earlier versions have no limit
  * @param level see {@link ClusterView.Node}; only published together with {@code memory}
  * @param holdsData false is only published together with {@code level}
+ * @param commandMemory see {@link ClusterView.Node}; only published together with {@code level}
  */
 public record NodeRole(
     NodeId id,
@@ -41,14 +42,26 @@ public record NodeRole(
     Optional<String> resp,
     Optional<Long> memory,
     int level,
-    boolean holdsData) {
+    boolean holdsData,
+    Optional<Long> commandMemory) {
   private static final String NO_DATA = "no-data";
   private static final Pattern ENCODED =
       Pattern.compile(
           "memdi/([0-9a-f]{16})/([^/]+)/([^/]*)(?:/([^/]*)(?:/([^/]*)(?:/([^/]*)"
-              + "(?:/([^/]*)(?:/.*)?)?)?)?)?");
+              + "(?:/([^/]*)(?:/([^/]*)(?:/.*)?)?)?)?)?)?");
   private static final Pattern NUMBER = Pattern.compile("[0-9]{1,18}");
   static final List<String> EVERYWHERE = List.of("0.0.0.0", "::", "[::]");
+
+  /** A node of an earlier version. */
+  public NodeRole(
+      NodeId id,
+      Optional<String> http,
+      Optional<String> resp,
+      Optional<Long> memory,
+      int level,
+      boolean holdsData) {
+    this(id, http, resp, memory, level, holdsData, Optional.empty());
+  }
 
   /** A node that holds data. */
   public NodeRole(
@@ -72,7 +85,8 @@ public record NodeRole(
             : Optional.empty(),
         Optional.of(settings.limits().memory()),
         ClusterView.Node.LATEST,
-        settings.node().holdsData());
+        settings.node().holdsData(),
+        Optional.of(settings.limits().commandMemory()));
   }
 
   /** The role of a member. Empty if the member is no memdi node. */
@@ -100,7 +114,8 @@ public record NodeRole(
               address(matcher.group(4)),
               number(matcher.group(5)),
               (int) Math.min(number(matcher.group(6)).orElse(0L), Integer.MAX_VALUE),
-              !NO_DATA.equals(matcher.group(7))));
+              !NO_DATA.equals(matcher.group(7)),
+              number(matcher.group(8))));
     } catch (IllegalArgumentException e) { // a percent sign without its digits
       return Optional.empty();
     }
@@ -127,6 +142,8 @@ public record NodeRole(
             URLEncoder.encode(http.orElse(""), UTF_8),
             URLEncoder.encode(resp.orElse(""), UTF_8),
             memory.map(bytes -> "/" + bytes + (level == 0 ? "" : "/" + level)).orElse(""),
-            holdsData ? "" : "/" + NO_DATA);
+            commandMemory
+                .map(bytes -> "/" + (holdsData ? "" : NO_DATA) + "/" + bytes)
+                .orElse(holdsData ? "" : "/" + NO_DATA));
   }
 }

@@ -2,6 +2,7 @@ package dev.memdi.config;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
+import dev.memdi.api.ClusterView;
 import dev.memdi.api.WriteBounds;
 import dev.memdi.api.feature.Feature;
 
@@ -96,8 +97,18 @@ public record Limits(
         .within(commandMemory);
   }
 
-  /** These limits with at most that memory for a command. Those that are {@code auto} follow. */
-  public Limits within(long memoryOfCommand) {
+  /** The limits in force in that cluster. Its smallest heap with data decides. */
+  public Limits in(ClusterView view) {
+    return within(
+            view.holders().nodes().stream()
+                .flatMap(node -> node.commandMemory().stream())
+                .min(Long::compare)
+                .orElse(commandMemory))
+        .at(view.nodes().stream().mapToInt(ClusterView.Node::level).min().orElse(0));
+  }
+
+  /** Those that are {@code auto} follow that memory for a command, and this node's own. */
+  private Limits within(long memoryOfCommand) {
     long least = Math.min(commandMemory, memoryOfCommand);
     long largest = message;
     if (messageIsAuto) {
@@ -120,13 +131,13 @@ public record Limits(
         sessionPendingBytes,
         memory,
         largest,
-        least,
+        memoryOfCommand,
         valueIsAuto,
         messageIsAuto);
   }
 
   /** The limits in force if that is the lowest feature level of all nodes. */
-  public Limits at(int level) {
+  private Limits at(int level) {
     if (Feature.LARGE_DATA.isIn(level)) {
       return this;
     }

@@ -2,6 +2,7 @@ package dev.memdi.config;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import dev.memdi.api.ClusterView;
 import dev.memdi.api.EvictionPolicy;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.LeaderlessKeyspace;
@@ -20,6 +21,7 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The settings in force on this node. Read them anew each time, because {@linkplain SettingTable
@@ -31,6 +33,8 @@ public final class LiveSettings implements Supplier<Settings> {
   private final UserFeed users = new UserFeed();
   private volatile InForce inForce;
   private volatile boolean caughtUp;
+  private volatile Limits limits;
+  private @Nullable ClusterView view;
   private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
 
   /**
@@ -106,6 +110,7 @@ public final class LiveSettings implements Supplier<Settings> {
 
   private LiveSettings(Optional<Config> own, Settings settings) {
     this.own = own;
+    this.limits = settings.limits();
     this.inForce =
         InForce.of(
             own.orElseGet(ConfigFactory::empty),
@@ -149,6 +154,20 @@ public final class LiveSettings implements Supplier<Settings> {
   @Override
   public Settings get() {
     return inForce.settings;
+  }
+
+  /** The limits in force: those of {@link #get}, lowered for the other nodes of the cluster. */
+  public Limits limits() {
+    return limits;
+  }
+
+  public synchronized void viewChanged(ClusterView latest) {
+    view = latest.nodes().isEmpty() ? view : latest;
+    updateLimits();
+  }
+
+  private void updateLimits() {
+    limits = view == null ? get().limits() : get().limits().in(view);
   }
 
   /** The defaults for requests to that keyspace. */
@@ -291,6 +310,7 @@ public final class LiveSettings implements Supplier<Settings> {
     Settings all = Settings.from(config);
     Settings configured = Settings.from(LiveKeys.withKeyspacesOf(own.get(), config));
     inForce = InForce.of(config, configured, all, agreed, differing);
+    updateLimits();
     listeners.forEach(Runnable::run);
     return problems;
   }

@@ -32,7 +32,8 @@ public final class SettingTable {
           row(Scope.CLUSTER, "memdi.cluster.rebalance-after").atLeast(Minimum.duration("1s", "2s")),
           row(Scope.CLUSTER, "memdi.cluster.leaders").needs(Feature.PRIMARY),
           row(Scope.CLUSTER, "memdi.limits.value")
-              .atLeast(new Minimum("1KiB", "16MiB", "bytes", Sizes::read)),
+              .atLeast(new Minimum("1KiB", "16MiB", "bytes", Sizes::read))
+              .redis("proto-max-bulk-len", BYTES, s -> s.limits().value()),
           row(Scope.CLUSTER, "memdi.limits.scan")
               .atLeast(new Minimum("10", "1000", "", Config::getLong)),
           row(Scope.CLUSTER, NodeSettings.Resp.IDLE_TIMEOUT)
@@ -70,8 +71,6 @@ public final class SettingTable {
           row(Scope.KEPT, "").redis("appendonly", TEXT, _ -> ""),
           row(Scope.KEPT, "").redis("appendfsync", TEXT, _ -> ""),
           row(Scope.KEPT, "").redis("save", TEXT, _ -> ""),
-          row(Scope.KEPT, "memdi.limits.value")
-              .redis("proto-max-bulk-len", TEXT, s -> s.limits().value()),
           row(Scope.IMMUTABLE, "").redis("databases", TEXT, _ -> Database.COUNT),
           row(Scope.IMMUTABLE, "memdi.node.resp.redirect")
               .redis("cluster-enabled", TEXT, s -> s.node().resp().redirect() ? "yes" : "no"),

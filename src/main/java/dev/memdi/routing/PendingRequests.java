@@ -27,6 +27,7 @@ import java.util.SequencedMap;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,7 +69,10 @@ final class PendingRequests {
   private final LongConsumer whenGranted;
   private final int shard;
   private final long limit;
-  private final Limits limits;
+  private final Supplier<Limits> configured;
+  private Limits own; // as last seen there
+  private Limits limits; // in force
+  private ClusterView view = new ClusterView(List.of());
   private final BurstEncoder encoder;
   private final WriteBursts bursts;
   private final SequencedMap<Long, PendingOperation> writes = new LinkedHashMap<>(); // as arrived
@@ -92,7 +96,7 @@ final class PendingRequests {
   PendingRequests(
       int shard,
       long incarnation,
-      Limits limits,
+      Supplier<Limits> configured,
       int burstBytes,
       Latencies latencies,
       ClientMemory memory,
@@ -101,8 +105,10 @@ final class PendingRequests {
     this.whenGranted = whenGranted;
     this.latencies = latencies;
     this.shard = shard;
-    this.limit = limits.sessionPendingBytes();
-    this.limits = limits;
+    this.configured = configured;
+    this.own = configured.get();
+    this.limits = own.in(view);
+    this.limit = own.sessionPendingBytes();
     this.encoder = new BurstEncoder(incarnation, limits.bounds(level));
     this.bursts = new WriteBursts(encoder, burstBytes, () -> ++lastBurst);
   }
@@ -155,11 +161,11 @@ final class PendingRequests {
     int size = OperationSize.of(request.operation());
     if (isOfCoordinator(request)) {
       coordinatorBytes += size;
-    } else if (size > limit && size > limits.at(level).message()) {
+    } else if (size > limit && size > limits.message()) {
       return Optional.of(
-          level == ClusterLimits.UNKNOWN && size <= limits.message()
+          level == ClusterLimits.UNKNOWN && size <= own.message()
               ? ClusterLimits.NOT_JOINED
-              : new Refusal.TooLarge("the operation", size, limits.at(level).message()));
+              : new Refusal.TooLarge("the operation", size, limits.message()));
     } else if (size > limit
         ? oversized != null
         : clientBytes() - (oversized == null ? 0 : oversized.bytes) + size > limit) {
@@ -204,10 +210,17 @@ final class PendingRequests {
         : FeatureCheck.ofLevel(level, operation);
   }
 
+  private void updateLimits() {
+    own = configured.get();
+    limits = own.in(view);
+    encoder.within(limits.bounds(level));
+  }
+
   /** Releases or refuses the operations that have waited for a view. Returns whether any had. */
   boolean viewChanged(ClusterView view) {
     level = ClusterLimits.levelOf(view);
-    encoder.within(limits.bounds(level));
+    this.view = view;
+    updateLimits();
     boolean any = false;
     Map<PendingOperation, Refusal> refused = new LinkedHashMap<>();
     for (PendingOperation pending : all()) {
@@ -255,6 +268,9 @@ final class PendingRequests {
 
   /** The waiting writes, in as few bursts as possible. */
   List<WriteBursts.WriteBurst> writeBursts(long now) {
+    if (own.value() != configured.get().value()) { // it can change while the node runs
+      updateLimits();
+    }
     return bursts.of(writes, memory.allowance(writes.size()), now);
   }
 

@@ -187,7 +187,7 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
       Peer self,
       int shard,
       Clock clock,
-      Settings settings,
+      Supplier<Settings> live,
       MessageSender sender,
       Latencies latencies,
       LongAdder waiting) {
@@ -200,12 +200,13 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
     this.sender = sender;
     this.search = new LeaderSearch(self);
     ActorRef<Command> session = context.getSelf();
+    Settings settings = live.get();
     ClientMemory memory = ClientMemory.of(context.getSystem(), settings);
     this.pending =
         new PendingRequests(
             shard,
             self.id().incarnation(),
-            settings.limits(),
+            () -> live.get().limits(),
             settings.raft().batchBytes(),
             latencies,
             memory,
@@ -231,14 +232,14 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
       Peer self,
       int shard,
       Clock clock,
-      Settings settings,
+      Supplier<Settings> live,
       MessageSender sender,
       Latencies latencies,
       LongAdder waiting) {
     return Behaviors.withTimers(timers ->
         Behaviors.setup(context ->
             new ShardSession(
-                context, timers, self, shard, clock, settings, sender, latencies, waiting)));
+                context, timers, self, shard, clock, live, sender, latencies, waiting)));
   }
 
   @Override

@@ -125,6 +125,11 @@ class NodeRoleTest {
         new NodeRole(
             new NodeId("a", 1), Optional.empty(), Optional.empty(), Optional.of(5L), 3, false);
     assertThat(role.encode()).isEqualTo("memdi/0000000000000001/a///5/3/no-data");
+    for (String text : new String[] {"/a///5/8/no-data/9", "/a///5/8//9"}) {
+      NodeRole later = NodeRole.decode("memdi/0000000000000001" + text).orElseThrow();
+      assertThat(later.commandMemory()).contains(9L);
+      assertThat(later.encode()).endsWith(text);
+    }
     assertThat(NodeRole.decode(role.encode() + "/more")).contains(role);
   }
 

@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.api.ClusterView;
+import dev.memdi.api.NodeId;
 import dev.memdi.api.WriteBounds;
+import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -44,6 +47,21 @@ class LimitsTest {
         .containsExactly(value << 20, message << 20, command << 20);
   }
 
+  private static ClusterView.Node node(String name, long heapMiB, boolean holdsData) {
+    return new ClusterView.Node(
+        new NodeId(name, 1),
+        name,
+        Optional.empty(),
+        Optional.empty(),
+        true,
+        false,
+        Optional.empty(),
+        false,
+        ClusterView.Node.LATEST,
+        holdsData,
+        Optional.of(of(heapMiB, "").commandMemory()));
+  }
+
   @Test
   void otherDefaults() {
     Limits limits = of(256, "");
@@ -61,7 +79,11 @@ class LimitsTest {
 
   @Test
   void theSmallestHeapDecides() {
-    assertThat(of(6144, "").within(of(256, "").commandMemory()).bounds(ClusterView.Node.LATEST))
+    ClusterView view =
+        new ClusterView(List.of(node("a", 6144, true), node("b", 256, true), node("c", 64, false)));
+
+    assertThat(of(64, "").in(view).commandMemory()).isEqualTo(74 << 20);
+    assertThat(of(6144, "").in(view).bounds(ClusterView.Node.LATEST))
         .isEqualTo(new WriteBounds(16 << 20, 32 << 20, 74 << 20, WriteBounds.Room.FREE));
   }
 

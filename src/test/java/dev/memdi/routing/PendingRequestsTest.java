@@ -44,7 +44,7 @@ class PendingRequestsTest {
       new PendingRequests(
           0,
           1,
-          Settings.from(ConfigFactory.empty()).limits(),
+          Settings.from(ConfigFactory.empty())::limits,
           1 << 20,
           new Latencies(),
           memory,

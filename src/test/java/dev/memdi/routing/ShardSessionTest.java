@@ -24,7 +24,7 @@ import dev.memdi.api.Revision;
 import dev.memdi.api.Step;
 import dev.memdi.cluster.transport.MessageSender;
 import dev.memdi.command.registry.DataCommands;
-import dev.memdi.config.Settings;
+import dev.memdi.config.LiveSettings;
 import dev.memdi.raft.DirectReads;
 import dev.memdi.raft.LeaderChange;
 import dev.memdi.raft.RejectedBurst;
@@ -64,7 +64,7 @@ class ShardSessionTest {
               SELF,
               0,
               clock(),
-              Settings.from(ConfigFactory.empty()),
+              LiveSettings.of(ConfigFactory.empty()),
               new MessageSender(HERE.kit.system()),
               latencies,
               new LongAdder()));

@@ -97,6 +97,7 @@ final class AdmittedView {
         node.memory(),
         node.stopping(),
         node.level(),
-        node.holdsData());
+        node.holdsData(),
+        node.commandMemory());
   }
 }

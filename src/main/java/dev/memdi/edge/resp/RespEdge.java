@@ -191,8 +191,7 @@ public final class RespEdge {
                 new SecureRandom(), AdmissionStatus.of(system).seals(), clock.nanos()),
             new ConcurrentHashMap<>());
     UnguardedNode node =
-        new UnguardedNode(
-            routers, administration, channels, access, () -> backend.settings().limits());
+        new UnguardedNode(routers, administration, channels, access, backend.live()::limits);
     RespEdge edge = new RespEdge(backend, node, threads, Tls.of(system).clients());
     edge.connect(system, channels, meters);
     EdgeFindings.of(system)

@@ -72,6 +72,7 @@ public record NodeParts(
 
   /** Updates the limits that depend on the other nodes. */
   public void limitsFollow(ClusterView view) {
+    live.viewChanged(view);
     memory.viewChanged(view);
     limits.viewChanged(view);
   }

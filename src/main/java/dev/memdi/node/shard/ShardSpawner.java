@@ -193,7 +193,7 @@ public final class ShardSpawner {
                 parts.self(),
                 shard,
                 parts.clock(),
-                parts.settings(),
+                parts.live(),
                 sender,
                 parts.board().latencies(),
                 parts.board().blockedClients()),

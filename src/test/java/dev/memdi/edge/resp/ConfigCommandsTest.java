@@ -67,7 +67,7 @@ class ConfigCommandsTest {
           lazyfree-lazy-expire | 1 | argument must be 'yes' or 'no'
           notify-keyspace-events | q | Invalid event class character. Use 'Ag$lshzxeKEtmdn'.
           databases | 16 | can't set immutable config
-          proto-max-bulk-len | 5 | can't set immutable config
+          proto-max-bulk-len | 5x | argument must be a memory value
           """)
   void wrongValueIsRefusedInRedisWords(String name, String given, String reason) {
     assertThat(client.call("CONFIG", "SET", name, given))

@@ -43,7 +43,7 @@ public record GrpcCall(
   private static final long LONGEST_MARGIN_MILLIS = 250;
 
   public Limits limits() {
-    return settings.get().limits();
+    return settings.limits();
   }
 
   /** The router of a keyspace, or of the default keyspace if the name is empty. */

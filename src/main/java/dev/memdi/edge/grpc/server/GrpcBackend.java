@@ -29,8 +29,7 @@ public record GrpcBackend(
   Guarded guardedFor(Caller caller) {
     return new Guarded(
         caller,
-        routers.with(router ->
-            new GuardedRouter(router, caller, access.audit(), () -> settings.get().limits())),
+        routers.with(router -> new GuardedRouter(router, caller, access.audit(), settings::limits)),
         new GuardedAdministration(administration, routers::keyspaces, caller, access.audit()));
   }
 

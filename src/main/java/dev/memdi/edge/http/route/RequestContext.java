@@ -72,7 +72,7 @@ public final class RequestContext {
   }
 
   public Limits limits() {
-    return backend.settings().get().limits();
+    return backend.settings().limits();
   }
 
   public RequestBody body() {

@@ -36,8 +36,7 @@ public record UnguardedServices(
   private GuardedServices guardedFor(Caller caller) {
     return new GuardedServices(
         caller,
-        routers.with(router ->
-            new GuardedRouter(router, caller, access.audit(), () -> settings.get().limits())),
+        routers.with(router -> new GuardedRouter(router, caller, access.audit(), settings::limits)),
         new GuardedAdministration(administration, routers::keyspaces, caller, access.audit()),
         access.audit());
   }

@@ -14,6 +14,7 @@ import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
 import dev.memdi.api.Step;
 import dev.memdi.api.feature.Feature;
+import dev.memdi.command.CommandException;
 import dev.memdi.command.StepAnswers;
 import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Reply;
@@ -34,15 +35,27 @@ import java.util.stream.Stream;
  * absent key has none, so the shard's history tells whether it was created and deleted again.
  */
 public final class WatchedKeys {
+  /** The memory of a watched key, without its name. */
+  private static final int KEY_BYTES = 128;
+
   private final Map<Key, Revision> revisions = new LinkedHashMap<>();
   private final List<Operation.UnchangedSince> absent = new ArrayList<>();
+  private long weight;
 
   public int size() {
     return revisions.size();
   }
 
-  /** Plans {@code WATCH}. A key that is watched already keeps its first revision. */
-  public Plan add(List<Key> keys, Client client) {
+  /**
+   * Plans {@code WATCH}. A key that is watched already keeps its first revision.
+   *
+   * @param limit in bytes, since all keys travel in the request of the transaction
+   */
+  public Plan add(List<Key> keys, Client client, long limit) {
+    long heavier = weight + weightOf(keys.stream().filter(key -> !revisions.containsKey(key)));
+    if (heavier > limit) {
+      throw new CommandException(new Refusal.TooLarge("the list of watched keys", heavier, limit));
+    }
     boolean isLeaderless = client.router().keyspace().isLeaderless();
     CommandBatch batch = new CommandBatch(client.router(), client.options());
     for (Key key : keys) {
@@ -59,6 +72,10 @@ public final class WatchedKeys {
           found.keySet().removeAll(revisions.keySet());
           return noteAbsent(absentByShard(found, client).iterator(), found, client);
         });
+  }
+
+  private static long weightOf(Stream<Key> keys) {
+    return keys.mapToLong(key -> KEY_BYTES + key.bytes().length()).sum();
   }
 
   /** In a leaderless keyspace, the revision of a collection depends on its elements too. */
@@ -97,6 +114,7 @@ public final class WatchedKeys {
   private Plan noteAbsent(Iterator<List<Key>> byShard, Map<Key, Revision> found, Client client) {
     if (!byShard.hasNext()) {
       revisions.putAll(found);
+      weight += weightOf(found.keySet().stream());
       return Plan.now(Reply.OK);
     }
     List<Key> keys = byShard.next();

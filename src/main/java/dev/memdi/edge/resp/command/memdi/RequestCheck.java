@@ -66,12 +66,13 @@ record RequestCheck(Limits limits) {
     int parts =
         switch (operation) {
           case Operation.Batch batch -> Math.max(batch.checks().size(), batch.changes().size());
+          case Operation.Call _, Operation.Steps _, Operation.Exec _ -> 0; // a command, as in Redis
           default -> operation.keys().size();
         };
     return parts > limits.batchOperations()
         ? Optional.of(
             new Refusal.Invalid(
-                "the request has %d keys, and may have %d"
+                "the request has %d keys, and may have %d (memdi.limits.batch-operations)"
                     .formatted(parts, limits.batchOperations())))
         : Optional.empty();
   }

@@ -62,6 +62,7 @@ public final class ConfigCommands {
             case ASYNC -> "everysec";
             case MEMORY -> "no";
           };
+      case "proto-max-bulk-len" -> Integer.toString(backend.live().limits().value());
       case "redeliver" ->
           backend.live().redelivers(call.client().router().keyspace()) ? "yes" : "no";
       case MemoryParameters.LIMIT -> Long.toString(MemoryParameters.limit(call));

@@ -76,11 +76,9 @@ public final class TransactionCommands {
       return Plan.now(Reply.error("ERR WATCH inside MULTI is not allowed"));
     }
     List<Key> keys = call.in().keys(1);
-    int limit = call.backend().settings().limits().batchOperations();
-    if (call.client().watched().size() + keys.size() > limit) {
-      throw new CommandException("ERR no more than " + limit + " keys are watched at once");
-    }
-    return call.client().watched().add(keys, call.client());
+    return call.client()
+        .watched()
+        .add(keys, call.client(), call.backend().live().limits().message());
   }
 
   /** Has no effect in a transaction, whose end clears the watched keys anyway. */
