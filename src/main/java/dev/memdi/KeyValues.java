@@ -362,7 +362,9 @@ public final class KeyValues {
         operation,
         ack.orElse(usual.ack()),
         read.orElse(usual.consistency()),
-        timeout.orElse(usual.timeout()));
+        timeout.orElse(usual.timeout()),
+        Optional.empty(),
+        Request.Patience.unless(timeout.isPresent()));
   }
 
   /** Like {@link #execute}, but the stage fails unless the operation was done. */

@@ -27,7 +27,12 @@ public record Request(
      * It also waits for its turn under overload, as a command in Redis does. The timeout counts
      * only while the shard does nothing. Later requests may overtake it.
      */
-    QUEUES
+    QUEUES;
+
+    /** A timeout that a client has chosen always holds. A default one does not. */
+    public static Patience unless(boolean hasOwnTimeout) {
+      return hasOwnTimeout ? NONE : LONG_COMMANDS;
+    }
   }
 
   /** A request that ends at its timeout. */

@@ -160,7 +160,7 @@ final class NodeConnection {
 
   /** Expires calls and detects a silent node. One thread calls it periodically. */
   void tick(long now) {
-    outbox.expire(now, node());
+    outbox.expire(now, node(), Silence.of(owedSince, socket.lastReadAt(), now) != Silence.LONG);
     // unsent commands count too: the sending thread is stuck if the node reads nothing
     boolean asks = !awaitingReply.isEmpty() || outbox.hasCommands();
     if (!asks && isIdle()) {

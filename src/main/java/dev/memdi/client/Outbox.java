@@ -182,7 +182,7 @@ final class Outbox {
   }
 
   /** Ends the calls whose timeout has passed. */
-  void expire(long now, String node) {
+  void expire(long now, String node, boolean responds) {
     List<PendingCall> unsent;
     moving.lock();
     try {
@@ -193,6 +193,9 @@ final class Outbox {
     }
     unsent.forEach(call -> call.giveUp(false, node + " has not taken the request in time"));
     sent.forEach((number, call) -> {
+      if (responds) {
+        call.nodeResponds(now);
+      }
       if (call.isExpired(now) && sent.remove(number) != null) {
         call.giveUp(true, node + " has not answered in time");
       }

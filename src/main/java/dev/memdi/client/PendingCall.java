@@ -29,6 +29,9 @@ sealed interface PendingCall permits PendingRequest, PendingRead {
 
   boolean isExpired(long now);
 
+  /** The node that has got the call is alive, so it will answer. */
+  default void nodeResponds(long now) {}
+
   /** Whether another node may get the call although a silent one may have executed it. */
   boolean mayBeRetried();
 

@@ -25,13 +25,14 @@ final class PendingRequest implements PendingCall {
   private final String keyspace;
   private final int shard;
   private final Request request;
-  private final long deadline;
+  private volatile long deadline;
   private final Consumer<Outcome> whenDone;
   private final AtomicBoolean over = new AtomicBoolean();
   private final Optional<WriteSession> session;
   private final long number;
   private volatile boolean numbered;
   private volatile boolean maybeDone;
+  private volatile boolean waits; // its node decides when it has timed out
 
   /**
    * @param shard see {@link dev.memdi.client.protocol.ClientRequest}
@@ -68,7 +69,7 @@ final class PendingRequest implements PendingCall {
   @Override
   public ClientMessage message(long sequence, long now) {
     Duration left = Duration.ofNanos(Math.max(1_000_000, deadline - now));
-    Request rest = request.within(left);
+    Request rest = (waits ? request : request.with(Request.Patience.NONE)).within(left);
     if (!numbered) {
       return new ClientRequest(sequence, keyspace, shard, rest);
     }
@@ -82,6 +83,15 @@ final class PendingRequest implements PendingCall {
   @Override
   public void chosen(int level) {
     numbered &= level >= ClusterMap.SESSIONS;
+    waits = request.patience() != Request.Patience.NONE && level >= ClusterMap.LONG_COMMANDS;
+  }
+
+  /** Once its node has waited beyond the timeout, another node would get a whole one. */
+  @Override
+  public void nodeResponds(long now) {
+    if (waits && isExpired(now)) {
+      deadline = now + request.timeout().toNanos();
+    }
   }
 
   @Override

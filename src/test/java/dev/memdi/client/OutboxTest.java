@@ -1,5 +1,6 @@
 package dev.memdi.client;
 
+import dev.memdi.client.protocol.ClusterMap;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.Ack;
@@ -90,11 +91,34 @@ class OutboxTest {
   }
 
   @Test
+  void callWithoutItsOwnTimeoutWaitsWhileANewNodeResponds() {
+    Duration timeout = Duration.ofSeconds(5);
+    Request request =
+        new Request(new Operation.Get(Key.utf8("k")), Ack.QUORUM, Consistency.LOCAL, timeout);
+    long late = timeout.multipliedBy(2).toNanos();
+
+    for (int level : List.of(ClusterMap.COMMANDS, ClusterMap.LONG_COMMANDS)) {
+      for (boolean own : List.of(true, false)) {
+        Request asked = request.with(Request.Patience.unless(own));
+        var call = new PendingRequest("default", 0, asked, Optional.empty(), _ -> {}, 0);
+        boolean waits = !own && level == ClusterMap.LONG_COMMANDS;
+        call.chosen(level);
+        call.nodeResponds(late);
+
+        assertThat(call.isExpired(late)).isEqualTo(!waits);
+        assertThat(call.isExpired(3 * late)).isTrue();
+        assertThat(((ClientRequest) call.message(1, late)).request().patience())
+            .isEqualTo(Request.Patience.unless(!waits));
+      }
+    }
+  }
+
+  @Test
   void callThatWaitsForTooLongIsNotSent() throws Exception {
     PendingCall patient = call();
     outbox.add(call(Duration.ofMillis(1)));
     outbox.add(patient);
-    outbox.expire(Duration.ofSeconds(3).toNanos(), "n");
+    outbox.expire(Duration.ofSeconds(3).toNanos(), "n", true);
     Outbox.Work work = outbox.take();
     assertThat(work).isNotNull();
     assertThat(work.calls()).extracting(Outbox.Numbered::call).containsExactly(patient);

@@ -60,6 +60,9 @@ public record ClusterMap(
   /** The lowest level of a node that runs Redis commands for clients. */
   public static final int COMMANDS = 6;
 
+  /** The lowest level of a node that lets a client's request wait for a long command. */
+  public static final int LONG_COMMANDS = 7;
+
   /** The address of a node for clients. */
   public record Node(String name, String host, int port) {}
 

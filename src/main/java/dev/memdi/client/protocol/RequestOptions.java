@@ -1,5 +1,7 @@
 package dev.memdi.client.protocol;
 
+import dev.memdi.api.codec.MalformedBytesException;
+import java.util.Optional;
 import dev.memdi.api.Ack;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Operation;
@@ -9,8 +11,12 @@ import dev.memdi.api.codec.ByteWriter;
 import java.time.Duration;
 import java.util.List;
 
-/** The fields of a request other than its operation. */
-public record RequestOptions(Ack ack, Consistency consistency, Duration timeout) {
+/**
+ * The fields of a request other than its operation.
+ *
+ * @param waits for long commands; only for nodes of {@link ClusterMap#LONG_COMMANDS} or later
+ */
+public record RequestOptions(Ack ack, Consistency consistency, Duration timeout, boolean waits) {
   /** The position is the number in the protocol, so append only. */
   private static final List<Ack> ACKS = List.of(Ack.LEADER, Ack.QUORUM, Ack.DISK, Ack.ONE, Ack.ALL);
 
@@ -22,24 +28,35 @@ public record RequestOptions(Ack ack, Consistency consistency, Duration timeout)
           Consistency.QUORUM,
           Consistency.ALL);
 
+  /** Added to the number of the ack. */
+  private static final int WAITS = 64;
+
+  public RequestOptions(Ack ack, Consistency consistency, Duration timeout) {
+    this(ack, consistency, timeout, false);
+  }
+
   public static RequestOptions of(Request request) {
-    return new RequestOptions(request.ack(), request.consistency(), request.timeout());
+    return new RequestOptions(request.ack(), request.consistency(), request.timeout(), request.patience() != Request.Patience.NONE);
   }
 
   public Request with(Operation operation) {
-    return new Request(operation, ack, consistency, timeout);
+    return new Request(operation, ack, consistency, timeout, Optional.empty(), Request.Patience.unless(!waits));
   }
 
   void write(ByteWriter out) {
-    out.putVarint(ACKS.indexOf(ack));
+    out.putVarint(ACKS.indexOf(ack) + (waits ? WAITS : 0));
     out.putVarint(CONSISTENCIES.indexOf(consistency));
     out.putVarint(Math.clamp(timeout.toMillis(), 1, Integer.MAX_VALUE));
   }
 
   static RequestOptions read(ByteReader in) {
+    int ack = (int) in.takeUpTo(WAITS + ACKS.size() - 1, "an ack");
+    if (ack % WAITS >= ACKS.size()) {
+      throw new MalformedBytesException("unknown ack " + ack);
+    }
     return new RequestOptions(
-        ACKS.get((int) in.takeUpTo(ACKS.size() - 1, "an ack")),
+        ACKS.get(ack % WAITS),
         CONSISTENCIES.get((int) in.takeUpTo(CONSISTENCIES.size() - 1, "a consistency")),
-        Duration.ofMillis(in.takeUpTo(Integer.MAX_VALUE, "a timeout")));
+        Duration.ofMillis(in.takeUpTo(Integer.MAX_VALUE, "a timeout")), ack >= WAITS);
   }
 }

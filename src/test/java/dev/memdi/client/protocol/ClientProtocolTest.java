@@ -41,6 +41,7 @@ class ClientProtocolTest {
     Request scan = OPTIONS.with(new Operation.Scan(Bytes.utf8("k"), Optional.empty(), 9));
     return List.of(
         new ClientRequest(1, "default", 3, OPTIONS.with(set)),
+        new ClientRequest(2, "", 3, scan.with(Request.Patience.LONG_COMMANDS)),
         new ClientRequest(Long.MAX_VALUE, "", ClientRequest.ANY, scan),
         new NumberedRequest(
             new ClientRequest(4, "default", 3, OPTIONS.with(set).with(new WriteNumber(-7, 12, 9))),

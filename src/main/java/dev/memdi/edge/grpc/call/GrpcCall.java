@@ -68,6 +68,10 @@ public record GrpcCall(
     return Duration.ofMillis(Math.clamp(left, 1, RequestDefaults.LONGEST.toMillis()));
   }
 
+  public boolean hasDeadline() {
+    return deadline != null;
+  }
+
   private static long beforeTheEnd(long millis) {
     return millis - Math.min(millis / 5, LONGEST_MARGIN_MILLIS);
   }

@@ -167,6 +167,6 @@ public final class KeyValueService {
         operation,
         OperationMessages.ack(ack, defaults.ack()),
         OperationMessages.consistency(read, defaults.read()),
-        call.timeout());
+        call.timeout()).with(Request.Patience.unless(call.hasDeadline()));
   }
 }

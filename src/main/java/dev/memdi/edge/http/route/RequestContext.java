@@ -293,6 +293,7 @@ public final class RequestContext {
     private final Ack ack;
     private final Consistency read;
     private final Duration timeout;
+    private final boolean hasOwnTimeout;
     private final Duration patience; // with the cluster's administration
 
     private Sending(
@@ -301,6 +302,7 @@ public final class RequestContext {
       this.ack = ack;
       this.read = read;
       this.timeout = asked.orElse(standard);
+      this.hasOwnTimeout = asked.isPresent();
       this.patience =
           asked.orElse(standard.compareTo(LEAST_PATIENCE) < 0 ? LEAST_PATIENCE : standard);
     }
@@ -322,7 +324,7 @@ public final class RequestContext {
     }
 
     public Request request(Operation operation) {
-      return new Request(operation, ack, read, timeout);
+      return new Request(operation, ack, read, timeout, Optional.empty(), Request.Patience.unless(hasOwnTimeout));
     }
 
     /** Passes an outcome to {@code done}, as a {@link Rejection} unless it was done. */

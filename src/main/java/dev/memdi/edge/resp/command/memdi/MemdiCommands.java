@@ -112,7 +112,7 @@ public final class MemdiCommands {
         map.ranges().stream()
             .map(range -> hasStarted && range.known() ? range.leader().name() : "")
             .toList(),
-        ClusterMap.COMMANDS,
+        ClusterMap.LONG_COMMANDS,
         call.client().node().offerSession(call.backend().sessions()),
         keyspace.isLeaderless());
   }
