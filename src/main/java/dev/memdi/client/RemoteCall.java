@@ -210,7 +210,8 @@ final class RemoteCall {
     }
     Request usual = request(retry); // it must see the change, so it never reads locally
     backend.submit(
-        new Request(usual.operation(), usual.ack(), Consistency.LINEARIZABLE, usual.timeout()).with(usual.patience()),
+        new Request(usual.operation(), usual.ack(), Consistency.LINEARIZABLE, usual.timeout())
+            .with(usual.patience()),
         this::answered);
   }
 

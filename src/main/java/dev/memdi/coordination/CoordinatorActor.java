@@ -12,6 +12,7 @@ import dev.memdi.command.Scripts;
 import dev.memdi.raft.DirectReads;
 import dev.memdi.raft.environment.CoordinatorEvent;
 import dev.memdi.raft.environment.ReplicaListener;
+import dev.memdi.routing.BusyShard;
 import dev.memdi.routing.ShardCopy;
 import dev.memdi.routing.ShardSession;
 import dev.memdi.store.AnswerBatcher;
@@ -79,6 +80,9 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
   /** The holder of the shard's lock still works. This coordinator may be waiting for it. */
   private record LockProgressed() implements Command {}
 
+  /** A message of this coordinator waits for a long command in that shard. */
+  private record ShardBusy(int shard) implements Command {}
+
   /** This node's access to one shard of the keyspace. */
   public record ShardAccess(ActorRef<ShardSession.Command> session, DirectReads reads) {}
 
@@ -113,6 +117,7 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
   private final Set<ActorRef<Answers>> edges = new LinkedHashSet<>(); // since it was idle
   private volatile boolean progressed; // since the last report
   private volatile boolean workedLong; // since the last report
+  private boolean awaitsBusyShard; // since the last report
   private boolean used;
   private boolean proceeding;
 
@@ -220,8 +225,11 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
       return;
     }
     boolean worksLong = lent || workedLong;
-    if (worksLong) {
+    if (worksLong || awaitsBusyShard) {
       duringLongWork.run();
+    }
+    if (worksLong) {
+      reportBusy(edges);
     }
     if (worksLong || progressed) {
       var nothing = new Answers(setup.firstShard + home, List.of());
@@ -229,7 +237,12 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
     }
     progressed = false;
     workedLong = false;
+    awaitsBusyShard = false;
     reportLater();
+  }
+
+  private void reportBusy(Set<ActorRef<Answers>> waiting) {
+    waiting.forEach(edge -> setup.delivery.deliver(edge, Answers.busy(setup.firstShard + home), 0));
   }
 
   private void reportLater() {
@@ -274,6 +287,11 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
         recover();
       }
       case LockProgressed _ -> progressed = true;
+      case ShardBusy(int shard) when present != null -> {
+        reportBusy(present.shardIsBusy(shard));
+        awaitsBusyShard = true;
+      }
+      case ShardBusy _ -> {}
       case Task(Runnable task) -> task.run();
       case CheckLock _ -> Optional.ofNullable(present).ifPresent(TransactionCoordinator::checkLock);
       case Arrived _ -> {} // the edge repeats its requests at the next leader
@@ -316,6 +334,18 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
         int shard, Operation operation, Duration timeout, Consumer<Outcome> whenDone) {
       Request request = new Request(operation, Ack.QUORUM, Consistency.LINEARIZABLE, timeout);
       setup.shards.get(shard).session.tell(new ShardSession.Submit(request, onThread(whenDone)));
+    }
+
+    @Override
+    public void submitAndWait(
+        int shard, Operation operation, Duration timeout, Consumer<Outcome> whenDone) {
+      Request request =
+          new Request(operation, Ack.QUORUM, Consistency.LINEARIZABLE, timeout)
+              .with(Request.Patience.LONG_COMMANDS);
+      ActorRef<Command> self = getContext().getSelf();
+      var observer =
+          new BusyShard.Observer(onThread(whenDone), () -> self.tell(new ShardBusy(shard)));
+      setup.shards.get(shard).session.tell(new ShardSession.Submit(request, observer));
     }
 
     @Override

@@ -19,6 +19,15 @@ interface CoordinatorHost {
   /** Sends an operation to a shard's leader, and repeats it until the timeout. */
   void submit(int shard, Operation operation, Duration timeout, Consumer<Outcome> whenDone);
 
+  /**
+   * Like {@link #submit}, but the timeout does not count while the shard runs a long command. The
+   * coordinator learns of that by {@link TransactionCoordinator#shardIsBusy}.
+   */
+  default void submitAndWait(
+      int shard, Operation operation, Duration timeout, Consumer<Outcome> whenDone) {
+    submit(shard, operation, timeout, whenDone);
+  }
+
   /** The table of this node's replica of a shard; empty if the node has none. */
   Optional<PublishedTable> replica(int shard);
 

@@ -1,5 +1,6 @@
 package dev.memdi.coordination;
 
+import dev.memdi.api.Answers;
 import dev.memdi.api.Key;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
@@ -8,11 +9,14 @@ import dev.memdi.store.transaction.BatchAnswer;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Predicate;
+import org.apache.pekko.actor.typed.ActorRef;
 
 /**
  * The requests of a coordinator that have no answer yet, in the order of their arrival.
@@ -69,6 +73,18 @@ final class ExecQueue {
     return answered;
   }
 
+  /** These requests wait for a long command, so they are not late. Returns their edges. */
+  Set<ActorRef<Answers>> excuse(Predicate<WaitingExec> which, long nowMillis) {
+    Set<ActorRef<Answers>> edges = new LinkedHashSet<>();
+    for (WaitingExec request : waiting.values()) {
+      if (which.test(request)) {
+        request.excusedMillis = nowMillis;
+        edges.add(request.replyTo);
+      }
+    }
+    return edges;
+  }
+
   /** The requests for the next batch. Late ones and the others take turns. */
   List<WaitingExec> next(Set<Integer> silentShards, long nowMillis) {
     batchBegun.ifPresent(begun -> {
@@ -92,7 +108,8 @@ final class ExecQueue {
       if (waited <= inTime || late.size() == CoordinatorLimits.MOST_REQUESTS) {
         break;
       }
-      if (request.late || silent.isEmpty() || waited > patience) {
+      waited = nowMillis - request.excusedMillis;
+      if (request.late || waited > (silent.isEmpty() ? inTime : patience)) {
         request.late = true;
         request.refusal = request.refusal.or(() -> Optional.of(tooLate(silent)));
         late.add(request);

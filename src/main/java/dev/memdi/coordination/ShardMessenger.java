@@ -70,18 +70,33 @@ final class ShardMessenger {
       Operation.Coordination message,
       Duration timeout,
       Consumer<Optional<CommitReply>> reply) {
+    // A small lock gives way to a long command, or it would hold up the batch's other shards too.
+    sendOnce(
+        shard, message, timeout, message.message().length() > CoordinatorLimits.LOOP_BYTES, reply);
+  }
+
+  private void sendOnce(
+      int shard,
+      Operation.Coordination message,
+      Duration timeout,
+      boolean waits,
+      Consumer<Optional<CommitReply>> reply) {
     long sentAt = host.millis();
-    host.submit(
-        shard,
-        message,
-        stretch(timeout),
+    Consumer<Outcome> whenDone =
         unlessCancelled(outcome -> {
           Optional<CommitReply> got = payload(outcome).map(TransactionCodec::readReply);
           if (got.isPresent()) {
-            slowestMillis = Math.max(host.millis() - sentAt, slowestMillis * 15 / 16);
+            slowestMillis =
+                Math.max(
+                    Math.min(host.millis() - sentAt, TIMEOUT.toMillis()), slowestMillis * 15 / 16);
           }
           reply.accept(got);
-        }));
+        });
+    if (waits) {
+      host.submitAndWait(shard, message, stretch(timeout), whenDone);
+    } else {
+      host.submit(shard, message, stretch(timeout), whenDone);
+    }
   }
 
   /** The time to wait in place of the {@code usual} one. */
@@ -100,6 +115,7 @@ final class ShardMessenger {
         shard,
         message,
         TIMEOUT,
+        /* waits= */ true,
         reply -> {
           switch (reply.orElse(null)) {
             case null -> later(CoordinatorLimits.PAUSE, () -> send(shard, message, whenDone));

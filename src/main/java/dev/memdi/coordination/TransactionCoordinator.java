@@ -103,6 +103,16 @@ final class TransactionCoordinator {
     return busy;
   }
 
+  /**
+   * A shard runs a long command. Returns the edges of the requests that wait for it: all of them,
+   * unless the batch has gone on without the shard.
+   */
+  Set<ActorRef<Answers>> shardIsBusy(int shard) {
+    boolean all = !messenger.silent().contains(shard);
+    return queue.excuse(
+        request -> all || request.awaited.equals(Optional.of(shard)), context.host().millis());
+  }
+
   /** Begins if it has not, and starts a batch if requests wait and none is under way. */
   void proceed() {
     if (busy) {

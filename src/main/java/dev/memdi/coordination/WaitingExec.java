@@ -31,6 +31,9 @@ final class WaitingExec {
   /** Its edge has sent it again, so the follower there may have stalled. */
   boolean repeated;
 
+  /** Its edge's timeout counts from here, since it has waited for a long command until then. */
+  long excusedMillis;
+
   /** Whether it may join a {@link BlindBatch}. */
   boolean blind;
 
@@ -51,6 +54,7 @@ final class WaitingExec {
     this.allowance = write.allowance();
     this.bytes = OperationSize.of(exec);
     this.arrivedMillis = nowMillis;
+    this.excusedMillis = nowMillis;
     this.floor = write.floor();
     this.replyTo = replyTo;
     this.blind = BlindSets.isMarked(exec);

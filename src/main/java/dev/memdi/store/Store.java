@@ -275,6 +275,7 @@ public final class Store extends AbstractBehavior<Store.Command> {
   private Behavior<Command> receive(Command command) {
     switch (command) {
       case Returned(Runnable then) -> returned(then);
+      case BusyTimer() when !rules.reportsLongRuns() -> {}
       case BusyTimer() ->
           publishedTable.reportBusy(
               () -> session.ifPresent(own -> own.answers().accept(Answers.busy(shard))));

@@ -95,6 +95,11 @@ public interface StoreRules extends CommitRules {
     return true;
   }
 
+  /** The edges learn of a long run, so that they wait and repeat nothing. */
+  default boolean reportsLongRuns() {
+    return true;
+  }
+
   /** A copy of a slow read does not run again. */
   default boolean dropsCopiesOfReads() {
     return true;

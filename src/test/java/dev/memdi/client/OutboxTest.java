@@ -1,6 +1,5 @@
 package dev.memdi.client;
 
-import dev.memdi.client.protocol.ClusterMap;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.Ack;
@@ -9,6 +8,7 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Request;
 import dev.memdi.client.protocol.ClientRequest;
+import dev.memdi.client.protocol.ClusterMap;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

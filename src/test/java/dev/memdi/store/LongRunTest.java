@@ -160,6 +160,31 @@ class LongRunTest {
   }
 
   @Test
+  void reportsLongRuns() {
+    StoreRules bent =
+        new StoreRules() {
+          @Override
+          public boolean reportsLongRuns() {
+            return false;
+          }
+        };
+
+    assertThat(reportsOfOneRun(StoreRules.SOUND)).isOne();
+    assertThat(reportsOfOneRun(bent)).isZero();
+  }
+
+  private static int reportsOfOneRun(StoreRules rules) {
+    TestStore store = filled(rules);
+    List<Runnable> reports = new ArrayList<>();
+    store.publishedTable.onBusy(reports::add);
+    store.read(9, LONG_READ, 0);
+    store.pass(300);
+    store.endLongRuns();
+    store.pass(1000);
+    return reports.size();
+  }
+
+  @Test
   void withdrawnReadDoesNotRun() {
     TestStore store = filled(StoreRules.SOUND);
     store.read(8, LONG_READ, 0);

@@ -1,15 +1,15 @@
 package dev.memdi.client.protocol;
 
-import dev.memdi.api.codec.MalformedBytesException;
-import java.util.Optional;
 import dev.memdi.api.Ack;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Request;
 import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
+import dev.memdi.api.codec.MalformedBytesException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The fields of a request other than its operation.
@@ -36,11 +36,16 @@ public record RequestOptions(Ack ack, Consistency consistency, Duration timeout,
   }
 
   public static RequestOptions of(Request request) {
-    return new RequestOptions(request.ack(), request.consistency(), request.timeout(), request.patience() != Request.Patience.NONE);
+    return new RequestOptions(
+        request.ack(),
+        request.consistency(),
+        request.timeout(),
+        request.patience() != Request.Patience.NONE);
   }
 
   public Request with(Operation operation) {
-    return new Request(operation, ack, consistency, timeout, Optional.empty(), Request.Patience.unless(!waits));
+    return new Request(
+        operation, ack, consistency, timeout, Optional.empty(), Request.Patience.unless(!waits));
   }
 
   void write(ByteWriter out) {
@@ -57,6 +62,7 @@ public record RequestOptions(Ack ack, Consistency consistency, Duration timeout,
     return new RequestOptions(
         ACKS.get(ack % WAITS),
         CONSISTENCIES.get((int) in.takeUpTo(CONSISTENCIES.size() - 1, "a consistency")),
-        Duration.ofMillis(in.takeUpTo(Integer.MAX_VALUE, "a timeout")), ack >= WAITS);
+        Duration.ofMillis(in.takeUpTo(Integer.MAX_VALUE, "a timeout")),
+        ack >= WAITS);
   }
 }

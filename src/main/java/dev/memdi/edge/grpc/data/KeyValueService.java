@@ -164,9 +164,10 @@ public final class KeyValueService {
       GrpcCall call, Router router, Operation operation, Ack ack, Read read) {
     RequestDefaults defaults = call.settings().requests(router.keyspace());
     return new Request(
-        operation,
-        OperationMessages.ack(ack, defaults.ack()),
-        OperationMessages.consistency(read, defaults.read()),
-        call.timeout()).with(Request.Patience.unless(call.hasDeadline()));
+            operation,
+            OperationMessages.ack(ack, defaults.ack()),
+            OperationMessages.consistency(read, defaults.read()),
+            call.timeout())
+        .with(Request.Patience.unless(call.hasDeadline()));
   }
 }

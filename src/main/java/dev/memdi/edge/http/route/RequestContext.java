@@ -324,7 +324,8 @@ public final class RequestContext {
     }
 
     public Request request(Operation operation) {
-      return new Request(operation, ack, read, timeout, Optional.empty(), Request.Patience.unless(hasOwnTimeout));
+      return new Request(
+          operation, ack, read, timeout, Optional.empty(), Request.Patience.unless(hasOwnTimeout));
     }
 
     /** Passes an outcome to {@code done}, as a {@link Rejection} unless it was done. */

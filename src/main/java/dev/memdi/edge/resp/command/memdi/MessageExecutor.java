@@ -91,7 +91,8 @@ record MessageExecutor(Client client, RespBackend backend, long messageBytes, Re
     Request request =
         check.fitted(
             reads // then without the number of a write
-                ? new Request(operation, asked.ack(), asked.consistency(), asked.timeout()).with(asked.patience())
+                ? new Request(operation, asked.ack(), asked.consistency(), asked.timeout())
+                    .with(asked.patience())
                 : asked.of(operation));
     answers()
         .requests()
