@@ -19,6 +19,7 @@ import dev.memdi.command.Words;
 import dev.memdi.command.registry.DataCommands;
 import dev.memdi.command.registry.KeyUses;
 import dev.memdi.command.scan.ScanCommands;
+import dev.memdi.command.set.IntegerOrder;
 import dev.memdi.script.ScriptRights.Denial;
 import java.util.List;
 import java.util.Optional;
@@ -158,7 +159,7 @@ final class ScriptCommands {
     if (command.name().startsWith("xread")) {
       checkNoBlock(words);
     }
-    ReplyValue reply = run.step(step).replied(0);
+    ReplyValue reply = IntegerOrder.of(command, words, run.step(step).replied(0));
     if (step.writes() && run.audit.includesWrites()) {
       KeyUses.find(
           step,

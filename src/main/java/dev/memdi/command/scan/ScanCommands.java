@@ -45,7 +45,7 @@ public final class ScanCommands {
       ScanOptions options = ScanOptions.parse(in, 3);
       return StepPlan.one(
           options.page(in.key(1), type, after, pages.largestPage()),
-          answers -> options.reply(type, answers, pages, in.context().seed()));
+          answers -> options.reply(type, after.isEmpty(), answers, pages, in.context().seed()));
     }
   }
 

@@ -11,10 +11,13 @@ import dev.memdi.api.Step;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.StepAnswers;
 import dev.memdi.command.Words;
+import dev.memdi.command.set.IntegerOrder;
 import dev.memdi.command.sortedset.Scores;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The options of {@code SCAN} and of the scans of collections.
@@ -63,16 +66,27 @@ public record ScanOptions(Glob match, long count, String type, boolean withValue
 
   /** The step that reads a page of at most {@code most} elements. */
   public Step page(Key key, CollectionType kind, Optional<Bytes> after, int most) {
-    int limit = (int) Math.min(Math.max(count, SMALL), most);
+    boolean mayBeIntegers = kind == CollectionType.SET && after.isEmpty();
+    int limit = limit(mayBeIntegers ? IntegerOrder.MOST_MEMBERS : SMALL, most);
     return new Step.Inspect(new Operation.Elements(key, kind, new ElementQuery.Page(after, limit)));
   }
 
+  private int limit(int least, int most) {
+    return (int) Math.min(Math.max(count, least), most);
+  }
+
   /** The reply to a {@link #page}. */
-  public ReplyValue reply(CollectionType kind, StepAnswers answers, KeyPages pages, long seed) {
-    List<Element> page = answers.elements(0);
-    String next =
-        answers.hasMore(0) ? pages.cursors().afterElement(page.getLast().name(), seed) : "0";
-    if (answers.hasMore(0)) {
+  public ReplyValue reply(
+      CollectionType kind, boolean isFirst, StepAnswers answers, KeyPages pages, long seed) {
+    List<Element> found = answers.elements(0);
+    Comparator<Element> order = isFirst && !answers.hasMore(0) ? orderOfRedis(kind, found) : null;
+    List<Element> page =
+        order == null
+            ? found.subList(0, limit(SMALL, found.size()))
+            : found.stream().sorted(order).toList();
+    String next = "0";
+    if (answers.hasMore(0) || page.size() < found.size()) {
+      next = pages.cursors().afterElement(page.getLast().name(), seed);
       pages.awaitCursor();
     }
     List<ReplyValue> replies = new ArrayList<>();
@@ -87,5 +101,18 @@ public record ScanOptions(Glob match, long count, String type, boolean withValue
       }
     }
     return ReplyValue.array(ReplyValue.text(next), ReplyValue.array(replies));
+  }
+
+  /** The order that Redis keeps a whole collection in, if it is small and has one; else null. */
+  private static @Nullable Comparator<Element> orderOfRedis(
+      CollectionType kind, List<Element> all) {
+    if (kind == CollectionType.SORTED_SET && all.size() <= SMALL) {
+      return Comparator.comparing(Element::value); // stored scores sort like the numbers
+    }
+    boolean areIntegers =
+        kind == CollectionType.SET
+            && all.size() <= IntegerOrder.MOST_MEMBERS
+            && all.stream().allMatch(member -> IntegerOrder.isInteger(member.name()));
+    return areIntegers ? Comparator.comparing(Element::name, IntegerOrder.NUMERIC) : null;
   }
 }

@@ -21,7 +21,7 @@ public class SetAlgebraComparisonTest extends RandomComparison {
     String name = any(random, "SINTER", "SUNION", "SDIFF");
     String count = any(random, "0", "1", "2", "-3", "50", "x", "-9223372036854775808");
     String sets = any(random, "2", "2", "2", "1", "0", "9", "x");
-    return switch (random.nextInt(24)) {
+    return switch (random.nextInt(30)) {
       case 0 -> List.of("DEL", a, "h");
       case 1 -> List.of("HSET", random.nextInt(9) == 0 ? a : "h", member(random), "v");
       case 2 -> List.of(name, a);
@@ -37,7 +37,25 @@ public class SetAlgebraComparisonTest extends RandomComparison {
       case 15 -> List.of("HRANDFIELD", "h", "-9223372036854770000", "WITHVALUES");
       case 16 -> random.nextBoolean() ? List.of("EXPIRE", a, "1000") : List.of("PERSIST", a);
       case 17 -> random.nextInt(3) == 0 ? List.of("SPOP", a, "2000000000") : List.of("HLEN", "h");
+      case 18, 19, 20, 21, 22, 23 -> onIntegers(random, name);
       default -> List.of("SADD", a, member(random), member(random), member(random));
+    };
+  }
+
+  /** Redis keeps these sets in numeric order. They never have more than its 512 members. */
+  private static List<String> onIntegers(Random random, String name) {
+    String key = any(random, "int1", "int2");
+    return switch (random.nextInt(12)) {
+      case 0 -> List.of("SMEMBERS", key);
+      case 1, 2 -> List.of("SSCAN", key, "0", "MATCH", any(random, "*", "*1*"));
+      case 3, 4 -> List.of(name, key, "int2");
+      case 5 -> List.of(name + "STORE", "int1", "int1", "int2");
+      case 6 -> List.of(any(random, "SPOP", "SRANDMEMBER"), key, "512");
+      case 7 -> List.of("EVAL", "return redis.call('smembers', KEYS[1])", "1", key);
+      default -> {
+        Stream<String> members = random.ints(90, -256, 256).mapToObj(Integer::toString);
+        yield Stream.concat(Stream.of("SADD", key), members).toList();
+      }
     };
   }
 
@@ -51,6 +69,9 @@ public class SetAlgebraComparisonTest extends RandomComparison {
 
   @Override
   protected WireReply comparable(List<String> words, WireReply answer) {
+    if (words.contains("int1") || words.contains("int2")) {
+      return answer;
+    }
     return words.getFirst().equals("HRANDFIELD") ? answer.shape() : answer.sorted(1);
   }
 

@@ -298,11 +298,7 @@ public class SortedSetComparisonTest extends RandomComparison {
 
   @Override
   protected WireReply comparable(List<String> words, WireReply answer) {
-    return switch (words.getFirst()) {
-      case "ZRANDMEMBER" -> answer.shape();
-      case "ZSCAN" -> answer.kind() == '-' ? answer : answer.items().getLast().sorted(2);
-      default -> answer;
-    };
+    return words.getFirst().equals("ZRANDMEMBER") ? answer.shape() : answer;
   }
 
   @Override

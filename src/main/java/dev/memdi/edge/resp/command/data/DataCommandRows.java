@@ -8,6 +8,7 @@ import dev.memdi.command.DataCommand;
 import dev.memdi.command.StepPlan;
 import dev.memdi.command.registry.DataCommands;
 import dev.memdi.command.scan.ScanCommands;
+import dev.memdi.command.set.IntegerOrder;
 import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.dispatch.Call;
 import dev.memdi.edge.resp.dispatch.Category;
@@ -62,6 +63,8 @@ public final class DataCommandRows {
               };
           case DataCommand.AsksLeader _ ->
               call -> atLeader(call.plan(command, call.words()).steps().getFirst(), call);
+          case DataCommand.Action _ when IntegerOrder.concerns(command) ->
+              call -> inRedisOrder(command, call);
           default -> call -> keyed(call.plan(command, call.words()));
         };
     CommandRow row =
@@ -84,6 +87,12 @@ public final class DataCommandRows {
 
   private static Plan keyed(StepPlan plan) {
     return new Plan.Keyed(plan.steps(), plan.reply());
+  }
+
+  private static Plan inRedisOrder(DataCommand command, Call call) {
+    StepPlan plan = call.plan(command, call.words());
+    return new Plan.Keyed(
+        plan.steps(), plan.reply().andThen(reply -> IntegerOrder.of(command, call.words(), reply)));
   }
 
   private static Plan walk(ScanCommands.OfKeys action, Call call) {
