@@ -1,5 +1,6 @@
 package dev.memdi.store;
 
+import dev.memdi.table.BPlusTree;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Cause;
 import dev.memdi.api.CollectionType;
@@ -175,7 +176,7 @@ final class CollectionExecutor {
 
   private @Nullable Refusal refuseCopy(CollectionType type, long count, long weight) {
     if (transaction.bounds().allowsLargeData()) {
-      return refuseMemory(weight + CommandMemory.of(count, CommandMemory.CHANGED_ELEMENT));
+      return refuseMemory(BPlusTree.bytes(weight, count) + CommandMemory.of(count, CommandMemory.NEW_ELEMENT));
     }
     long limit = transaction.bounds().operation();
     if (weight > limit) {

@@ -20,6 +20,9 @@ final class CommandMemory {
   /** The record that undoes the change of an element, without its bytes. */
   static final int CHANGED_ELEMENT = 64;
 
+  /** An element of a collection that the same step has created, without its bytes. */
+  static final int NEW_ELEMENT = 32;
+
   /** A changed key with its undo record and its event, without its bytes. */
   static final int CHANGED_KEY = 160;
 

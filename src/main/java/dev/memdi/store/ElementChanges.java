@@ -14,10 +14,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * The elements that the current write changes. Each change knows how many keys had been changed
  * before it, so that it is undone together with the keys that follow.
+ *
+ * <p>A step with millions of changes needs few records: one undoes all of a new collection, and one
+ * brings back a {@linkplain Elements#mark mark} of all elements.
  */
 final class ElementChanges {
   /** The number of a collection consists of the revision that created it, and a count. */
   private static final int COUNT_BITS = 20;
+
+  /** From so many changes of one step on, a mark costs less than a record for each. */
+  private static final int MANY = 1 << 14;
 
   private final Elements elements;
   private List<Change> changes = new ArrayList<>();
@@ -25,15 +31,32 @@ final class ElementChanges {
   private long index;
   private int created;
   private long held; // see CommandMemory
+  private long newest; // the number of the collection that was created last
+  private boolean isNewestUntouched;
 
-  /** It has either a {@code key} or an {@code undo}. */
-  @SuppressWarnings("ArrayRecordComponent") // changes are never compared
-  private record Change(
-      int after,
-      long growth,
-      byte @Nullable [] key,
-      @Nullable StoredValue before,
-      @Nullable Runnable undo) {}
+  /** The changes that one record undoes. */
+  private enum Scope {
+    ONE,
+    /** Also later changes of the same new collection. */
+    COLLECTION,
+    /** Also all later changes. */
+    ALL
+  }
+
+  private static final class Change {
+    final int after;
+    final Scope scope;
+    final long collection;
+    final Runnable undo;
+    long growth;
+
+    Change(int after, Scope scope, long collection, Runnable undo) {
+      this.after = after;
+      this.scope = scope;
+      this.collection = collection;
+      this.undo = undo;
+    }
+  }
 
   ElementChanges(Elements elements) {
     this.elements = elements;
@@ -47,6 +70,7 @@ final class ElementChanges {
   void begin(long atIndex) {
     index = atIndex;
     created = 0;
+    isNewestUntouched = false;
     held = 0;
   }
 
@@ -55,7 +79,13 @@ final class ElementChanges {
     return held;
   }
 
-  private void hold(byte[] key, int valueLength, @Nullable StoredValue before) {
+  /** A mark saves no memory here, since only some kinds of table have marks. */
+  private void hold(
+      @Nullable Change shared, byte[] key, int valueLength, @Nullable StoredValue before) {
+    if (shared != null && shared.scope == Scope.COLLECTION) {
+      held += CommandMemory.NEW_ELEMENT + (long) key.length + valueLength;
+      return;
+    }
     held += CommandMemory.CHANGED_ELEMENT + 2L * key.length + valueLength;
     held += before == null ? 0 : BPlusTree.weight(before.cell());
   }
@@ -74,6 +104,8 @@ final class ElementChanges {
     do {
       number = (index << COUNT_BITS) + created++;
     } while (!of(number).isEmpty());
+    newest = number;
+    isNewestUntouched = true;
     return number;
   }
 
@@ -88,18 +120,22 @@ final class ElementChanges {
   /** {@code after} is the number of keys that were changed before. Returns the previous value. */
   @Nullable StoredValue put(int after, byte[] key, Bytes value) {
     StoredValue now = StoredValue.of(Bytes.wrap(key), value, 0, StoredValue.NO_DEADLINE);
+    Change shared = sharedRecord(after, key);
     StoredValue before = elements.put(key, now);
-    hold(key, value.length(), before);
-    changes.add(new Change(after, BPlusTree.growth(before, now), key, before, null));
+    hold(shared, key, value.length(), before);
+    (shared != null ? shared : ownRecord(after, key, before)).growth +=
+        BPlusTree.growth(before, now);
     return before;
   }
 
   /** Returns the previous value. */
   @Nullable StoredValue remove(int after, byte[] key) {
+    Change shared = sharedRecord(after, key);
     StoredValue before = elements.remove(key);
     if (before != null) {
-      hold(key, 0, before);
-      changes.add(new Change(after, BPlusTree.growth(before, null), key, before, null));
+      hold(shared, key, 0, before);
+      (shared != null ? shared : ownRecord(after, key, before)).growth +=
+          BPlusTree.growth(before, null);
     }
     return before;
   }
@@ -108,14 +144,43 @@ final class ElementChanges {
   long removeRange(int after, byte[] from, byte[] to) {
     Elements.Removed range = elements.removeRange(from, to);
     if (range.count() > 0) {
-      changes.add(new Change(after, -range.weight(), null, null, range.undo()));
+      add(new Change(after, Scope.ONE, 0, range.undo())).growth = -range.weight();
     }
     return range.count();
   }
 
   /** Notes a change that the caller has made. */
   void changed(int after, long growth, Runnable undo) {
-    changes.add(new Change(after, growth, null, null, undo));
+    add(new Change(after, Scope.ONE, 0, undo)).growth = growth;
+  }
+
+  /** The record that also undoes the next change of an element; null if that needs its own. */
+  private @Nullable Change sharedRecord(int after, byte[] key) {
+    long number = Elements.numberOf(key);
+    if (isNewestUntouched && number == newest) {
+      isNewestUntouched = false;
+      return add(new Change(after, Scope.COLLECTION, number, () -> elements.removeAll(number)));
+    }
+    Change last = changes.isEmpty() ? null : changes.getLast();
+    if (last == null || last.after != after) {
+      return null;
+    }
+    if (last.scope == Scope.ALL || (last.scope == Scope.COLLECTION && last.collection == number)) {
+      return last;
+    }
+    boolean areMany = changes.size() >= MANY && changes.get(changes.size() - MANY).after == after;
+    Runnable mark = areMany ? elements.mark() : null;
+    return mark == null ? null : add(new Change(after, Scope.ALL, 0, mark));
+  }
+
+  private Change ownRecord(int after, byte[] key, @Nullable StoredValue before) {
+    Runnable undo = before == null ? () -> elements.remove(key) : () -> elements.put(before);
+    return add(new Change(after, Scope.ONE, 0, undo));
+  }
+
+  private Change add(Change change) {
+    changes.add(change);
+    return change;
   }
 
   /** By how much the changes since the one of that number have added to the data. */
@@ -129,14 +194,7 @@ final class ElementChanges {
 
   void undoDownTo(int size) {
     while (!changes.isEmpty() && changes.getLast().after >= size) {
-      Change change = changes.removeLast();
-      if (change.undo != null) {
-        change.undo.run();
-      } else if (change.before != null) {
-        elements.put(change.before);
-      } else if (change.key != null) {
-        elements.remove(change.key);
-      }
+      changes.removeLast().undo.run();
     }
   }
 

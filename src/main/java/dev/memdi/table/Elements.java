@@ -58,7 +58,7 @@ public abstract class Elements {
 
   /** The number of the collection in the key of an element. */
   public static long numberOf(byte[] key) {
-    return ByteBuffer.wrap(key).getLong();
+    return (long) NUMBER.get(key, 0);
   }
 
   /** The key of the same element in another collection. */
@@ -140,6 +140,13 @@ public abstract class Elements {
       remove(stored.key().array());
     }
     return new Removed(all.size(), weight, () -> all.forEach(this::put));
+  }
+
+  /**
+   * Returns what brings back all present elements at once; null if these elements can't do that.
+   */
+  public @Nullable Runnable mark() {
+    return null;
   }
 
   /** Removes all elements of a collection. */

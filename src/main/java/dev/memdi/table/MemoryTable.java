@@ -144,10 +144,16 @@ public final class MemoryTable extends Table {
       if (count <= CellNode.CAPACITY) {
         return super.removeRange(from, to); // after a view, writes would have to copy nodes
       }
-      BPlusTree.View before = elementTree.view();
+      Runnable undo = mark();
       long weight = elementTree.weight();
       elementTree.removeRange(from, to);
-      return new Removed(count, weight - elementTree.weight(), () -> elementTree.restore(before));
+      return new Removed(count, weight - elementTree.weight(), undo);
+    }
+
+    @Override
+    public Runnable mark() {
+      BPlusTree.View before = elementTree.view();
+      return () -> elementTree.restore(before);
     }
 
     @Override
