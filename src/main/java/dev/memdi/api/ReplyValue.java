@@ -46,7 +46,7 @@ public sealed interface ReplyValue {
   /** Several values. Shapes with pairs have both halves of each pair in turn. */
   record Aggregate(Shape shape, List<ReplyValue> items) implements ReplyValue {
     public Aggregate {
-      items = List.copyOf(items);
+      items = PackedList.immutable(items);
       if (shape.hasPairs() && items.size() % 2 != 0) {
         throw new IllegalArgumentException("half of a pair is missing");
       }

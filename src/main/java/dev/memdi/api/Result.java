@@ -50,7 +50,7 @@ public sealed interface Result {
   /** Elements of a collection; {@code more} is true if further ones follow. */
   record Elements(List<Element> elements, boolean more) implements Result {
     public Elements {
-      elements = List.copyOf(elements);
+      elements = PackedList.immutable(elements);
     }
   }
 

@@ -30,6 +30,7 @@ public final class SizeEstimate {
           all.context().bytes().length()
               + all.versions().stream().mapToLong(SizeEstimate::of).sum();
       case Result.Page page -> page.entries().stream().mapToLong(SizeEstimate::of).sum();
+      case Result.Elements(PackedList<Element> packed, boolean more) -> packed.estimate();
       case Result.Elements found -> found.elements().stream().mapToLong(SizeEstimate::of).sum();
       case Result.Missing() -> TINY;
       case Result.Written ignored -> TINY;
@@ -54,6 +55,9 @@ public final class SizeEstimate {
           case ReplyValue.Blocked blocked ->
               blocked.retry().stream().mapToLong(word -> TINY + word.length()).sum();
           case ReplyValue.Aggregate all -> {
+            if (all.items() instanceof PackedList<ReplyValue> packed) {
+              yield packed.estimate();
+            }
             long sum = 0;
             for (int i = 0; i < all.items().size(); i++) {
               ReplyValue item = all.items().get(i);

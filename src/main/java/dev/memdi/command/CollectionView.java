@@ -37,7 +37,10 @@ public interface CollectionView {
    */
   void changed(Cause cause);
 
-  /** Visits names as parts of an array, which it must neither change nor keep. */
+  /**
+   * Visits names as parts of an array, which it must neither change nor keep. The value follows to
+   * the end of the array.
+   */
   interface NameVisitor {
     boolean visit(byte[] array, int from, int to);
   }

@@ -66,6 +66,14 @@ public interface Keys {
   /** Throws if a value may not be so long. Call it before a large one is allocated. */
   void checkLength(Key key, long length);
 
+  /**
+   * False for a write that a node of memdi 0.2 or before may apply, or has applied. Such a command
+   * must stop at the limits of that release, and do the same work.
+   */
+  default boolean allowsLargeData() {
+    return true;
+  }
+
   /** Deletes a key of any type. Returns whether it existed. */
   boolean delete(Key key);
 

@@ -5,9 +5,14 @@ import dev.memdi.api.Key;
 import dev.memdi.rdb.Piece;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** Turns the stored elements of one collection into the pieces of the RDB format. */
 public interface PieceConverter {
+  /** How many elements {@link #read} converts at once. */
+  int ELEMENTS_AT_ONCE = 512;
+
   /** Takes the next elements of a shard's copy, and returns the pieces that are complete. */
   List<Piece> add(int part, List<Element> elements);
 
@@ -16,10 +21,18 @@ public interface PieceConverter {
     return List.of();
   }
 
-  /** All pieces, for {@code DUMP}. Its reads count as work, so replay needs them in this order. */
-  default List<Piece> read(Keys keys, Key key, CollectionView collection) {
-    List<Element> all = new ArrayList<>();
-    collection.part(0).scan(null, null, false, all::add);
-    return add(0, all);
+  /** Visits all pieces, for {@code DUMP}. Its reads count as work, so they must not change. */
+  default void read(Keys keys, Key key, CollectionView collection, Consumer<Piece> visitor) {
+    List<Element> some = new ArrayList<>();
+    Predicate<Element> collect =
+        element -> {
+          if (some.size() == ELEMENTS_AT_ONCE) {
+            add(0, some).forEach(visitor);
+            some.clear();
+          }
+          return some.add(element);
+        };
+    collection.part(0).scan(null, null, false, collect);
+    add(0, some).forEach(visitor);
   }
 }

@@ -8,6 +8,9 @@ import java.io.InputStream;
  * the last 8 KiB. The caller reads exactly the announced size.
  */
 final class LzfStream extends InputStream {
+  /** Three bytes stand for at most 264. */
+  static final int MOST_EXPANSION = 88;
+
   private static final int WINDOW = 1 << 13;
   private static final int LONG_RUN = 7;
 

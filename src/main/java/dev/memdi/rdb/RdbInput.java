@@ -4,14 +4,18 @@ import dev.memdi.api.Bytes;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.function.LongConsumer;
 
 /**
  * The numbers and strings of RDB data, or of the contents of one string. It never reads ahead, and
  * allocates memory only for bytes that have arrived.
  */
 final class RdbInput {
-  /** The longest name, member or value of a collection, and the largest entry of a stream. */
-  static final int MOST_ELEMENT_BYTES = 64 << 20;
+  /** The longest element, and the largest entry of a stream: the longest string of Redis. */
+  private static final int MOST_ELEMENT_BYTES = 512 << 20;
+
+  /** The limit on libraries, and that of memdi 0.2 on a value. Replay depends on it. */
+  private static final int FIXED_LIMIT = 64 << 20;
 
   private static final int SKIPPED_AT_ONCE = 1 << 16;
 
@@ -21,23 +25,36 @@ final class RdbInput {
 
   private final InputStream in;
   private long left;
+  private LongConsumer decompressed = _ -> {};
   private long mayDecompress = Long.MAX_VALUE;
+  private int longest = MOST_ELEMENT_BYTES;
 
   RdbInput(InputStream in, long size) {
     this.in = in;
     this.left = size;
   }
 
-  /** Bounds the sum of the sizes that compressed strings expand to. */
-  void limitDecompression(long bytes) {
-    mayDecompress = bytes;
+  /** Bounds each element, and the sum of the sizes that compressed strings expand to. */
+  void limitSizes() {
+    mayDecompress = FIXED_LIMIT;
+    longest = FIXED_LIMIT;
+  }
+
+  /** Reports the size of each compressed string before it expands. The listener may throw. */
+  void reportDecompression(LongConsumer listener) {
+    decompressed = listener;
   }
 
   void countDecompressed(long bytes) throws BadData {
+    countDecompressed(bytes, bytes);
+  }
+
+  private void countDecompressed(long bytes, long possible) throws BadData {
     if (bytes > mayDecompress) {
       throw new BadData("the value is too large when it is decompressed");
     }
     mayDecompress -= bytes;
+    decompressed.accept(possible);
   }
 
   long left() {
@@ -63,11 +80,10 @@ final class RdbInput {
     return bytes;
   }
 
-  static void checkElement(long bytes) throws BadData {
-    if (bytes > MOST_ELEMENT_BYTES) {
+  void checkElement(long bytes) throws BadData {
+    if (bytes > longest) {
       throw new BadData(
-          "an element has %d bytes, and at most %d are supported"
-              .formatted(bytes, MOST_ELEMENT_BYTES));
+          "an element has %d bytes, and at most %d are supported".formatted(bytes, longest));
     }
   }
 
@@ -138,8 +154,10 @@ final class RdbInput {
     long stored = length();
     long size = length();
     BadData.check(size > 0, "a compressed string is empty");
-    countDecompressed(size);
-    return new RdbInput(new LzfStream(slice(stored), size), size);
+    // A damaged size is bad data, and no lack of memory.
+    countDecompressed(
+        size, Math.min(size, Math.min(stored, Integer.MAX_VALUE) * LzfStream.MOST_EXPANSION));
+    return contents(new LzfStream(slice(stored), size), size);
   }
 
   static Bytes digits(long number) {
@@ -148,7 +166,13 @@ final class RdbInput {
 
   private RdbInput slice(long size) throws BadData {
     take(size);
-    return new RdbInput(in, size);
+    return contents(in, size);
+  }
+
+  private RdbInput contents(InputStream source, long size) {
+    RdbInput contents = new RdbInput(source, size);
+    contents.longest = longest;
+    return contents;
   }
 
   private void take(long count) throws BadData {

@@ -10,19 +10,30 @@ import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.util.Arrays;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes numbers and strings. What it has written can be changed, and read again. */
 final class RdbOutput implements Closeable {
   private static final int MOST_BUFFERED = 1 << 20;
 
+  /** Room for a footer behind a large value, so that it is not copied again. */
+  private static final int SPARE = 64;
+
   private final @Nullable FileChannel file; // null if all stays in memory
+  private final LongConsumer allocations;
   private byte[] buffer = new byte[64];
   private int buffered;
   private long flushed;
 
   RdbOutput(@Nullable FileChannel file) {
+    this(file, _ -> {});
+  }
+
+  /** {@code allocations} gets the bytes by which the buffer is about to grow, and may throw. */
+  RdbOutput(@Nullable FileChannel file, LongConsumer allocations) {
     this.file = file;
+    this.allocations = allocations;
   }
 
   long size() {
@@ -46,6 +57,12 @@ final class RdbOutput implements Closeable {
   }
 
   void put(RdbOutput other) throws IOException {
+    if (other.flushed == 0) {
+      makeRoom(other.buffered);
+      System.arraycopy(other.buffer, 0, buffer, buffered, other.buffered);
+      buffered += other.buffered;
+      return;
+    }
     InputStream in = other.contents();
     for (long left = other.size(); left > 0; left -= MOST_BUFFERED) {
       put(in.readNBytes((int) Math.min(left, MOST_BUFFERED)));
@@ -138,8 +155,10 @@ final class RdbOutput implements Closeable {
     if (buffered + bytes > MOST_BUFFERED) {
       flush();
     }
-    if (buffered + bytes > buffer.length) {
-      buffer = Arrays.copyOf(buffer, Math.max(2 * buffer.length, buffered + bytes));
+    if (bytes > buffer.length - buffered) {
+      long length = Math.max(buffer.length * 3L / 2, (long) buffered + bytes + SPARE);
+      allocations.accept(length - buffer.length);
+      buffer = Arrays.copyOf(buffer, Math.toIntExact(length));
     }
   }
 

@@ -9,6 +9,7 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongConsumer;
 import java.util.regex.Pattern;
 import java.util.zip.CheckedInputStream;
 import org.jspecify.annotations.Nullable;
@@ -105,18 +106,29 @@ public final class RdbReader {
     RdbReader reader = new RdbReader(body(payload), listener);
     reader.database = database;
     reader.expiresAt = expiresAt;
-    reader.dump(payload, key, Long.MAX_VALUE);
+    reader.dump(payload, key);
   }
 
-  /** Reads a payload that {@link #isIntact}, if its compressed strings expand to so many bytes. */
-  public static void readIntactDump(Bytes payload, Bytes key, long mostBytes, RdbListener listener)
+  /**
+   * Reads a payload that {@link #isIntact}.
+   *
+   * @param decompressed gets the size of each compressed string before it expands, and may throw;
+   *     null for the fixed limits of memdi 0.2
+   */
+  public static void readIntactDump(
+      Bytes payload, Bytes key, @Nullable LongConsumer decompressed, RdbListener listener)
       throws IOException {
-    new RdbReader(body(payload), listener).dump(payload, key, mostBytes);
+    RdbReader reader = new RdbReader(body(payload), listener);
+    if (decompressed == null) {
+      reader.in.limitSizes();
+    } else {
+      reader.in.reportDecompression(decompressed);
+    }
+    reader.dump(payload, key);
   }
 
-  private void dump(Bytes payload, Bytes name, long mostBytes) throws IOException {
+  private void dump(Bytes payload, Bytes name) throws IOException {
     version = footer(payload).getChar();
-    in.limitDecompression(mostBytes);
     try {
       int code = in.next();
       if (code == Codes.KEY_METADATA_OR_SLOT_IMPORT && !isValkey()) {
@@ -132,7 +144,7 @@ public final class RdbReader {
   /** The code of each library in a payload of {@code FUNCTION DUMP} that {@link #isIntact}. */
   public static List<Bytes> libraries(Bytes payload, int most) throws IOException {
     RdbInput in = new RdbInput(body(payload), payload.length() - FOOTER_BYTES);
-    in.limitDecompression(RdbInput.MOST_ELEMENT_BYTES);
+    in.limitSizes();
     List<Bytes> libraries = new ArrayList<>();
     while (in.left() > 0) {
       if (in.next() != Codes.LIBRARY || libraries.size() == most) {

@@ -78,7 +78,7 @@ final class StreamReader {
   }
 
   /** Reads strings. If there are names, it puts one in front of each. */
-  private static List<Bytes> strings(PackedElements node, long count, List<Bytes> names)
+  private List<Bytes> strings(PackedElements node, long count, List<Bytes> names)
       throws IOException {
     BadData.check(count > 0, "an entry of a stream has no fields");
     List<Bytes> strings = new ArrayList<>();
@@ -90,7 +90,7 @@ final class StreamReader {
       }
       strings.add(node.string());
       bytes += OVERHEAD + strings.getLast().length();
-      RdbInput.checkElement(bytes);
+      in.checkElement(bytes);
     }
     return strings;
   }

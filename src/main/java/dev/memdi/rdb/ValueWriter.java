@@ -4,6 +4,8 @@ import dev.memdi.api.Bytes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,34 +67,52 @@ public final class ValueWriter {
 
   /** What {@code DUMP} returns for the pieces of a key. */
   public static Bytes payload(List<Piece> pieces) {
-    return inMemory(out -> {
-      ValueWriter value = new ValueWriter(new RdbOutput(null), new RdbOutput(null), false);
-      for (Piece piece : pieces) {
-        value.add(piece);
-      }
-      out.put(value.code());
-      value.writeTo(out);
-      out.littleEndian(value.version(), 2);
-    });
+    return payload(pieces::forEach, _ -> {});
+  }
+
+  /**
+   * Like {@link #payload(List)}, for a source that passes on its pieces and need not keep them.
+   * {@code allocations} gets the bytes of buffers before they are allocated, and may throw.
+   */
+  public static Bytes payload(Consumer<Consumer<Piece>> source, LongConsumer allocations) {
+    return inMemory(
+        allocations,
+        out -> {
+          ValueWriter value =
+              new ValueWriter(
+                  new RdbOutput(null, allocations), new RdbOutput(null, allocations), false);
+          source.accept(piece -> {
+            try {
+              value.add(piece);
+            } catch (IOException e) {
+              throw new UncheckedIOException(e);
+            }
+          });
+          out.put(value.code());
+          value.writeTo(out);
+          out.littleEndian(value.version(), 2);
+        });
   }
 
   /** What {@code FUNCTION DUMP} returns for the code of libraries. */
   public static Bytes payloadOfLibraries(List<Bytes> libraries) {
-    return inMemory(out -> {
-      for (Bytes library : libraries) {
-        out.put(Codes.LIBRARY);
-        out.string(library);
-      }
-      out.littleEndian(Codes.REDIS_7_0, 2);
-    });
+    return inMemory(
+        _ -> {},
+        out -> {
+          for (Bytes library : libraries) {
+            out.put(Codes.LIBRARY);
+            out.string(library);
+          }
+          out.littleEndian(Codes.REDIS_7_0, 2);
+        });
   }
 
   private interface Contents {
     void writeTo(RdbOutput out) throws IOException;
   }
 
-  private static Bytes inMemory(Contents contents) {
-    try (RdbOutput out = new RdbOutput(null)) {
+  private static Bytes inMemory(LongConsumer allocations, Contents contents) {
+    try (RdbOutput out = new RdbOutput(null, allocations)) {
       contents.writeTo(out);
       out.putChecksum();
       return Bytes.wrap(out.contents().readAllBytes());

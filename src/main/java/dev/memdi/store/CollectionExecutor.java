@@ -1,6 +1,5 @@
 package dev.memdi.store;
 
-import dev.memdi.table.BPlusTree;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Cause;
 import dev.memdi.api.CollectionType;
@@ -14,6 +13,7 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.Result;
 import dev.memdi.command.OwnRefusals;
 import dev.memdi.store.history.Causes;
+import dev.memdi.table.BPlusTree;
 import dev.memdi.table.ElementReader;
 import dev.memdi.table.Elements;
 import dev.memdi.table.FieldDeadlines;
@@ -176,7 +176,8 @@ final class CollectionExecutor {
 
   private @Nullable Refusal refuseCopy(CollectionType type, long count, long weight) {
     if (transaction.bounds().allowsLargeData()) {
-      return refuseMemory(BPlusTree.bytes(weight, count) + CommandMemory.of(count, CommandMemory.NEW_ELEMENT));
+      return refuseMemory(
+          BPlusTree.bytes(weight, count) + CommandMemory.of(count, CommandMemory.NEW_ELEMENT));
     }
     long limit = transaction.bounds().operation();
     if (weight > limit) {

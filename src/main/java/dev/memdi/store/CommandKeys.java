@@ -293,6 +293,11 @@ final class CommandKeys implements Keys {
   }
 
   @Override
+  public boolean allowsLargeData() {
+    return transaction == null || transaction.bounds().allowsLargeData();
+  }
+
+  @Override
   public boolean delete(Key key) {
     boolean exists = exists(key);
     if (exists) {

@@ -3,6 +3,7 @@ package dev.memdi.table;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Element;
 import dev.memdi.api.ElementQuery;
+import dev.memdi.api.PackedList;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Result;
 import dev.memdi.api.SizeEstimate;
@@ -102,7 +103,7 @@ public final class ElementReader {
     if (values && weight() > answerBytes) {
       return tooLarge(weight(), answerBytes); // before anything is copied
     }
-    List<Element> found = new ArrayList<>();
+    List<Element> found = new PackedList<>();
     long[] bytes = {0};
     cells.scan(
         start,

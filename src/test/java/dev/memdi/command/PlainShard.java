@@ -27,10 +27,16 @@ public final class PlainShard {
       new WriteBounds(16 << 20, 32 << 20, MEMORY, WriteBounds.Room.FREE);
 
   private final StateMachine state = new StateMachine(0, 1 << 16, StoreRules.SOUND);
+  private WriteBounds bounds = BOUNDS;
   private long time;
 
   public PlainShard() {
     state.limitReads(MEMORY);
+  }
+
+  /** Later writes have the limits of memdi 0.2. */
+  public void useOldLimits() {
+    bounds = new WriteBounds(16 << 20, 32 << 20);
   }
 
   /** Moves the shard time. Expired keys stay in the table. */
@@ -67,7 +73,7 @@ public final class PlainShard {
       return state.read(read, time);
     }
     long index = state.appliedIndex() + 1;
-    BurstEncoder encoder = new BurstEncoder(1, BOUNDS);
+    BurstEncoder encoder = new BurstEncoder(1, bounds);
     encoder.add(index, (Operation.Write) operation);
     List<Outcome> outcomes = new ArrayList<>();
     state.apply(

@@ -88,8 +88,10 @@ class DumpRestoreTest {
           .startsWith("ERR Bad data format: ");
     }
     Bytes huge =
-        ValueWriter.payload(List.of(new Piece.Items(Collections.nCopies(250_000, Bytes.EMPTY))));
+        ValueWriter.payload(
+            List.of(new Piece.Items(Collections.nCopies(50_000, Bytes.wrap(new byte[250])))));
     assertThat(shard.run("RESTORE", "k", 0, huge, "REPLACE")).startsWith(PlainShard.TOO_MUCH);
+    shard.useOldLimits();
     assertThat(shard.run("RESTORE", "k", 0, payload("00 c3 01 8010000000 00"), "REPLACE"))
         .endsWith("too large when it is decompressed");
     assertThat(shard.run("GET", "k")).isEqualTo("old");
@@ -103,6 +105,8 @@ class DumpRestoreTest {
     String packed =
         "07 %08x ffff 0101 %s 00ff".formatted(Integer.reverseBytes(size), "e0ff01".repeat(runs));
     Bytes set = payload("14 c3 80%08x 80%08x %s".formatted(11 + 3 * runs, size, packed));
+    assertThat(shard.run("RESTORE", "k", 1, set, "ABSTTL")).startsWith(PlainShard.TOO_MUCH);
+    shard.useOldLimits();
     assertThat(shard.run("RESTORE", "k", 1, set, "ABSTTL"))
         .endsWith("too large when it is decompressed");
   }

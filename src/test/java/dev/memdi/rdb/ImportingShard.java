@@ -93,4 +93,8 @@ final class ImportingShard implements RdbListener {
             .toList();
     return DataCommands.operation(all, database, NOW, 7);
   }
+
+  void useOldLimits() {
+    shard.useOldLimits();
+  }
 }

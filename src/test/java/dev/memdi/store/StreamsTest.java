@@ -9,6 +9,7 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
+import dev.memdi.api.WriteBounds;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.registry.DataCommands;
@@ -19,7 +20,11 @@ import org.junit.jupiter.api.Test;
 
 /** What a comparison with Redis can't show: chosen times, waiting, bounds and the layout. */
 class StreamsTest {
+  private static final WriteBounds LARGE =
+      new WriteBounds(16 << 20, 32 << 20, 1 << 30, WriteBounds.Room.FREE);
+
   private final TestShard shard = new TestShard();
+  private WriteBounds bounds = WriteBounds.WIDEST; // those of an old log
   private long now = 1000;
 
   @Test
@@ -135,7 +140,7 @@ class StreamsTest {
   }
 
   @Test
-  void largeEntriesEndABatchEarly() {
+  void largeEntriesEndABatchEarlyOnlyInAnOldLog() {
     for (int i = 1; i <= 4; i++) {
       run("XADD s " + i + " f " + "v".repeat(3 << 20));
     }
@@ -145,14 +150,18 @@ class StreamsTest {
     assertThat(delivered("XREADGROUP GROUP g ann STREAMS s >")).isEqualTo(1);
     assertThat(delivered("XREADGROUP GROUP g ann STREAMS s 0")).isEqualTo(3);
     assertThat(text("XAUTOCLAIM s g bob 1 -")).isEqualTo("[4-0 [] []]");
+
+    bounds = LARGE;
+    assertThat(delivered("XREADGROUP GROUP g ann STREAMS s 0")).isEqualTo(4);
+    assertThat(text("XAUTOCLAIM s g bob 1 -")).isEqualTo("[0-0 [] []]");
   }
 
   @Test
-  void hugeBacklogIsReadAndRemovedInBoundedSteps() {
+  void hugeBacklogIsReadAndRemovedInStepsOnlyInAnOldLog() {
     fill(120_000);
     long withoutGroups = shard.state.bytes();
     run("XGROUP CREATE s g 0");
-    assertThat(delivered("XREAD STREAMS s 0")).isEqualTo(10_000);
+    assertThat(delivered("XREAD STREAMS s 0")).isEqualTo(120_000);
     assertThat(delivered("XREADGROUP GROUP g bob STREAMS s >")).isEqualTo(10_000);
     for (int i = 0; i < 11; i++) {
       assertThat(delivered("XREADGROUP GROUP g ann STREAMS s >")).isEqualTo(10_000);
@@ -164,6 +173,12 @@ class StreamsTest {
     assertThat(text("XPENDING s g")).isEqualTo("[20000 1-0 120000-0 [[ann 10000] [bob 10000]]]");
     assertThat(text("XGROUP DELCONSUMER s g ann")).isEqualTo("10000");
     assertThat(text("XPENDING s g")).isEqualTo("[10000 1-0 10000-0 [[bob 10000]]]");
+
+    bounds = LARGE;
+    run("XGROUP SETID s g 10000");
+    assertThat(delivered("XREADGROUP GROUP g ann STREAMS s >")).isEqualTo(110_000);
+    assertThat(text("XAUTOCLAIM s g bob 1 - COUNT 999999")).isEqualTo("[0-0 [] []]");
+    assertThat(text("XGROUP DELCONSUMER s g ann")).isEqualTo("110000");
     assertThat(text("XGROUP DESTROY s g")).isEqualTo("1");
     assertThat(shard.state.bytes()).isEqualTo(withoutGroups);
     assertThat(text("XTRIM s MAXLEN ~ 1")).isEqualTo("10000");
@@ -206,7 +221,7 @@ class StreamsTest {
     Outcome outcome =
         DataCommands.outcome(
             operation instanceof Operation.Write write
-                ? shard.apply(write)
+                ? shard.apply(bounds, write)
                 : WriteTransaction.done(shard.state.read((Operation.Read) operation, 0)));
     return outcome instanceof Outcome.Refused refused
         ? new ReplyValue.Simple(CommandException.line(refused.refusal()))

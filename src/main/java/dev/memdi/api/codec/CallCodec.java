@@ -5,6 +5,7 @@ import dev.memdi.api.ClusterView;
 import dev.memdi.api.CommandCall;
 import dev.memdi.api.Database;
 import dev.memdi.api.Key;
+import dev.memdi.api.PackedList;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Step;
 import java.util.ArrayList;
@@ -188,7 +189,10 @@ final class CallCodec {
       case NULL -> in.takeBoolean() ? ReplyValue.NULL_ARRAY : ReplyValue.NULL;
       case AGGREGATE -> {
         ReplyValue.Shape shape = SHAPES[(int) in.takeUpTo(SHAPES.length - 1, "a shape")];
-        List<ReplyValue> items = in.takeList("items", () -> readReply(in, depth - 1));
+        List<ReplyValue> items = new PackedList<>();
+        for (int left = in.takeCount("items"); left > 0; left--) {
+          items.add(readReply(in, depth - 1));
+        }
         if (shape.hasPairs() && items.size() % 2 != 0) {
           throw new MalformedBytesException("half of a pair is missing");
         }

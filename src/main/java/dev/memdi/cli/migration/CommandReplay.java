@@ -255,7 +255,7 @@ final class CommandReplay implements RdbListener {
     }
   }
 
-  /** memdi's {@code DELCONSUMER} removes only a part of very many pending entries. */
+  /** While a node has memdi 0.2, {@code DELCONSUMER} removes only a part of very many entries. */
   private void changeGroup(List<Bytes> in) {
     do {
       add(selected, in);

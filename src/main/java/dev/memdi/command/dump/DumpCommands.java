@@ -24,6 +24,7 @@ import dev.memdi.rdb.ValueWriter;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** The commands that exchange values with Redis. */
 public final class DumpCommands {
@@ -46,17 +47,20 @@ public final class DumpCommands {
   private static ReplyValue dump(Words in, Keys keys) {
     Key key = in.key(1);
     return keys.exists(key)
-        ? ReplyValue.bulk(ValueWriter.payload(pieces(in, keys, key)))
+        ? ReplyValue.bulk(
+            ValueWriter.payload(
+                writer -> pieces(in, keys, key, writer), bytes -> keys.hold(1, bytes)))
         : ReplyValue.NULL;
   }
 
-  private static List<Piece> pieces(Words in, Keys keys, Key key) {
+  private static void pieces(Words in, Keys keys, Key key, Consumer<Piece> visitor) {
     CollectionType type = keys.collectionType(key);
     if (type == null) {
-      return List.of(new Piece.Text(Objects.requireNonNull(keys.string(key)), true, true));
+      visitor.accept(new Piece.Text(Objects.requireNonNull(keys.string(key)), true, true));
+      return;
     }
     long now = in.epochMillis() - keys.shardTimeAt(in.epochMillis()) + keys.shardTime();
-    return converter(type, now).read(keys, key, keys.collection(key, type));
+    converter(type, now).read(keys, key, keys.collection(key, type), visitor);
   }
 
   /** A converter for one collection, whose fields' TTLs count from the Unix time {@code now}. */

@@ -9,6 +9,8 @@ import dev.memdi.command.CommandException;
 import dev.memdi.command.Keys;
 import dev.memdi.command.Words;
 import dev.memdi.command.list.ListView;
+import dev.memdi.command.sortedset.Scored;
+import dev.memdi.command.sortedset.ScoredList;
 import dev.memdi.command.sortedset.SortedSetView;
 import dev.memdi.command.stream.StreamPieces;
 import dev.memdi.rdb.Piece;
@@ -19,18 +21,17 @@ import dev.memdi.rdb.RdbReader;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.List;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Builds the value of a payload, which then replaces the key with one event. */
 final class RestoredValue implements RdbListener {
-  /** Deleted entries of a stream and the like cost no units of work, so this bounds them. */
-  private static final long MOST_DECOMPRESSED = 64 << 20;
-
   private final Words in;
   private final Keys keys;
   private final Key key;
   private final boolean hasExpired;
   private final ByteArrayOutputStream text = new ByteArrayOutputStream();
+  private final List<Scored> scored = new ScoredList(); // they are sorted at the end
   private @Nullable CollectionView collection;
   private @Nullable StreamPieces stream;
   private boolean isEmpty = true;
@@ -46,7 +47,9 @@ final class RestoredValue implements RdbListener {
   static void restore(Words in, Keys keys, Bytes payload, boolean hasExpired) {
     try {
       RestoredValue value = new RestoredValue(in, keys, hasExpired);
-      RdbReader.readIntactDump(payload, in.word(1), MOST_DECOMPRESSED, value);
+      // Deleted entries of a stream and the like are never stored, so they count as they expand.
+      LongConsumer decompressed = keys.allowsLargeData() ? bytes -> keys.hold(1, bytes) : null;
+      RdbReader.readIntactDump(payload, in.word(1), decompressed, value);
     } catch (IOException bad) {
       throw CommandException.badData(
           bad instanceof RdbException located ? located.reason() : bad.toString());
@@ -77,7 +80,12 @@ final class RestoredValue implements RdbListener {
         SortedSetView set = new SortedSetView(as(CollectionType.SORTED_SET));
         for (Piece.Score each : scores) {
           keys.checkLength(key, each.member().length());
-          checkNew(Double.isNaN(set.put(each.member(), each.score())));
+          if (keys.allowsLargeData()) {
+            keys.hold(1, ScoredList.BYTES_PER_MEMBER + each.member().length());
+            scored.add(new Scored(each.member(), each.score()));
+          } else {
+            checkNew(Double.isNaN(set.put(each.member(), each.score())));
+          }
         }
       }
       case Piece.Fields(var fields) -> add(fields);
@@ -97,6 +105,7 @@ final class RestoredValue implements RdbListener {
     } else if (stream != null) {
       stream.changed();
     } else if (collection != null) {
+      checkNew(scored.isEmpty() || new SortedSetView(collection).fill(scored, true));
       collection.changed(Cause.RESTORE);
     } else {
       keys.setString(key, Bytes.wrap(text.toByteArray()), false, Cause.RESTORE);

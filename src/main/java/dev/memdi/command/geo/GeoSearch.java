@@ -2,17 +2,21 @@ package dev.memdi.command.geo;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Cause;
+import dev.memdi.api.PackedList;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.KeySpec;
 import dev.memdi.command.Keys;
+import dev.memdi.command.Sorting;
 import dev.memdi.command.Words;
 import dev.memdi.command.sortedset.Scored;
+import dev.memdi.command.sortedset.ScoredList;
 import dev.memdi.command.sortedset.SortedSetView;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.Arrays;
 import java.util.List;
+import java.util.stream.DoubleStream;
 
 /** One search for the members in an area: {@code GEOSEARCH}, {@code GEORADIUS} and their kin. */
 final class GeoSearch {
@@ -21,11 +25,10 @@ final class GeoSearch {
 
   private static final int DETAILS_WORK = 2;
 
-  private record Hit(Scored scored, double meters) {}
-
   private final Words in;
   private final Keys keys;
   private final SortedSetView set;
+  private final ScoredList hits = new ScoredList();
   private Place centre = new Place(0, 0);
   private String from = ""; // the option that gave the centre
   private String by = ""; // the option that gave the size
@@ -199,25 +202,34 @@ final class GeoSearch {
     if (takesAny && count == 0) {
       throw new CommandException("ERR the ANY argument requires COUNT argument");
     }
-    List<Hit> hits = find(takesAny ? count : Long.MAX_VALUE);
+    double[] meters = find(takesAny ? count : Long.MAX_VALUE);
+    int[] order = Sorting.indexes(hits.size());
     if (direction != 0 || (count != 0 && !takesAny)) {
       keys.spend(hits.size());
-      hits.sort(Comparator.comparingDouble(hit -> direction < 0 ? -hit.meters : hit.meters));
+      Sorting.byNumber(order, hit -> direction < 0 ? -meters[hit] : meters[hit]);
     }
-    if (count != 0 && count < hits.size()) {
-      hits = hits.subList(0, (int) count);
-    }
+    int[] chosen = count != 0 && count < order.length ? Arrays.copyOf(order, (int) count) : order;
     if (target != 0) {
-      return SortedSetView.store(
-          keys, in.key(target), hits.stream().map(this::stored).toList(), cause);
+      List<Scored> stored = new ScoredList();
+      for (int hit : chosen) {
+        Scored place = hits.get(hit);
+        stored.add(
+            storesDistance ? new Scored(place.member(), meters[hit] / metersPerUnit) : place);
+      }
+      return SortedSetView.store(keys, in.key(target), stored, cause);
     }
-    keys.spend(hasDetails() ? (long) DETAILS_WORK * hits.size() : 0);
-    return ReplyValue.array(hits.stream().map(this::reply).toList());
+    keys.spend(hasDetails() ? (long) DETAILS_WORK * chosen.length : 0);
+    List<ReplyValue> replies = new PackedList<>();
+    for (int hit : chosen) {
+      replies.add(reply(hits.get(hit), meters[hit]));
+    }
+    return ReplyValue.array(replies);
   }
 
-  private List<Hit> find(long most) {
+  /** Fills {@link #hits}, and returns their distances. */
+  private double[] find(long most) {
     SearchArea area = new SearchArea(centre, by.equals("BYBOX"), halfWidth, halfHeight);
-    List<Hit> hits = new ArrayList<>();
+    DoubleStream.Builder distances = DoubleStream.builder();
     for (SearchArea.Cells cells : area.cells()) {
       if (hits.size() == most) {
         break;
@@ -228,29 +240,27 @@ final class GeoSearch {
           each -> {
             keys.spend(DISTANCE_WORK);
             double meters = area.metersTo(Place.of(each.score()));
-            return Double.isNaN(meters) || (hits.add(new Hit(each, meters)) && hits.size() < most);
+            if (!Double.isNaN(meters)) {
+              hits.add(each);
+              distances.add(meters);
+            }
+            return hits.size() < most;
           });
     }
-    return hits;
+    return distances.build().toArray();
   }
 
-  private Scored stored(Hit hit) {
-    return storesDistance
-        ? new Scored(hit.scored.member(), hit.meters / metersPerUnit)
-        : hit.scored;
-  }
-
-  private ReplyValue reply(Hit hit) {
+  private ReplyValue reply(Scored hit, double meters) {
     List<ReplyValue> items = new ArrayList<>();
-    items.add(ReplyValue.bulk(hit.scored.member()));
+    items.add(ReplyValue.bulk(hit.member()));
     if (withDistance) {
-      items.add(Distances.reply(hit.meters / metersPerUnit));
+      items.add(Distances.reply(meters / metersPerUnit));
     }
     if (withScore) {
-      items.add(ReplyValue.integer((long) hit.scored.score()));
+      items.add(ReplyValue.integer((long) hit.score()));
     }
     if (withPlace) {
-      items.add(Place.of(hit.scored.score()).reply());
+      items.add(Place.of(hit.score()).reply());
     }
     return hasDetails() ? ReplyValue.array(items) : items.getFirst();
   }

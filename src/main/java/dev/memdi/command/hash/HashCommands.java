@@ -9,6 +9,7 @@ import dev.memdi.api.CollectionType;
 import dev.memdi.api.Element;
 import dev.memdi.api.ElementEdit;
 import dev.memdi.api.ElementQuery;
+import dev.memdi.api.PackedList;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.command.CollectionCall;
@@ -148,11 +149,11 @@ public final class HashCommands {
         new ElementQuery.All(values),
         answers ->
             ReplyValue.array(
-                answers.elements(0).stream().map(part).map(ReplyValue::bulk).toList()));
+                PackedList.of(answers.elements(0), field -> ReplyValue.bulk(part.apply(field)))));
   }
 
   private static ReplyValue map(List<Element> fields) {
-    List<ReplyValue> halves = new ArrayList<>(2 * fields.size());
+    List<ReplyValue> halves = new PackedList<>();
     for (Element field : fields) {
       halves.add(ReplyValue.bulk(field.name()));
       halves.add(ReplyValue.bulk(field.value()));

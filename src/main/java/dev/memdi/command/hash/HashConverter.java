@@ -14,6 +14,8 @@ import dev.memdi.rdb.RdbKey;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** Converts a hash. It holds all fields, since their TTLs follow them. */
 public final class HashConverter implements PieceConverter {
@@ -52,15 +54,19 @@ public final class HashConverter implements PieceConverter {
   }
 
   @Override
-  public List<Piece> read(Keys keys, Key key, CollectionView hash) {
-    var _ = PieceConverter.super.read(keys, key, hash);
-    for (Bytes name : fields.keySet()) {
-      long deadline = hash.deadline(name);
-      if (deadline != CollectionView.NO_DEADLINE) {
-        expire(name, deadline - keys.shardTime());
-      }
-    }
-    return end();
+  public void read(Keys keys, Key key, CollectionView hash, Consumer<Piece> visitor) {
+    Predicate<Element> convert =
+        field -> {
+          long deadline = hash.deadline(field.name());
+          long expiresAt =
+              deadline == CollectionView.NO_DEADLINE
+                  ? RdbKey.NEVER
+                  : now + (deadline - keys.shardTime());
+          visitor.accept(
+              new Piece.Fields(List.of(new Piece.Field(field.name(), field.value(), expiresAt))));
+          return true;
+        };
+    hash.part(0).scan(null, null, false, convert);
   }
 
   private void expire(Bytes name, long left) {

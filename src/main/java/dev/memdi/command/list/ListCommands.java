@@ -7,6 +7,7 @@ import static dev.memdi.command.DataCommand.write;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Cause;
 import dev.memdi.api.Element;
+import dev.memdi.api.PackedList;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
@@ -153,7 +154,7 @@ public final class ListCommands {
       throw CommandException.syntax();
     }
     ListView list = new ListView(keys, in.key(1));
-    List<Element> pivot = matches(list, in.word(3), false, 1);
+    List<Element> pivot = matches(keys, list, in.word(3), false, 1);
     if (pivot.isEmpty()) {
       return ReplyValue.integer(list.exists() ? -1 : 0);
     }
@@ -165,7 +166,7 @@ public final class ListCommands {
   private static ReplyValue remove(Words in, Keys keys) {
     long count = in.integer(2);
     ListView list = new ListView(keys, in.key(1));
-    List<Element> found = matches(list, in.word(3), count < 0, count < 0 ? -count : count);
+    List<Element> found = matches(keys, list, in.word(3), count < 0, count < 0 ? -count : count);
     if (!found.isEmpty()) {
       found.forEach(list::remove);
       list.changed(Cause.LREM);
@@ -174,11 +175,14 @@ public final class ListCommands {
   }
 
   /** The first {@code most} elements with a value, or all unless {@code most} is positive. */
-  private static List<Element> matches(ListView list, Bytes value, boolean backward, long most) {
-    List<Element> found = new ArrayList<>();
-    list.scan(
+  private static List<Element> matches(
+      Keys keys, ListView list, Bytes value, boolean backward, long most) {
+    List<Element> found = new PackedList<>();
+    list.search(
+        keys,
+        value,
         backward,
-        element -> !element.value().equals(value) || (found.add(element) && found.size() != most));
+        match -> match == null || (found.add(match) && found.size() != most));
     return found;
   }
 
@@ -197,7 +201,8 @@ public final class ListCommands {
       }
     }
     List<ReplyValue> found =
-        indexes(new ListView(keys, in.key(1)), in.word(2), rank, count < 0 ? 1 : count, reach);
+        indexes(
+            keys, new ListView(keys, in.key(1)), in.word(2), rank, count < 0 ? 1 : count, reach);
     if (count >= 0) {
       return ReplyValue.array(found);
     }
@@ -215,15 +220,17 @@ public final class ListCommands {
 
   /** Up to {@code count} matches among {@code reach} elements; 0 is no limit for both. */
   private static List<ReplyValue> indexes(
-      ListView list, Bytes value, long rank, long count, long reach) {
-    List<ReplyValue> found = new ArrayList<>();
+      Keys keys, ListView list, Bytes value, long rank, long count, long reach) {
+    List<ReplyValue> found = new PackedList<>();
     long last = list.size() - 1;
     long[] seen = {0};
     long[] matches = {0};
-    list.scan(
+    list.search(
+        keys,
+        value,
         rank < 0,
-        element -> {
-          if (element.value().equals(value) && ++matches[0] >= Math.abs(rank)) {
+        match -> {
+          if (match != null && ++matches[0] >= Math.abs(rank)) {
             found.add(ReplyValue.integer(rank < 0 ? last - seen[0] : seen[0]));
           }
           return ++seen[0] != reach && (count == 0 || found.size() < count);
@@ -232,8 +239,6 @@ public final class ListCommands {
   }
 
   static ReplyValue reply(List<Bytes> values) {
-    List<ReplyValue> items = new ArrayList<>(values.size());
-    values.forEach(value -> items.add(ReplyValue.bulk(value)));
-    return ReplyValue.array(items);
+    return ReplyValue.array(PackedList.of(values, ReplyValue::bulk));
   }
 }

@@ -5,12 +5,14 @@ import dev.memdi.api.Cause;
 import dev.memdi.api.CollectionType;
 import dev.memdi.api.Element;
 import dev.memdi.api.Key;
+import dev.memdi.api.PackedList;
 import dev.memdi.command.CollectionView;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.Keys;
 import dev.memdi.command.OwnRefusals;
 import dev.memdi.rdb.Piece;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +29,8 @@ import org.jspecify.annotations.Nullable;
 public final class ListView {
   private static final int GAP_BYTES = 2;
   private static final long GAP = 1L << (Byte.SIZE * GAP_BYTES);
+
+  private static final int BYTES_PER_MATCH = 64;
 
   private final CollectionView collection;
   private final CollectionView.Part values;
@@ -112,9 +116,18 @@ public final class ListView {
     values.remove(element.name());
   }
 
-  /** Visits the elements from one end until the visitor returns false. */
-  void scan(boolean backward, Predicate<Element> visitor) {
-    values.scan(null, null, backward, visitor);
+  /** Visits the elements from one end until the visitor returns false. Only matches take memory. */
+  void search(Keys keys, Bytes value, boolean backward, Predicate<@Nullable Element> matchOrNull) {
+    byte[] wanted = value.array();
+    CollectionView.NameVisitor compare =
+        (array, from, to) -> {
+          if (!Arrays.equals(array, to, array.length, wanted, 0, wanted.length)) {
+            return matchOrNull.test(null);
+          }
+          keys.hold(1, BYTES_PER_MATCH);
+          return matchOrNull.test(new Element(Bytes.copyOf(array, from, to), value));
+        };
+    keys.skim(() -> values.scanNames(null, null, backward, compare));
   }
 
   /**
@@ -163,7 +176,7 @@ public final class ListView {
   }
 
   private List<Bytes> read(@Nullable Bytes from, boolean backward, long count) {
-    List<Bytes> found = new ArrayList<>();
+    List<Bytes> found = new PackedList<>();
     if (count > 0) {
       values.scan(
           from, null, backward, element -> found.add(element.value()) && found.size() < count);

@@ -7,6 +7,7 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Cause;
 import dev.memdi.api.CollectionType;
 import dev.memdi.api.Element;
+import dev.memdi.api.PackedList;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.command.CollectionView;
 import dev.memdi.command.CollectionView.Part;
@@ -14,12 +15,11 @@ import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.KeySpec;
 import dev.memdi.command.Keys;
+import dev.memdi.command.PartAlgebra;
 import dev.memdi.command.Words;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
-import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /** Commands on several sets, such as {@code SINTER} and {@code SMOVE}. */
@@ -28,7 +28,7 @@ public final class SetAlgebraCommands {
 
   /** Computes the members of a result, in the order of their bytes. */
   private interface Algebra {
-    Collection<Bytes> of(List<Part> sets);
+    List<Bytes> of(List<Part> sets);
   }
 
   public static List<DataCommand> rows() {
@@ -57,16 +57,17 @@ public final class SetAlgebraCommands {
     DataCommand.Action action =
         (in, keys) ->
             ReplyValue.set(
-                algebra.of(sets(in, keys, 1, in.size())).stream().map(ReplyValue::bulk).toList());
+                PackedList.of(algebra.of(sets(in, keys, 1, in.size())), ReplyValue::bulk));
     return DataCommand.read(name, -2, action, summary).keys(KeySpec.range(1, -1, 1, READ));
   }
 
   private static DataCommand storing(Cause cause, Algebra algebra, String summary) {
     DataCommand.Action action =
         (in, keys) -> {
-          Collection<Bytes> members = algebra.of(sets(in, keys, 2, in.size()));
+          List<Bytes> members = algebra.of(sets(in, keys, 2, in.size()));
           CollectionView target = keys.replacement(in.key(1), CollectionType.SET);
-          members.forEach(member -> target.part(0).put(member, Bytes.EMPTY));
+          Part stored = target.part(0);
+          members.forEach(member -> stored.put(member, Bytes.EMPTY));
           target.changed(cause);
           return ReplyValue.integer(members.size());
         };
@@ -128,40 +129,35 @@ public final class SetAlgebraCommands {
             .sorted(Comparator.comparingLong(Sized::size))
             .toList();
     List<Sized> others = bySize.subList(1, bySize.size());
-    List<Bytes> found = new ArrayList<>();
+    List<Bytes> found = new PackedList<>();
     Predicate<Element> visitor =
-        member ->
-            others.stream().anyMatch(other -> other.set.get(member.name()) == null)
-                || (found.add(member.name()) && found.size() != limit);
+        member -> {
+          for (Sized other : others) {
+            if (other.set.get(member.name()) == null) {
+              return true;
+            }
+          }
+          return found.add(member.name()) && found.size() != limit;
+        };
     bySize.getFirst().set.scan(null, null, false, visitor);
     return found;
   }
 
-  private static Collection<Bytes> union(List<Part> sets) {
-    Collection<Bytes> found = new TreeSet<>();
-    for (Part set : sets) {
-      set.scan(
-          null,
-          null,
-          false,
-          member -> {
+  private static List<Bytes> union(List<Part> sets) {
+    List<Bytes> found = new PackedList<>();
+    PartAlgebra.merge(
+        sets,
+        (member, _) -> {
+          if (found.isEmpty() || !found.getLast().equals(member.name())) {
             found.add(member.name());
-            return true;
-          });
-    }
+          }
+        });
     return found;
   }
 
-  /** For each further set, reads it or the remaining members, whichever are fewer. */
-  private static Collection<Bytes> difference(List<Part> sets) {
-    Collection<Bytes> left = union(sets.subList(0, 1));
-    for (Part set : sets.subList(1, sets.size())) {
-      if (set.size() < left.size()) {
-        union(List.of(set)).forEach(left::remove);
-      } else {
-        left.removeIf(member -> set.get(member) != null);
-      }
-    }
-    return left;
+  private static List<Bytes> difference(List<Part> sets) {
+    List<Bytes> found = new PackedList<>();
+    PartAlgebra.difference(sets, at -> sets.get(at).size(), member -> found.add(member.name()));
+    return found;
   }
 }

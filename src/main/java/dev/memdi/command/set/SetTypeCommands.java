@@ -8,6 +8,7 @@ import dev.memdi.api.CollectionType;
 import dev.memdi.api.Element;
 import dev.memdi.api.ElementEdit;
 import dev.memdi.api.ElementQuery;
+import dev.memdi.api.PackedList;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.command.CollectionCall;
 import dev.memdi.command.CommandException;
@@ -68,7 +69,7 @@ public final class SetTypeCommands {
   }
 
   private static List<ReplyValue> names(StepAnswers answers) {
-    return answers.elements(0).stream().map(member -> ReplyValue.bulk(member.name())).toList();
+    return PackedList.of(answers.elements(0), member -> ReplyValue.bulk(member.name()));
   }
 
   private static ReplyValue members(StepAnswers answers) {

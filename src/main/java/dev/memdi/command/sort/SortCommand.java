@@ -5,6 +5,7 @@ import dev.memdi.api.Cause;
 import dev.memdi.api.CollectionType;
 import dev.memdi.api.Element;
 import dev.memdi.api.Key;
+import dev.memdi.api.PackedList;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.command.CollectionView;
 import dev.memdi.command.CommandException;
@@ -14,13 +15,14 @@ import dev.memdi.command.KeySpec;
 import dev.memdi.command.KeySpec.Access;
 import dev.memdi.command.KeySpec.Use;
 import dev.memdi.command.Keys;
+import dev.memdi.command.Sorting;
 import dev.memdi.command.Words;
 import dev.memdi.command.list.ListView;
 import dev.memdi.command.sortedset.SortedSetView;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -85,13 +87,6 @@ public final class SortCommand implements DataCommand.ReadsByPattern {
     }
   }
 
-  /** An element with what it is compared by: the number first, then the text. */
-  private record Item(Bytes element, double number, @Nullable Bytes text) {
-    static final Comparator<Item> ORDER =
-        Comparator.comparingDouble(Item::number)
-            .thenComparing(Item::text, Comparator.nullsFirst(Comparator.naturalOrder()));
-  }
-
   private List<Use> uses(List<Bytes> words) {
     if (words.size() < 2) {
       return List.of();
@@ -124,20 +119,37 @@ public final class SortCommand implements DataCommand.ReadsByPattern {
     List<Bytes> elements = select(in, keys, options, offset, count < 0 ? Long.MAX_VALUE : count);
     keys.spend((long) elements.size() * options.gets.size());
     keys.hold((long) elements.size() * options.gets.size(), BYTES_PER_VALUE);
-    List<@Nullable Bytes> values = new ArrayList<>();
-    for (Bytes element : elements) {
-      if (options.gets.isEmpty()) {
-        values.add(element);
-      }
-      options.gets.forEach(get -> values.add(get.lookUp(element, in.context().database(), keys)));
-    }
+    int database = in.context().database();
     if (options.store == 0) {
-      return ReplyValue.array(values.stream().map(ReplyValue::bulk).toList());
+      List<ReplyValue> replies = new PackedList<>();
+      get(elements, options, database, keys, value -> replies.add(ReplyValue.bulk(value)));
+      return ReplyValue.array(replies);
     }
+    List<Bytes> values = new PackedList<>();
+    get(
+        elements,
+        options,
+        database,
+        keys,
+        value -> values.add(value == null ? Bytes.EMPTY : value));
     ListView target = new ListView(keys.replacement(in.key(options.store), CollectionType.LIST));
-    target.push(false, values.stream().map(value -> value == null ? Bytes.EMPTY : value).toList());
+    target.push(false, values);
     target.changed(Cause.SORTSTORE);
     return ReplyValue.integer(values.size());
+  }
+
+  private static void get(
+      List<Bytes> elements,
+      Options options,
+      int database,
+      Keys keys,
+      Consumer<@Nullable Bytes> visitor) {
+    for (Bytes element : elements) {
+      if (options.gets.isEmpty()) {
+        visitor.accept(element);
+      }
+      options.gets.forEach(get -> visitor.accept(get.lookUp(element, database, keys)));
+    }
   }
 
   private static List<Bytes> select(Words in, Keys keys, Options options, long offset, long count) {
@@ -155,17 +167,34 @@ public final class SortCommand implements DataCommand.ReadsByPattern {
           : read(keys, key, type, start, length);
     }
     keys.spend(size);
-    List<Item> items = new ArrayList<>();
-    for (Bytes element : read(keys, key, type, 0, size)) {
+    // Equal elements keep their order, also in a descending sort, which reverses them twice.
+    List<Bytes> stored = read(keys, key, type, 0, size);
+    int[] order = order(options.descending ? stored.reversed() : stored, options, in, keys);
+    List<Bytes> selected = new PackedList<>();
+    int last = order.length - 1;
+    for (int at = (int) start; at < start + length; at++) {
+      selected.add(stored.get(options.descending ? last - order[last - at] : order[at]));
+    }
+    return selected;
+  }
+
+  /** The indexes of the elements in ascending order. */
+  private static int[] order(List<Bytes> elements, Options options, Words in, Keys keys) {
+    int[] order = Sorting.indexes(elements.size());
+    double[] numbers = new double[order.length];
+    List<Bytes> texts = options.alpha && options.by != null ? new PackedList<>() : null;
+    for (int at = 0; at < order.length; at++) {
+      Bytes element = elements.get(at);
       Bytes weight =
           options.by == null ? element : options.by.lookUp(element, in.context().database(), keys);
-      items.add(
-          options.alpha
-              ? new Item(element, 0, weight)
-              : new Item(element, number(weight), element));
+      numbers[at] = !options.alpha ? number(weight) : weight == null ? -1 : 0;
+      if (texts != null) {
+        texts.add(weight == null ? Bytes.EMPTY : weight);
+      }
     }
-    items.sort(options.descending ? Item.ORDER.reversed() : Item.ORDER);
-    return items.stream().skip(start).limit(length).map(Item::element).toList();
+    Sorting.byBytes(order, texts == null ? elements : texts);
+    Sorting.byNumber(order, at -> numbers[at]);
+    return order;
   }
 
   /** Elements by their ranks in the collection's own order. */
@@ -173,7 +202,7 @@ public final class SortCommand implements DataCommand.ReadsByPattern {
     if (type == CollectionType.LIST) {
       return new ListView(keys, key).range(start, count);
     }
-    List<Bytes> found = new ArrayList<>();
+    List<Bytes> found = new PackedList<>();
     if (count > 0 && type == CollectionType.SORTED_SET) {
       new SortedSetView(keys, key)
           .range(start, start + count - 1, false)
@@ -196,7 +225,7 @@ public final class SortCommand implements DataCommand.ReadsByPattern {
     while (start < bytes.length && " \t\n\u000B\f\r".indexOf(bytes[start]) >= 0) {
       start++;
     }
-    double number = Doubles.parse(Bytes.copyOf(bytes, start, bytes.length));
+    double number = Doubles.parse(start == 0 ? weight : weight.from(start));
     if (Double.isNaN(number)) {
       throw new CommandException("ERR One or more scores can't be converted into double");
     }

@@ -8,12 +8,13 @@ import dev.memdi.api.ReplyValue;
 import dev.memdi.command.CollectionView;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.Keys;
+import dev.memdi.command.PartAlgebra;
+import dev.memdi.command.Sorting;
 import dev.memdi.command.Words;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.function.IntConsumer;
 
 /** One union, intersection or difference of sorted sets. Members of plain sets have the score 1. */
 final class ScoreAlgebra {
@@ -31,14 +32,15 @@ final class ScoreAlgebra {
 
     ReplyValue read(Words in, Keys keys) {
       ScoreAlgebra algebra = new ScoreAlgebra(in, keys, this, Output.MEMBERS);
-      List<Scored> found = algebra.members();
+      ScoredList found = algebra.members();
       keys.spend(found.size());
-      found.sort(Scored.ORDER);
-      return Scored.reply(found, algebra.withScores);
+      return Scored.reply(found.in(found.byScore(found.byName())), algebra.withScores);
     }
 
     ReplyValue store(Words in, Keys keys) {
-      List<Scored> found = new ScoreAlgebra(in, keys, this, Output.KEY).members();
+      ScoreAlgebra algebra = new ScoreAlgebra(in, keys, this, Output.KEY);
+      List<Scored> found =
+          this == UNION && !keys.allowsLargeData() ? algebra.unionInOldOrder() : algebra.members();
       return SortedSetView.store(keys, in.key(1), found, cause);
     }
   }
@@ -136,31 +138,44 @@ final class ScoreAlgebra {
     throw CommandException.syntax();
   }
 
-  private List<Scored> members() {
+  /** In the order of the members. */
+  private ScoredList members() {
     return switch (operator) {
-      case UNION -> listed(union(sources));
+      case UNION -> union(_ -> {});
       case INTERSECTION -> intersection();
-      case DIFFERENCE -> listed(difference());
+      case DIFFERENCE -> difference();
     };
   }
 
-  private Map<Bytes, Double> union(List<Source> all) {
-    Map<Bytes, Double> scores = new LinkedHashMap<>();
-    for (Source source : all) {
-      source.members.scan(
-          null,
-          null,
-          false,
-          each -> {
-            scores.merge(each.name(), orZero(source.weighted(each.value())), aggregation::of);
-            return true;
-          });
-    }
-    return scores;
+  /** Reports the first source of each member. */
+  private ScoredList union(IntConsumer firstSources) {
+    ScoredList found = new ScoredList();
+    PartAlgebra.merge(
+        parts(),
+        (each, source) -> {
+          double score = orZero(sources.get(source).weighted(each.value()));
+          Scored last = found.isEmpty() ? null : found.getLast();
+          if (last != null && last.member().equals(each.name())) {
+            found.setLastScore(aggregation.of(last.score(), score));
+          } else {
+            found.add(new Scored(each.name(), score));
+            firstSources.accept(source);
+          }
+        });
+    return found;
   }
 
-  private List<Scored> intersection() {
-    List<Scored> found = new ArrayList<>();
+  /** Source by source. In an old log, the work of storing the members depends on this order. */
+  private List<Scored> unionInOldOrder() {
+    List<Integer> firstSources = new ArrayList<>();
+    ScoredList found = union(firstSources::add);
+    int[] order = Sorting.indexes(found.size());
+    Sorting.byNumber(order, firstSources::get);
+    return found.in(order);
+  }
+
+  private ScoredList intersection() {
+    ScoredList found = new ScoredList();
     Source smallest = sources.getFirst();
     List<Source> others = sources.subList(1, sources.size());
     smallest.members.scan(
@@ -182,29 +197,17 @@ final class ScoreAlgebra {
     return found;
   }
 
-  private Map<Bytes, Double> difference() {
-    Map<Bytes, Double> left = union(sources.subList(0, 1));
-    for (Source other : sources.subList(1, sources.size())) {
-      if (other.size < left.size()) {
-        other.members.scan(
-            null,
-            null,
-            false,
-            each -> {
-              left.remove(each.name());
-              return true;
-            });
-      } else {
-        left.keySet().removeIf(member -> other.members.get(member) != null);
-      }
-    }
-    return left;
+  private ScoredList difference() {
+    ScoredList found = new ScoredList();
+    PartAlgebra.difference(
+        parts(),
+        at -> sources.get(at).size,
+        each -> found.add(new Scored(each.name(), sources.getFirst().weighted(each.value()))));
+    return found;
   }
 
-  private static List<Scored> listed(Map<Bytes, Double> scores) {
-    List<Scored> members = new ArrayList<>(scores.size());
-    scores.forEach((member, score) -> members.add(new Scored(member, score)));
-    return members;
+  private List<CollectionView.Part> parts() {
+    return sources.stream().map(Source::members).toList();
   }
 
   private static double orZero(double score) {

@@ -1,6 +1,7 @@
 package dev.memdi.command.sortedset;
 
 import dev.memdi.api.Cause;
+import dev.memdi.api.PackedList;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.Doubles;
@@ -56,8 +57,7 @@ final class ScorePops {
       List<Scored> taken = take(in, keys, at, count, highest);
       if (!taken.isEmpty()) {
         return ReplyValue.array(
-            ReplyValue.bulk(in.word(at)),
-            ReplyValue.array(taken.stream().map(Scored::pair).toList()));
+            ReplyValue.bulk(in.word(at)), ReplyValue.array(PackedList.of(taken, Scored::pair)));
       }
     }
     return blocks ? keys.block(ReplyValue.NULL_ARRAY, timeout, in.all()) : ReplyValue.NULL_ARRAY;

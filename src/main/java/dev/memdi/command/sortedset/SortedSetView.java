@@ -57,11 +57,33 @@ public final class SortedSetView {
   /** Replaces a key of any type with these distinct members, and replies with their number. */
   public static ReplyValue store(Keys keys, Key key, List<Scored> members, Cause cause) {
     SortedSetView set = new SortedSetView(keys.replacement(key, CollectionType.SORTED_SET));
-    for (Scored each : members) {
-      set.put(each.member(), each.score());
-    }
+    set.fill(members, keys.allowsLargeData());
     set.changed(cause);
     return ReplyValue.integer(members.size());
+  }
+
+  /**
+   * Fills a new set. Returns false if a member is there twice.
+   *
+   * @param maySort false for a call of an old log, whose work depends on the order
+   */
+  public boolean fill(List<Scored> members, boolean maySort) {
+    boolean areDistinct = true;
+    if (!maySort || members.size() <= SMALL_SIZE) {
+      for (Scored each : members) {
+        areDistinct &= Double.isNaN(put(each.member(), each.score()));
+      }
+      return areDistinct;
+    }
+    ScoredList all = ScoredList.of(members);
+    int[] order = all.byName();
+    for (Scored each : all.in(order)) {
+      areDistinct &= byName.put(each.member(), Scores.encode(each.score())) == null;
+    }
+    for (Scored each : all.in(all.byScore(order))) {
+      byScore.put(name(each, false), Bytes.EMPTY);
+    }
+    return areDistinct;
   }
 
   public boolean exists() {
@@ -146,7 +168,7 @@ public final class SortedSetView {
               0,
               limit);
     }
-    List<Scored> found = new ArrayList<>();
+    List<Scored> found = new ScoredList();
     long[] skipped = {0};
     if (range.byName()) {
       scan(
@@ -222,7 +244,7 @@ public final class SortedSetView {
   /** Removes members that follow each other in one of the orders. */
   private long removeRun(List<Scored> run, boolean isByName) {
     CollectionView.Part ordered = isByName ? byName : byScore;
-    for (Scored each : run) {
+    for (Scored each : run.size() > FEW ? inOtherOrder(run, isByName) : run) {
       (isByName ? byScore : byName).remove(name(each, !isByName));
     }
     if (run.size() == 1) {
@@ -232,6 +254,14 @@ public final class SortedSetView {
           name(run.getFirst(), isByName), CollectionView.Part.after(name(run.getLast(), isByName)));
     }
     return run.size();
+  }
+
+  /**
+   * Changes in the order of a part stay within a leaf of the tree, which is several times faster.
+   */
+  private static List<Scored> inOtherOrder(List<Scored> run, boolean isByName) {
+    ScoredList all = ScoredList.of(run);
+    return all.in(isByName ? all.byScore(all.byName()) : all.byName());
   }
 
   /** The rest of a range from a rank on, in the direction of a scan. */

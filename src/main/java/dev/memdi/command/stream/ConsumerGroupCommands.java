@@ -12,8 +12,8 @@ import java.util.List;
 
 /** The subcommands of {@code XGROUP}. */
 final class ConsumerGroupCommands {
-  /** The pending entries that one {@code DELCONSUMER} removes one by one. */
-  private static final int MOST_REMOVALS = 100_000;
+  /** The pending entries that one {@code DELCONSUMER} removes under the limits of memdi 0.2. */
+  private static final int OLD_REMOVALS = 100_000;
 
   private record Options(boolean createsStream, long entriesRead) {}
 
@@ -123,7 +123,8 @@ final class ConsumerGroupCommands {
     Consumer consumer = group.consumer(in.word(4));
     long before = group.pendingCount();
     if (consumer != null) {
-      boolean isGone = group.remove(consumer, MOST_REMOVALS);
+      boolean isGone =
+          group.remove(consumer, keys.allowsLargeData() ? Integer.MAX_VALUE : OLD_REMOVALS);
       group.changed(isGone ? Cause.XGROUP_DELCONSUMER : Cause.XGROUP_PROGRESS);
     }
     return ReplyValue.integer(before - group.pendingCount());

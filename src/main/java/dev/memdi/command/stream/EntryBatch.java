@@ -1,21 +1,21 @@
 package dev.memdi.command.stream;
 
+import dev.memdi.api.PackedList;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.SizeEstimate;
-import java.util.ArrayList;
+import dev.memdi.command.Keys;
 import java.util.List;
 
 /**
- * The entries of a reply that the client can continue with its next command. It ends well before
- * the bounds on work and answers, since a refusal would stop a consumer that has fallen behind. It
- * always has room for one entry.
+ * The entries of a reply, up to the client's count. Under the limits of memdi 0.2, it ends well
+ * before the bounds on work and answers, and always has room for one entry.
  */
 final class EntryBatch {
-  static final int MOST_ENTRIES = 10_000;
+  private static final int OLD_ENTRIES = 10_000;
 
-  private static final long MOST_BYTES = 8 << 20;
+  private static final long OLD_BYTES = 8 << 20;
 
-  private final List<ReplyValue> entries = new ArrayList<>();
+  private final List<ReplyValue> entries = new PackedList<>();
   private long room;
   private long bytesLeft;
 
@@ -23,9 +23,9 @@ final class EntryBatch {
    * @param count the client's bound, which is positive
    * @param shares the number of batches in the reply
    */
-  EntryBatch(long count, int shares) {
-    this.room = Math.clamp(MOST_ENTRIES / shares, 1, count);
-    this.bytesLeft = Math.max(1, MOST_BYTES / shares);
+  EntryBatch(Keys keys, long count, int shares) {
+    this.room = keys.allowsLargeData() ? count : Math.clamp(OLD_ENTRIES / shares, 1, count);
+    this.bytesLeft = keys.allowsLargeData() ? Long.MAX_VALUE : Math.max(1, OLD_BYTES / shares);
   }
 
   /** The number of entries that may still be added. */

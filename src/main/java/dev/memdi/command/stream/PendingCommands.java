@@ -2,6 +2,7 @@ package dev.memdi.command.stream;
 
 import dev.memdi.api.Cause;
 import dev.memdi.api.Element;
+import dev.memdi.api.PackedList;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
@@ -17,7 +18,9 @@ import java.util.Objects;
 final class PendingCommands {
   private static final int DEFAULT_CLAIMS = 100;
   private static final int LOOKS_PER_CLAIM = 10;
-  private static final int MOST_LOOKS = 50_000;
+
+  /** The pending entries that {@code XAUTOCLAIM} looks at under the limits of memdi 0.2. */
+  private static final int OLD_LOOKS = 50_000;
 
   /**
    * How entries change their consumer.
@@ -91,7 +94,7 @@ final class PendingCommands {
     ConsumerGroup group = ConsumerGroup.of(in, keys);
     boolean isOfAll = at + 3 == in.size();
     Consumer consumer = isOfAll ? null : group.consumer(in.word(at + 3));
-    List<ReplyValue> found = new ArrayList<>();
+    List<ReplyValue> found = new PackedList<>();
     if (count > 0 && (isOfAll || consumer != null)) {
       group.scanPending(
           consumer,
@@ -149,7 +152,7 @@ final class PendingCommands {
       group.moveTo(options.lastDelivered, group.read());
     }
     Consumer consumer = group.seen(in.word(3), in.epochMillis());
-    List<ReplyValue> claimed = new ArrayList<>();
+    List<ReplyValue> claimed = new PackedList<>();
     for (EntryId id : ids) {
       Element entry = group.stream().get(id);
       Pending pending = group.pending(id);
@@ -210,9 +213,10 @@ final class PendingCommands {
     ConsumerGroup group = ConsumerGroup.of(in, keys);
     Consumer consumer = group.seen(in.word(3), in.epochMillis());
     Claim claim = new Claim(onlyIds, in.epochMillis(), -1);
-    EntryBatch claimed = new EntryBatch(count, 1);
-    List<ReplyValue> deleted = new ArrayList<>();
-    long looks = Math.min(count * LOOKS_PER_CLAIM, MOST_LOOKS);
+    EntryBatch claimed = new EntryBatch(keys, count, 1);
+    List<ReplyValue> deleted = new PackedList<>();
+    long looks =
+        Math.min(count * LOOKS_PER_CLAIM, keys.allowsLargeData() ? Long.MAX_VALUE : OLD_LOOKS);
     Pending next = group.firstPending(start, false);
     for (; next != null && looks > 0 && claimed.room() > 0; looks--) {
       EntryId id = next.id();

@@ -2,6 +2,7 @@ package dev.memdi.command.stream;
 
 import static java.util.Objects.requireNonNull;
 
+import dev.memdi.api.Bytes;
 import dev.memdi.api.Element;
 import dev.memdi.api.Key;
 import dev.memdi.api.ReplyValue;
@@ -13,6 +14,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /** Converts a stream. It holds only the groups, whose consumers stay in the order given. */
 public final class StreamConverter implements PieceConverter {
@@ -32,9 +34,9 @@ public final class StreamConverter implements PieceConverter {
   }
 
   private static Piece entry(Element entry, List<ReplyValue> fields) {
-    return new Piece.Entry(
-        StreamView.idOf(entry).toRdb(),
-        fields.stream().map(it -> ((ReplyValue.Bulk) it).bytes()).toList());
+    List<Bytes> strings = new ArrayList<>(fields.size());
+    fields.forEach(it -> strings.add(((ReplyValue.Bulk) it).bytes()));
+    return new Piece.Entry(StreamView.idOf(entry).toRdb(), strings);
   }
 
   private void hold(int part, Element element) {
@@ -83,12 +85,18 @@ public final class StreamConverter implements PieceConverter {
   }
 
   @Override
-  public List<Piece> read(Keys keys, Key key, CollectionView collection) {
-    List<Piece> all = new ArrayList<>(PieceConverter.super.read(keys, key, collection));
+  public void read(Keys keys, Key key, CollectionView collection, Consumer<Piece> visitor) {
+    PieceConverter.super.read(keys, key, collection, visitor);
     StreamView stream = new StreamView(keys, key, collection);
-    stream.scan(EntryId.MIN, EntryId.MAX, false, it -> all.add(entry(it, stream.fields(it))));
+    stream.scan(
+        EntryId.MIN,
+        EntryId.MAX,
+        false,
+        it -> {
+          visitor.accept(entry(it, stream.fields(it)));
+          return true;
+        });
     ConsumerGroup.visitAll(stream, this::hold);
-    all.addAll(end());
-    return all;
+    end().forEach(visitor);
   }
 }

@@ -1,5 +1,6 @@
 package dev.memdi.command.stream;
 
+import dev.memdi.api.PackedList;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
@@ -119,7 +120,7 @@ final class StreamInfoCommands {
   }
 
   private static ReplyValue pending(ConsumerGroup group, @Nullable Consumer consumer, long count) {
-    List<ReplyValue> found = new ArrayList<>();
+    List<ReplyValue> found = new PackedList<>();
     group.scanPending(
         consumer,
         EntryId.MIN,

@@ -180,7 +180,7 @@ final class StreamRead {
         retry.set(at + streams, stream.header.last.word());
         continue;
       }
-      EntryBatch batch = new EntryBatch(count, streams);
+      EntryBatch batch = new EntryBatch(keys, count, streams);
       var _ = collect(stream, EntryId.of(word), batch);
       if (!batch.isEmpty()) {
         answer(at, batch);
@@ -200,7 +200,7 @@ final class StreamRead {
       ConsumerGroup group = groups.computeIfAbsent(in.key(at), _ -> group(keyAt));
       EntryId after = historyStart(in.word(at + streams));
       Consumer consumer = group.seen(in.word(groupAt + 1), in.epochMillis());
-      EntryBatch batch = new EntryBatch(count, streams);
+      EntryBatch batch = new EntryBatch(keys, count, streams);
       if (after == null) {
         deliverNew(group, consumer, batch);
       } else if (!after.equals(EntryId.MAX)) {

@@ -5,12 +5,12 @@ import dev.memdi.api.Cause;
 import dev.memdi.api.CollectionType;
 import dev.memdi.api.Element;
 import dev.memdi.api.Key;
+import dev.memdi.api.PackedList;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.command.CollectionView;
 import dev.memdi.command.CollectionView.Part;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.Keys;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
@@ -79,7 +79,7 @@ final class StreamView {
   }
 
   List<Element> elements(int part, @Nullable Bytes from, @Nullable Bytes to) {
-    List<Element> all = new ArrayList<>();
+    List<Element> all = new PackedList<>();
     part(part).scan(from, to, false, all::add);
     return all;
   }
@@ -186,7 +186,7 @@ final class StreamView {
 
   /** At most {@code count} entries as replies; the count is positive. */
   List<ReplyValue> range(EntryId start, EntryId end, boolean backward, long count) {
-    List<ReplyValue> found = new ArrayList<>();
+    List<ReplyValue> found = new PackedList<>();
     scan(start, end, backward, entry -> found.add(reply(entry)) && found.size() < count);
     return found;
   }

@@ -56,9 +56,10 @@ class ListViewTest {
   @Test
   void aMillionElementsAreTrimmedOrRefused() {
     shard.fill("RPUSH k", 1_000_000);
-    for (String line : List.of("LRANGE k 0 -1", "LPOP k 999999", "LREM k 0 5", "SORT k")) {
+    for (String line : List.of("LRANGE k 0 -1", "LPOP k 999999", "SORT k")) {
       assertThat(shard.run(line)).as(line).startsWith(TOO_MUCH);
     }
+    assertThat(shard.run("LREM k 0 none")).as("a search keeps nothing").isEqualTo("0");
     for (int i = 0; i < 40; i++) { // uses up the gap, and must not move the whole list
       assertThat(shard.run("LINSERT k BEFORE 999 x")).isEqualTo(Integer.toString(1_000_001 + i));
     }

@@ -1,0 +1,78 @@
+package dev.memdi.command.sortedset;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.PackedList;
+import dev.memdi.command.Sorting;
+import java.util.AbstractList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.RandomAccess;
+
+/** Members with their scores, in a few bytes each. The list only grows. */
+public final class ScoredList extends AbstractList<Scored> implements RandomAccess {
+  /** The heap for a member besides its bytes, while the list is sorted. */
+  public static final int BYTES_PER_MEMBER = 2 * Double.BYTES + Sorting.BYTES_PER_ITEM;
+
+  private final List<Bytes> members = new PackedList<>();
+  private double[] scores = new double[4];
+
+  /** The list itself, or a copy. */
+  static ScoredList of(List<Scored> all) {
+    if (all instanceof ScoredList packed) {
+      return packed;
+    }
+    ScoredList copy = new ScoredList();
+    all.forEach(copy::add);
+    return copy;
+  }
+
+  @Override
+  public int size() {
+    return members.size();
+  }
+
+  @Override
+  public Scored get(int index) {
+    return new Scored(members.get(index), scores[index]);
+  }
+
+  @Override
+  public boolean add(Scored scored) {
+    int size = size();
+    scores = size < scores.length ? scores : Arrays.copyOf(scores, size + size / 2);
+    scores[size] = scored.score();
+    return members.add(scored.member());
+  }
+
+  void setLastScore(double score) {
+    scores[size() - 1] = score;
+  }
+
+  /** The indexes in the order of the members. */
+  int[] byName() {
+    int[] order = Sorting.indexes(size());
+    Sorting.byBytes(order, members);
+    return order;
+  }
+
+  /** Turns the order of the members into that of a sorted set, and returns it. */
+  int[] byScore(int[] byName) {
+    Sorting.byNumber(byName, index -> scores[index]);
+    return byName;
+  }
+
+  /** A view of the members with these indexes. */
+  public List<Scored> in(int[] order) {
+    return new AbstractList<>() {
+      @Override
+      public int size() {
+        return order.length;
+      }
+
+      @Override
+      public Scored get(int index) {
+        return ScoredList.this.get(order[index]);
+      }
+    };
+  }
+}
