@@ -178,7 +178,7 @@ final class BatchRun implements MergedTable.Shards {
     long heap = heapBytes() - heapAtStart;
     long memory = context.limits().memoryBytes(bounds);
     return heap > memory
-        ? Optional.of(new Refusal.TooLarge("the memory for the transaction", heap, memory))
+        ? Optional.of(new Refusal.TooLarge(Refusal.TooLarge.MEMORY, heap, memory))
         : Optional.empty();
   }
 

@@ -45,6 +45,9 @@ public final class BatchExecutor {
    */
   static final long MOST_STEPS = 200_000_000;
 
+  /** On an event loop, commands get one unit of work for this many steps of Lua. */
+  private static final int STEPS_PER_UNIT = 8;
+
   /** A key that never exists. Its removal gives a flush a place among the changes, for an undo. */
   private static final Key FLUSH_MARK = Database.key(Database.SCRIPTS, Bytes.utf8("flush{06S}"));
 
@@ -84,6 +87,7 @@ public final class BatchExecutor {
   /** Lets all scripts together use only these steps: see {@link ScriptKeys#stepsOnLoop}. */
   public void limitToLoop(long steps) {
     stepsOnLoop = OptionalLong.of(steps);
+    executor.transaction().budget().limitTo(steps / STEPS_PER_UNIT);
   }
 
   /** Changed keys get {@link PendingRevisions}. A request that throws has changed nothing. */
@@ -96,7 +100,7 @@ public final class BatchExecutor {
     try {
       outcome =
           executor.execute(steps, bounds, true, allowance, PendingRevisions.FIRST + ++requests, 0);
-    } catch (RuntimeException | StackOverflowError e) {
+    } catch (RuntimeException | StackOverflowError | LoopBudget.Exceeded e) {
       executor.transaction().undoDownTo(0);
       executor.transaction().publish();
       String line =
@@ -259,7 +263,7 @@ public final class BatchExecutor {
     @Override
     public void countSteps(long steps) {
       luaSteps += steps;
-      stepsOnLoop.ifPresent(left -> limitToLoop(Math.max(1, left - steps)));
+      stepsOnLoop.ifPresent(left -> stepsOnLoop = OptionalLong.of(Math.max(1, left - steps)));
     }
 
     @Override

@@ -7,6 +7,7 @@ import dev.memdi.table.OrderedCells;
 import dev.memdi.table.StoredValue;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -99,6 +100,16 @@ public final class LoopBudget {
     long size = Math.max(1, all.count());
     boolean repeats = query instanceof ElementQuery.Sample sample && !sample.distinct();
     spend((repeats ? most : Math.min(most, size)) * (1 + all.weight() / size / BYTES_PER_UNIT));
+  }
+
+  /** Spends the units of work that can't be undone, and then does it without an interruption. */
+  <T> T spendFirst(long units, Supplier<T> work) {
+    spend(units);
+    long rest = left;
+    end();
+    T result = work.get();
+    left = rest;
+    return result;
   }
 
   /** Counts work that can't be undone. The next {@link #spend} may then throw. */

@@ -81,13 +81,21 @@ final class Participant {
       StateMachine.OutcomeListener outcomes) {
     transaction.begin(WriteBounds.WIDEST, index, stamp);
     transaction.noteCommands();
+    CommitMessage message = TransactionCodec.readMessage(write.message());
+    Optional<ShardEffects> effects = message.ownEffects().map(ShardEffects::read);
     CommitReply reply =
-        switch (TransactionCodec.readMessage(write.message())) {
-          case CommitMessage.Begin begin -> begin(begin, index);
-          case CommitMessage.Lock lock -> lock(lock, room, index);
-          case CommitMessage.Commit commit -> commit(commit, index, outcomes);
-          case CommitMessage.Release release -> release(release, room, index);
-        };
+        transaction
+            .budget()
+            .spendFirst(
+                message.keyCount() + effects.map(ShardEffects::work).orElse(0L),
+                () ->
+                    switch (message) {
+                      case CommitMessage.Begin begin -> begin(begin, index);
+                      case CommitMessage.Lock lock -> lock(lock, room, index);
+                      case CommitMessage.Commit commit -> commit(commit, effects, index, outcomes);
+                      case CommitMessage.Release release ->
+                          release(release.id(), effects, room, index);
+                    });
     transaction.publish();
     return WriteTransaction.done(TransactionCodec.result(reply));
   }
@@ -137,7 +145,10 @@ final class Participant {
   }
 
   private CommitReply commit(
-      CommitMessage.Commit commit, long index, StateMachine.OutcomeListener outcomes) {
+      CommitMessage.Commit commit,
+      Optional<ShardEffects> effects,
+      long index,
+      StateMachine.OutcomeListener outcomes) {
     BatchId id = commit.id();
     Optional<CommitDecision> done = state.decision().filter(last -> last.id().equals(id));
     if (done.isPresent()) {
@@ -166,9 +177,7 @@ final class Participant {
     commit.answers().forEach(answer -> pops.add(answer.popped()));
     state = state.with(commit.decisionAt(index));
     if (!awaitsRelease(id)) {
-      Optional.ofNullable(commit.effects().get(id.home()))
-          .map(ShardEffects::read)
-          .ifPresent(this::apply);
+      effects.ifPresent(this::apply);
       state = state.finishing(id);
     }
     outcomes.committed(commit);
@@ -197,10 +206,9 @@ final class Participant {
     return true;
   }
 
-  private CommitReply release(CommitMessage.Release release, WriteBounds.Room room, long index) {
-    BatchId id = release.id();
+  private CommitReply release(
+      BatchId id, Optional<ShardEffects> effects, WriteBounds.Room room, long index) {
     ShardLock held = lock();
-    Optional<ShardEffects> effects = release.effects().map(ShardEffects::read);
     if (effects.isPresent() && rules.appliesRelease(covers(held, id, effects.get()), room)) {
       if (!effects.get().flushed().isEmpty() && sweepPage(id, effects.get())) {
         lockProgress++;

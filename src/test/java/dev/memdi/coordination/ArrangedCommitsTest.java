@@ -235,14 +235,14 @@ class ArrangedCommitsTest {
 
   /** The elements take more than a message may, until they are compressed. */
   @Test
-  void aLargeResultIsCompressedAndLeavesNoDecisionBehind() {
+  void aLargeRenameIsCompressedAndLeavesNoDecisionBehind() {
     addMembers(A, 12_000, "-".repeat(60));
     long before = shards.get(1).logBytes();
     Stepped home = new Stepped(0);
-    home.add(1, exec(call("zunionstore " + B + " 1 " + A)));
+    home.add(1, exec(call("rename " + A + " " + B)));
     home.run();
 
-    assertThat(home.answers).singleElement().asString().contains("Int[value=12000]");
+    assertThat(home.answers).singleElement().asString().contains("OK");
     assertThat(read(1, "zrevrange " + B + " 0 0")).asString().contains("11999");
     assertThat(read(1, "zcard " + B)).asString().contains("12000");
     assertThat(shards.get(1).logBytes() - before).isBetween(131_072L, 300_000L);

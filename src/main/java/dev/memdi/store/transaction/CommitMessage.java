@@ -11,6 +11,23 @@ import java.util.TreeMap;
 
 /** What a coordinator writes into the log of a shard. Each message may be applied again. */
 public sealed interface CommitMessage {
+  /** The encoded {@link ShardEffects} for the shard that gets it. */
+  default Optional<Bytes> ownEffects() {
+    return switch (this) {
+      case Commit commit -> Optional.ofNullable(commit.effects.get(commit.id.home()));
+      case Release release -> release.effects;
+      case Begin _, Lock _ -> Optional.empty();
+    };
+  }
+
+  /** The number of keys that the shard must look up for it, besides those of the effects. */
+  default long keyCount() {
+    return switch (this) {
+      case Lock lock -> lock.blind ? 0 : lock.keys.size();
+      case Commit commit -> commit.checks.size();
+      case Begin _, Release _ -> 0;
+    };
+  }
 
   /**
    * Raises the epoch of the home shard, so that no earlier coordinator commits anything more.

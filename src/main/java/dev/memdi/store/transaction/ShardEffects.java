@@ -24,6 +24,8 @@ public record ShardEffects(
   /** In place of the time, it tells that prefixes come first. No shard has that time. */
   private static final long WITH_FLUSH = Long.MIN_VALUE;
 
+  private static final int SMALL_CHANGE = 16; // bytes
+
   private static final int REMOVAL = 0;
   private static final int VALUE = 1;
   private static final int OLD_COLLECTION = 2;
@@ -76,6 +78,17 @@ public record ShardEffects(
   /** Whether encoded effects have a flush. */
   static boolean flushes(Bytes encoded) {
     return new ByteReader(encoded).takeSigned() == WITH_FLUSH;
+  }
+
+  /** About how many keys and elements it changes, without its plain sets. */
+  public long work() {
+    long work = writes.size();
+    for (KeyWrite write : writes) {
+      for (ElementWrite element : write.elements) {
+        work += element instanceof ElementWrite.Packed packed ? packed.length / SMALL_CHANGE : 1;
+      }
+    }
+    return work;
   }
 
   public Bytes toBytes() {

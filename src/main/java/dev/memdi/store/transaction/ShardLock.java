@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The keys of a shard that a batch has locked. Only its coordinator reads and changes them. */
 public final class ShardLock {
+  private static final int MANY_KEYS = 20_000;
+
   private final BatchId id;
   private final List<Key> keys;
   private final boolean whole;
@@ -61,9 +63,16 @@ public final class ShardLock {
 
   /** This lock, and what a further message of its batch adds. */
   public ShardLock and(CommitMessage.Lock more) {
+    if (more.keys().isEmpty() && (whole || !more.whole())) {
+      return this;
+    }
     List<Key> all =
         keys.isEmpty() ? more.keys() : Stream.concat(keys.stream(), more.keys().stream()).toList();
-    return new ShardLock(id, all, whole || more.whole());
+    ShardLock joined = new ShardLock(id, all, whole || more.whole());
+    if (all.size() > MANY_KEYS && !more.blind()) {
+      var _ = joined.index(); // or a read would build it on an event loop
+    }
+    return joined;
   }
 
   /** Whether an operation must wait until this lock is gone. Replay depends on each answer. */
