@@ -9,6 +9,9 @@ public interface StringView {
   /** A copy of the bytes from {@code from} on and before {@code to}, which lie in the string. */
   byte[] read(int from, int to);
 
+  /** The bytes that its key takes in a table, as {@code MEMORY USAGE} reports them. */
+  long footprint();
+
   /** Bytes that replace those from an offset on. */
   record Patch(int offset, Bytes bytes) {}
 }

@@ -256,7 +256,7 @@ final class CommandKeys implements Keys {
       spendOn(stored.length()); // as earlier releases count
       return new StoredString(stored, elements, _ -> {});
     }
-    return new StoredString(stored, elements, this::spendOn);
+    return new StoredString(stored, elements, bytes -> spend(1 + bytes / BYTES_PER_UNIT));
   }
 
   @Override

@@ -1,7 +1,9 @@
 package dev.memdi.store;
 
+import dev.memdi.api.Footprint;
 import dev.memdi.command.StringView;
 import dev.memdi.table.Cell;
+import dev.memdi.table.ElementReader;
 import dev.memdi.table.OrderedCells;
 import dev.memdi.table.StoredValue;
 import java.util.Arrays;
@@ -17,6 +19,14 @@ record StoredString(StoredValue stored, OrderedCells elements, LongConsumer work
   @Override
   public int length() {
     return stored.stringLength();
+  }
+
+  @Override
+  public long footprint() {
+    long key = Footprint.of(Cell.keyLength(stored.cell()), stored.length(), stored.hasDeadline());
+    return stored.isInPieces()
+        ? key + new ElementReader(elements, stored.number()).footprint()
+        : key;
   }
 
   @Override

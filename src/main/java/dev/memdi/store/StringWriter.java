@@ -27,6 +27,9 @@ final class StringWriter {
   /** A string that is edited stays whole up to this share of a piece. Each edit keeps a copy. */
   private static final int EDITED_SHARE = 8;
 
+  /** The records that undo a patch, without its bytes: see {@link CommandMemory}. */
+  private static final int PATCH_MEMORY = 192;
+
   private final WriteTransaction transaction;
   private final Elements elements;
   private final List<StringHistory.Overwritten> overwritten = new ArrayList<>();
@@ -123,6 +126,7 @@ final class StringWriter {
       List<Cause> causes) {
     long deadline = stored == null ? StoredValue.NO_DEADLINE : stored.deadline();
     if (!editsPieces(stored, length)) {
+      transaction.budget().spendOnBytes(length);
       byte[] whole = Arrays.copyOf(wholeBytes(stored), length);
       for (StringView.Patch patch : patches) {
         System.arraycopy(patch.bytes().array(), 0, whole, patch.offset(), patch.bytes().length());
@@ -154,6 +158,7 @@ final class StringWriter {
   /** Changes one piece. Its undo keeps only the bytes that were replaced. */
   void patch(byte[] piece, int offset, Bytes bytes) {
     Elements.Patched done = elements.patch(piece, offset, bytes);
+    transaction.hold(PATCH_MEMORY + bytes.length() + Math.max(0, done.growth()));
     overwritten.add(new StringHistory.Overwritten(piece, offset, done.replaced()));
     Runnable undo =
         () -> {

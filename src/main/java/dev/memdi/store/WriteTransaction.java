@@ -189,6 +189,11 @@ final class WriteTransaction {
     return heldByKeys + written + elements.held();
   }
 
+  /** Counts further memory for {@link #held}. */
+  void hold(long bytes) {
+    heldByKeys += bytes;
+  }
+
   /** The bytes of the values written so far. */
   long written() {
     return written;

@@ -58,6 +58,12 @@ public final class ElementReader {
     return cells.totalWeight(start);
   }
 
+  /** The approximate heap size of the elements of all parts. */
+  public long footprint() {
+    byte[] allParts = Elements.prefix(number);
+    return Elements.footprint(cells.totalWeight(allParts), cells.count(allParts));
+  }
+
   public @Nullable StoredValue get(Bytes name) {
     return cells.get(Elements.key(number, part, name));
   }
@@ -69,11 +75,7 @@ public final class ElementReader {
   public Result read(ElementQuery query, long pageBytes, long answerBytes) {
     return switch (query) {
       case ElementQuery.Size _ -> new Result.Counted(count());
-      case ElementQuery.Memory _ -> {
-        byte[] allParts = Elements.prefix(number);
-        yield new Result.Counted(
-            Elements.footprint(cells.totalWeight(allParts), cells.count(allParts)));
-      }
+      case ElementQuery.Memory _ -> new Result.Counted(footprint());
       case ElementQuery.Named(List<Bytes> names) -> named(names, answerBytes);
       case ElementQuery.All(boolean values) -> all(values, answerBytes);
       case ElementQuery.Page(Optional<Bytes> after, int limit) ->

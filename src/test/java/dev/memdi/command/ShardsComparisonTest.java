@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.memdi.api.Key;
 import dev.memdi.command.bitmap.BitmapComparisonTest;
+import dev.memdi.command.bitmap.LongStringComparisonTest;
 import dev.memdi.command.geo.GeoComparisonTest;
 import dev.memdi.command.hash.FieldTtlComparisonTest;
 import dev.memdi.command.hyperloglog.HyperLogLogComparisonTest;
@@ -104,6 +105,7 @@ class ShardsComparisonTest {
               new FieldTtlComparisonTest(),
               new SortedSetComparisonTest(),
               new BitmapComparisonTest(),
+              new LongStringComparisonTest(),
               new HyperLogLogComparisonTest(),
               new SortComparisonTest(),
               new GeoComparisonTest(),

@@ -21,6 +21,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The cost of a change of a string follows the change. */
@@ -71,6 +73,7 @@ class StringPiecesTest {
             step("expire", "k", 100),
             step("persist", "k"),
             step("type", "k"),
+            step("memory", "usage", "k"),
             step("rename", "k", "other"),
             step("rename", "other", "k")));
   }
@@ -85,6 +88,33 @@ class StringPiecesTest {
     assertThat(StringShards.results(shards.twins.apply(bounds, StringShards.pipeline(steps))))
         .containsOnly(new Result.Replied(ReplyValue.integer(0)));
     assertThat(shards.run("bitcount", "k")).isEqualTo(ReplyValue.integer(500));
+  }
+
+  @Test
+  void memoryUsageCountsOnlyTheStoredPieces() {
+    shards.run("set", "dense", ones(100_000));
+    shards.run("setbit", "sparse", 800_000_000, 1);
+    assertThat(usage("dense")).isBetween(100_000L, 105_000L);
+    assertThat(usage("sparse")).isBetween(100L, 3_000L);
+  }
+
+  private long usage(String key) {
+    return ((ReplyValue.Int) shards.run("memory", "usage", key)).value();
+  }
+
+  @Test
+  void aDenseHyperLogLogWritesOnlyItsChangedRegisters() {
+    Object[] fill =
+        Stream.concat(Stream.of("pfadd", "k"), IntStream.range(0, 3000).boxed()).toArray();
+    shards.run(fill);
+    shards.run(WriteBounds.WIDEST, "copy", "k", "whole");
+    for (int i = 0; i < 3; i++) {
+      shards.coordinate(StringShards.pipeline(List.of(step("pfadd", "k", "new" + i))));
+      shards.run(WriteBounds.WIDEST, "pfadd", "whole", "new" + i);
+    }
+    assertThat(isInPieces()).isTrue();
+    assertThat(shards.effectBytes).isLessThan(400);
+    assertThat(shards.run("get", "k")).isEqualTo(shards.run("get", "whole"));
   }
 
   @Test

@@ -29,7 +29,7 @@ public final class HyperLogLog {
   private static final int HEADER = 16;
   private static final byte DENSE = 0;
   private static final byte SPARSE = 1;
-  private static final int DENSE_BYTES = HEADER + REGISTERS * WIDTH / Byte.SIZE;
+  static final int DENSE_BYTES = HEADER + REGISTERS * WIDTH / Byte.SIZE;
 
   /** The default of Redis' {@code hll-sparse-max-bytes}. */
   private static final int MOST_SPARSE_BYTES = 3000;

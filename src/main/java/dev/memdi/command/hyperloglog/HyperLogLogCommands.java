@@ -7,17 +7,25 @@ import static dev.memdi.command.KeySpec.Access.READ;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Cause;
+import dev.memdi.api.Key;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.KeySpec;
 import dev.memdi.command.Keys;
+import dev.memdi.command.StringView;
 import dev.memdi.command.Words;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Commands on HyperLogLogs, such as {@code PFADD}. */
 public final class HyperLogLogCommands {
   /** The units of work for one pass over the registers. */
   private static final int PASS = 200;
+
+  /** Nearby registers share a patch, so that a large PFADD needs few. */
+  private static final int PATCH_BYTES = 128;
 
   private HyperLogLogCommands() {}
 
@@ -41,9 +49,29 @@ public final class HyperLogLogCommands {
       changed |= sketch.add(in.word(at));
     }
     if (changed) {
-      keys.setString(in.key(1), sketch.encode(), true, Cause.PFADD);
+      save(keys, in.key(1), stored, sketch.encode());
     }
     return ReplyValue.flag(changed);
+  }
+
+  /** Writes only the changed bytes of a dense value, since each write counts against limits. */
+  private static void save(Keys keys, Key key, @Nullable Bytes before, Bytes after) {
+    int length = HyperLogLog.DENSE_BYTES;
+    if (before == null || before.length() != length || after.length() != length) {
+      keys.setString(key, after, true, Cause.PFADD);
+      return;
+    }
+    List<StringView.Patch> patches = new ArrayList<>();
+    for (int at = 0; at < length; ) {
+      int same = Arrays.mismatch(before.array(), at, length, after.array(), at, length);
+      if (same < 0) {
+        break;
+      }
+      int from = at + same;
+      at = Math.min(length, from + PATCH_BYTES);
+      patches.add(new StringView.Patch(from, Bytes.copyOf(after.array(), from, at)));
+    }
+    keys.editString(key, length, patches, Cause.PFADD);
   }
 
   private static ReplyValue count(Words in, Keys keys) {

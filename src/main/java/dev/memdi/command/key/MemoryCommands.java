@@ -14,8 +14,11 @@ import dev.memdi.api.feature.Feature;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.KeySpec;
+import dev.memdi.command.Keys;
+import dev.memdi.command.PartReader;
 import dev.memdi.command.StepAnswers;
 import dev.memdi.command.StepPlan;
+import dev.memdi.command.StringView;
 import dev.memdi.command.Words;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,9 +32,16 @@ public final class MemoryCommands {
         read(
                 "memory|usage",
                 -3,
-                MemoryCommands::usage,
+                new PartReader(MemoryCommands::usage, MemoryCommands::usageInShard),
                 "Returns the bytes of memory that a key, its value and its TTL take in each replica")
             .keys(KeySpec.at(2, KeySpec.Access.READ)));
+  }
+
+  private static ReplyValue usageInShard(Words in, Keys keys) {
+    StepPlan plan = usage(in);
+    Key key = in.key(2);
+    StringView string = keys.collectionType(key) == null ? keys.stringView(key) : null;
+    return string == null ? plan.runOn(keys) : ReplyValue.integer(string.footprint());
   }
 
   private static StepPlan usage(Words in) {
