@@ -57,6 +57,9 @@ public sealed interface Refusal {
     /** The heap that a command needs at least. */
     public static final String MEMORY = "the command's memory";
 
+    /** What a command would add to the data, while they are near their limit. */
+    public static final String GROWTH = "memdi.limits.memory is nearly used up, and the growth";
+
     @Override
     public String message() {
       return "%s of %d bytes is over the limit of %d (%s)"

@@ -9,8 +9,9 @@ package dev.memdi.api;
  * @param memory the heap in bytes that the write may use while it runs; {@link #BY_WORK} if a node
  *     of memdi 0.2 or before may apply it
  * @param room whether there is room for more data; if not, no write may add to it
+ * @param nearlyFull whether so little room is left that a write may add only {@code operation}
  */
-public record WriteBounds(long value, long operation, long memory, Room room) {
+public record WriteBounds(long value, long operation, long memory, Room room, boolean nearlyFull) {
   /** In place of a bound on memory: the fixed limits on work of memdi 0.2 and before hold. */
   public static final long BY_WORK = 0;
 
@@ -46,13 +47,17 @@ public record WriteBounds(long value, long operation, long memory, Room room) {
     this(value, operation, BY_WORK, room);
   }
 
+  public WriteBounds(long value, long operation, long memory, Room room) {
+    this(value, operation, memory, room, false);
+  }
+
   /** Whether all nodes had {@code Feature.LARGE_DATA}, so that no limit on work applies. */
   public boolean allowsLargeData() {
     return memory != BY_WORK;
   }
 
   public WriteBounds with(Room other) {
-    return other == room ? this : new WriteBounds(value, operation, memory, other);
+    return other == room ? this : new WriteBounds(value, operation, memory, other, nearlyFull);
   }
 
   /** Why no write may add data; call it only without room. */

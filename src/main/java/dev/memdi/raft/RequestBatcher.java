@@ -112,7 +112,7 @@ final class RequestBatcher {
   /** A coordinator's messages never wait, since its locks may keep keys from being evicted. */
   void write(Replicator.Write write) {
     if (delayed.isEmpty() && !eviction.policy().evicts()) {
-      admit(markIfNoRoom(write));
+      admit(markIfLittleRoom(markIfNoRoom(write)));
       return;
     }
     long now = environment.clock().nanos();
@@ -155,8 +155,8 @@ final class RequestBatcher {
   private Replicator.Write marked(Replicator.Write write, Admission admission) {
     return admission == Admission.CHECK_ROOM
             || environment.memory().room(shard) == WriteBounds.Room.DISK_FULL
-        ? markIfNoRoom(write)
-        : write;
+        ? markIfLittleRoom(markIfNoRoom(write))
+        : markIfLittleRoom(write);
   }
 
   /** Tells the waiting edges that large entries move, so that they repeat nothing and wait on. */
@@ -237,6 +237,19 @@ final class RequestBatcher {
       return markNoRoom(room, asked);
     }
     return environment.use().isFull() ? markNoRoom(WriteBounds.Room.OVER_QUOTA, asked) : asked;
+  }
+
+  /** A large burst is not worth the copy: it brings its data, and has no short commands. */
+  private Replicator.Write markIfLittleRoom(Replicator.Write asked) {
+    return environment.memory().hasLittleRoom(shard)
+            && asked.burst().bytes().length() < LARGE_ENTRIES
+        ? new Replicator.Write(
+            asked.number(),
+            BurstEncoder.nearlyFull(asked.burst()),
+            asked.ackLeader(),
+            asked.replyTo(),
+            asked.rejectTo())
+        : asked;
   }
 
   /**

@@ -190,7 +190,8 @@ final class CollectionExecutor {
   }
 
   private @Nullable Refusal refuseMemory(long further) {
-    return CommandMemory.refuse(transaction.held() + further, transaction.memory());
+    return CommandMemory.claim(
+        transaction.held() + further, transaction.memory(), transaction.budget());
   }
 
   private static Outcome put(Target target, List<Element> elements, boolean replace) {

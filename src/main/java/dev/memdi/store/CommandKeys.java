@@ -376,7 +376,7 @@ final class CommandKeys implements Keys {
 
   private void keep(long bytes) {
     held += skims ? 0 : bytes;
-    Refusal refusal = CommandMemory.refuse(needed(), memory);
+    Refusal refusal = CommandMemory.claim(needed(), memory, budget);
     if (refusal != null) {
       throw new CommandException(refusal);
     }

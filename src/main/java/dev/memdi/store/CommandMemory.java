@@ -26,6 +26,10 @@ final class CommandMemory {
   /** A changed key with its undo record and its event, without its bytes. */
   static final int CHANGED_KEY = 160;
 
+  // A command is large above these bytes and this part of its limit. They decide no result.
+  private static final long LARGE = 4 << 20;
+  private static final int LARGE_PART = 16;
+
   private CommandMemory() {}
 
   /** The product, or a size above all limits. */
@@ -33,8 +37,15 @@ final class CommandMemory {
     return (long) Math.min((double) count * bytesEach, Long.MAX_VALUE / 4.0);
   }
 
-  static Refusal.@Nullable TooLarge refuse(long needed, long limit) {
-    return needed <= limit ? null : new Refusal.TooLarge(Refusal.TooLarge.MEMORY, needed, limit);
+  /** Returns null once a command may use that much. Large commands take turns. */
+  static Refusal.@Nullable TooLarge claim(long needed, long limit, LoopBudget budget) {
+    if (needed > limit) {
+      return new Refusal.TooLarge(Refusal.TooLarge.MEMORY, needed, limit);
+    }
+    if (needed > LARGE && needed > limit / LARGE_PART) {
+      budget.awaitTurn();
+    }
+    return null;
   }
 
   /** The memory for the answer to a query. The limit on answers bounds its names and values. */

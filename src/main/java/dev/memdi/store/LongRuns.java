@@ -79,10 +79,12 @@ final class LongRuns {
         .tell(() -> {
           try {
             work.run();
-            store.tell(new Store.Returned(then));
           } catch (LoopBudget.Exceeded e) {
-            // The replica has ended. Its state is void, so the store never gets it back.
+            return; // The replica has ended. Its state is void, so the store never gets it back.
+          } finally {
+            budget.endTurn();
           }
+          store.tell(new Store.Returned(then));
         });
   }
 

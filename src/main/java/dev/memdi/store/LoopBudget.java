@@ -6,6 +6,7 @@ import dev.memdi.table.ElementReader;
 import dev.memdi.table.OrderedCells;
 import dev.memdi.table.StoredValue;
 import java.util.List;
+import java.util.concurrent.Semaphore;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,9 @@ public final class LoopBudget {
   /** Off the loop, a run checks after this much work whether it is still wanted. */
   private static final long BETWEEN_CHECKS = 10_000;
 
+  /** All shards and nodes of a process share its heap, so they share this too. */
+  private static final Semaphore TURN = new Semaphore(1, true);
+
   /** It is an error, so that no command takes it for a fault of its own. */
   static final class Exceeded extends Error {
     private static final long serialVersionUID = 1L;
@@ -34,6 +38,7 @@ public final class LoopBudget {
 
   private long left = Long.MAX_VALUE;
   private boolean onLoop;
+  private boolean hasTurn;
   private BooleanSupplier abandoned = () -> false;
 
   /** Creates a budget without a limit, for work that is not on an event loop. */
@@ -110,6 +115,28 @@ public final class LoopBudget {
     T result = work.get();
     left = rest;
     return result;
+  }
+
+  /**
+   * Waits until no other run of this process uses much memory, which only a run off the loop can
+   * do. The run keeps its turn until {@link #endTurn}.
+   */
+  void awaitTurn() {
+    if (hasTurn || left > Long.MAX_VALUE / 2) {
+      return; // without a limit, nothing may interrupt the run or hold it up
+    }
+    if (onLoop) {
+      throw new Exceeded();
+    }
+    TURN.acquireUninterruptibly();
+    hasTurn = true;
+  }
+
+  void endTurn() {
+    if (hasTurn) {
+      hasTurn = false;
+      TURN.release();
+    }
   }
 
   /** Counts work that can't be undone. The next {@link #spend} may then throw. */

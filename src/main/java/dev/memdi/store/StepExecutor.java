@@ -107,7 +107,8 @@ final class StepExecutor {
         return new Outcome.Refused(Allowance.refusal(Math.min(all, most), allowance));
       }
     }
-    return WriteTransaction.done(new Result.Many(results));
+    Outcome overshoot = transaction.overshoot();
+    return overshoot == null ? WriteTransaction.done(new Result.Many(results)) : overshoot;
   }
 
   /** An edge sends a refused pipeline again in parts, so no command fails for its neighbours. */

@@ -202,7 +202,7 @@ final class TableReader {
     Refusal refusal =
         scans(read) && LiveFields.hidesTooMany(live)
             ? LiveFields.TOO_MANY
-            : CommandMemory.refuse(CommandMemory.of(read.query(), reader), memory);
+            : CommandMemory.claim(CommandMemory.of(read.query(), reader), memory, budget);
     if (refusal != null) {
       return new Result.Failed(refusal);
     }

@@ -453,7 +453,7 @@ final class WriteTransaction {
    * gets appended values in one, too.
    */
   Outcome bounded(Outcome outcome) {
-    Refusal tooMuch = CommandMemory.refuse(held(), memory());
+    Refusal tooMuch = CommandMemory.claim(held(), memory(), budget);
     if (tooMuch != null) {
       return new Outcome.Refused(tooMuch);
     }
@@ -473,12 +473,25 @@ final class WriteTransaction {
     if (bounds.room() == WriteBounds.Room.FREE || outcome instanceof Outcome.Refused) {
       return outcome;
     }
+    return growth(since) > 0 ? new Outcome.Refused(bounds.lackOfRoom()) : outcome;
+  }
+
+  /** While little room is left, a short command may add no more data than a request could bring. */
+  Outcome.@Nullable Refused overshoot() {
+    long growth = bounds.nearlyFull() && held() > bounds.operation() ? growth(0) : 0;
+    return growth <= bounds.operation()
+        ? null
+        : new Outcome.Refused(
+            new Refusal.TooLarge(Refusal.TooLarge.GROWTH, growth, bounds.operation()));
+  }
+
+  private long growth(int since) {
     long growth = elements.growth(since);
     for (Change change : changes.subList(since, changes.size())) {
       growth += BPlusTree.growth(change.before, change.after);
       growth += strings.growth(change.before, change.after);
     }
-    return growth > 0 ? new Outcome.Refused(bounds.lackOfRoom()) : outcome;
+    return growth;
   }
 
   /** Refuses a value that has grown beyond its limit. */

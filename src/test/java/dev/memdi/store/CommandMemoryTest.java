@@ -1,12 +1,14 @@
 package dev.memdi.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.WriteBounds;
+import dev.memdi.api.codec.BurstEncoder;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.registry.DataCommands;
 import java.util.List;
@@ -103,10 +105,58 @@ class CommandMemoryTest {
 
   @Test
   void workIsLimitedOnlyInEarlierLogs() {
-    run(MUCH, "RPUSH long" + numbers(20_000));
-    String sort = "SORT long BY nosort" + " GET #".repeat(20) + " STORE text";
+    run(MUCH, "SET text " + "x".repeat(5100));
+    List<Bytes> words = Stream.of("LCS", "text", "text", "LEN").map(Bytes::utf8).toList();
+    Operation.Steps write =
+        new Operation.Steps(List.of(), List.of(DataCommands.step(words, 0, 0, 1)));
 
-    assertThat(run(WriteBounds.BY_WORK, sort)).isEqualTo(CommandException.TOO_MUCH_WORK);
-    assertThat(run(MUCH, sort)).isEqualTo("done");
+    assertThat(shard.apply(bounds(WriteBounds.BY_WORK), write).toString())
+        .contains("too much work");
+    assertThat(shard.apply(bounds(MUCH), write).toString()).contains("value=5100");
+  }
+
+  @Test
+  void withLittleRoomACommandAddsNoMoreThanARequestCould() {
+    WriteBounds bounds = new WriteBounds(1000, LITTLE, MUCH, WriteBounds.Room.FREE);
+    Operation.Write copy = (Operation.Write) operation("COPY s text REPLACE");
+    Operation.Write pop = (Operation.Write) operation("LPOP l 500");
+    long bytes = shard.state.bytes();
+
+    assertThat(
+            shard.entry(BurstEncoder.nearlyFull(TestShard.bounded(bounds, 100, copy))).toString())
+        .contains("memdi.limits.memory");
+    assertThat(shard.state.bytes()).isEqualTo(bytes);
+    assertThat(shard.entry(BurstEncoder.nearlyFull(TestShard.bounded(bounds, 101, pop))).toString())
+        .doesNotContain("TooLarge");
+    assertThat(shard.entry(TestShard.bounded(bounds, 102, copy)).toString())
+        .doesNotContain("TooLarge");
+  }
+
+  @Test
+  void largeCommandsTakeTurnsOffTheLoop() throws InterruptedException {
+    LoopBudget first = new LoopBudget().limitTo(Integer.MAX_VALUE);
+    LoopBudget second = new LoopBudget();
+    assertThatThrownBy(() -> CommandMemory.claim(MUCH, MUCH, first))
+        .isInstanceOf(LoopBudget.Exceeded.class);
+    first.lift(() -> false);
+    second.lift(() -> false);
+    Thread other =
+        new Thread(() -> {
+          CommandMemory.claim(MUCH, MUCH, second);
+          second.endTurn();
+        });
+
+    try {
+      assertThat(CommandMemory.claim(MUCH, MUCH, first)).isNull();
+      assertThat(CommandMemory.claim(LITTLE, MUCH, second)).isNull();
+      other.start();
+      while (other.isAlive() && other.getState() != Thread.State.WAITING) {
+        Thread.yield();
+      }
+      assertThat(other.isAlive()).isTrue();
+    } finally {
+      first.endTurn();
+    }
+    other.join();
   }
 }

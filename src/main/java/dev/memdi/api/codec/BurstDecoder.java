@@ -27,7 +27,8 @@ public final class BurstDecoder implements Iterator<LoggedCommand> {
 
   public BurstDecoder(Burst burst) {
     this.in = new ByteReader(burst.bytes());
-    int version = in.takeByte();
+    int first = in.takeByte();
+    int version = first & ~BurstEncoder.NEARLY_FULL;
     int latest = BurstEncoder.WHOLE_VERSION + BurstEncoder.WITH_MEMORY;
     this.whole = version == BurstEncoder.WHOLE_VERSION || version == latest;
     if (version < BurstEncoder.VERSION || version > latest) {
@@ -48,7 +49,7 @@ public final class BurstDecoder implements Iterator<LoggedCommand> {
     }
     this.incarnation = client ? in.takeLong() : 0;
     this.floor = client ? in.takeLong() : 0;
-    this.bounds = bounded ? readBounds(in, version, room(kind)) : WriteBounds.WIDEST;
+    this.bounds = bounded ? readBounds(in, first, room(kind)) : WriteBounds.WIDEST;
     this.left = burst.count();
   }
 
@@ -61,7 +62,7 @@ public final class BurstDecoder implements Iterator<LoggedCommand> {
     };
   }
 
-  private static WriteBounds readBounds(ByteReader in, int version, WriteBounds.Room room) {
+  private static WriteBounds readBounds(ByteReader in, int first, WriteBounds.Room room) {
     long value = in.takeVarint();
     long operation = in.takeVarint();
     if (value < 1 || operation < value) {
@@ -69,10 +70,10 @@ public final class BurstDecoder implements Iterator<LoggedCommand> {
           "invalid bounds: %d bytes for a value, %d for the operation".formatted(value, operation));
     }
     long memory =
-        version > BurstEncoder.WHOLE_VERSION
+        (first & ~BurstEncoder.NEARLY_FULL) > BurstEncoder.WHOLE_VERSION
             ? in.takeUpTo(Long.MAX_VALUE, "a bound of memory")
             : WriteBounds.BY_WORK;
-    return new WriteBounds(value, operation, memory, room);
+    return new WriteBounds(value, operation, memory, room, (first & BurstEncoder.NEARLY_FULL) != 0);
   }
 
   /**

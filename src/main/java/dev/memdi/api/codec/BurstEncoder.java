@@ -38,6 +38,7 @@ public final class BurstEncoder {
   static final int VERSION = 1;
   static final int WHOLE_VERSION = 2;
   static final int WITH_MEMORY = 2; // added to one of these versions
+  static final int NEARLY_FULL = 0x40; // a bit beside a version with memory
   static final int CLIENT = 1;
   static final int EXPIRE = 2;
   static final int FORGET = 3;
@@ -109,8 +110,8 @@ public final class BurstEncoder {
   }
 
   private byte version() {
-    return (byte)
-        ((whole ? WHOLE_VERSION : VERSION) + (bounds.allowsLargeData() ? WITH_MEMORY : 0));
+    int version = (whole ? WHOLE_VERSION : VERSION) + (bounds.allowsLargeData() ? WITH_MEMORY : 0);
+    return (byte) (bounds.nearlyFull() ? version | NEARLY_FULL : version);
   }
 
   public int count() {
@@ -172,6 +173,16 @@ public final class BurstEncoder {
     }
     byte[] bytes = burst.bytes().array().clone();
     bytes[KIND_OFFSET] = (byte) kindOf(room);
+    return new Burst(burst.count(), Bytes.wrap(bytes));
+  }
+
+  /** Marks a burst as {@link WriteBounds#nearlyFull}, unless its version is too early for that. */
+  public static Burst nearlyFull(Burst burst) {
+    if (burst.bytes().at(0) <= WHOLE_VERSION) {
+      return burst;
+    }
+    byte[] bytes = burst.bytes().array().clone();
+    bytes[0] |= NEARLY_FULL;
     return new Burst(burst.count(), Bytes.wrap(bytes));
   }
 

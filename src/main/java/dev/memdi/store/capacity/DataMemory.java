@@ -212,6 +212,15 @@ public final class DataMemory {
     return (least >= 0 && used.get() >= least) || diskFullHere || othersAreFull;
   }
 
+  /**
+   * Whether the largest command could take the shard's data far beyond the limit. By default it may
+   * use two thirds of that.
+   */
+  public boolean hasLittleRoom(int shard) {
+    long least = smallest;
+    return least >= 0 && used.get() > least - least / 3 && stores(shard).isEmpty();
+  }
+
   /** Whether this node is at its own limit. */
   public boolean isFullHere() {
     return smallest >= 0 && used.get() >= limit;
