@@ -21,7 +21,7 @@ final class Compaction {
    *
    * @param passedToStore the index up to which the store has received the committed entries
    */
-  Optional<Input> due(Log log, long passedToStore, RaftSettings.Snapshot limits) {
+  Optional<Input.Compact> due(Log log, long passedToStore, RaftSettings.Snapshot limits) {
     boolean alone = log.configuration().members().size() == 1;
     long most = alone ? Math.min(ALONE, limits.memoryLogBytes()) : limits.memoryLogBytes();
     boolean large = log.bytes() > most || log.entryCount() > limits.logEntries();

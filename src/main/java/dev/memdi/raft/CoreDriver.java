@@ -19,7 +19,7 @@ import dev.memdi.raft.core.log.Payload;
 import dev.memdi.raft.core.log.Peer;
 import dev.memdi.raft.environment.CacheBudget;
 import dev.memdi.raft.environment.ReplicaEnvironment;
-import dev.memdi.raft.maintenance.LogRetention;
+import dev.memdi.raft.maintenance.EntryRetention;
 import dev.memdi.raft.request.OfferedEntries;
 import dev.memdi.raft.storage.LogWriter;
 import dev.memdi.raft.storage.WriteAhead;
@@ -29,6 +29,8 @@ import dev.memdi.store.Store;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.slf4j.Logger;
 
@@ -55,7 +57,7 @@ final class CoreDriver {
   private final ReplayHoldback holdback;
   private final SnapshotTransfer snapshots;
   private final BackPressure pressure;
-  private final LogRetention retention;
+  private final EntryRetention retention;
   private final Compaction compaction = new Compaction();
   private final ActorRef<ShardSnapshot> capturedTo;
   private final Logger logger;
@@ -70,6 +72,7 @@ final class CoreDriver {
 
   /**
    * @param log empty if replicas are only in memory
+   * @param retention is given what sends a message to a member
    */
   CoreDriver(
       ReplicaEnvironment environment,
@@ -80,6 +83,7 @@ final class CoreDriver {
       Optional<LogWriter> log,
       SnapshotTransfer snapshots,
       BackPressure pressure,
+      Function<BiConsumer<NodeId, Message>, EntryRetention> retention,
       ActorRef<ShardSnapshot> capturedTo,
       Logger logger) {
     ShardBootstrap.InitialVoters initialVoters = start.initialState().initialVoters();
@@ -98,8 +102,7 @@ final class CoreDriver {
     this.holdback = new ReplayHoldback(actors.publishedTable(), core);
     this.snapshots = snapshots;
     this.pressure = pressure;
-    this.retention =
-        new LogRetention(shard, environment.caches(), environment.stores().isPresent());
+    this.retention = retention.apply(this::send);
     this.capturedTo = capturedTo;
     this.logger = logger;
     this.historyBytes = environment.caches().historyBytes();
@@ -126,7 +129,7 @@ final class CoreDriver {
     return pressure;
   }
 
-  LogRetention retention() {
+  EntryRetention retention() {
     return retention;
   }
 
@@ -158,6 +161,7 @@ final class CoreDriver {
       snapshots.receive(
           new SnapshotTransfer.Arrival(chunk, () -> wouldKeep(received), () -> step(received)));
     } else {
+      retention.received(received);
       step(pressure.admit(received, core));
       pressure.takeReminder().ifPresent(this::step);
     }
@@ -166,7 +170,9 @@ final class CoreDriver {
   /** The store or a worker has done some work, so what waited for that may go on. */
   void resume() {
     pressure.takeReminder().ifPresent(this::step);
-    if (pressure.isDeltaFull()) {
+    if (retention.spills()) {
+      reviewLog(environment.clock().nanos(), false);
+    } else if (pressure.isDeltaFull()) {
       compact();
     }
   }
@@ -228,7 +234,11 @@ final class CoreDriver {
       onDurable(step.afterPersist(), core);
     }
     notifier.tell(core, addresses);
-    if (!retention.review(core, now, input instanceof Input.Heartbeat)) {
+    reviewLog(now, input instanceof Input.Heartbeat);
+  }
+
+  private void reviewLog(long now, boolean heartbeat) {
+    if (!retention.review(core, now, heartbeat)) {
       logger.debug("shard {}: gives up a snapshot, since the log after it is too long", shard);
       step(new Input.GiveUpSnapshot());
     }
@@ -326,7 +336,9 @@ final class CoreDriver {
       long applied =
           environment.stores().isPresent() ? actors.publishedTable().appliedIndex() : passedToStore;
       long unneeded = Math.min(applied, retention.needsAfter());
-      compaction.due(core.log(), unneeded, share.log()).ifPresent(this::step);
+      compaction
+          .due(core.log(), unneeded, share.log())
+          .ifPresent(due -> step(new Input.Compact(due.index(), retention.spills())));
     }
   }
 
@@ -343,7 +355,7 @@ final class CoreDriver {
   private void execute(Effect effect) {
     switch (effect) {
       case Effect.Send(NodeId to, Message.SnapshotChunk _)
-          when retention.waitsForTurn() || bytesUnderWay(to) > MOST_CHUNK_BYTES -> {}
+          when retention.withholdsChunks(to) || bytesUnderWay(to) > MOST_CHUNK_BYTES -> {}
       case Effect.Send(NodeId to, Message.SnapshotChunk chunk) ->
           snapshots.send(to, chunk, isPaced(to), whole -> sendChunk(to, chunk.chunk(), whole));
       case Effect.Send send when holdback.drops(send.message(), core) -> {}

@@ -17,6 +17,7 @@ import dev.memdi.raft.core.Input;
 import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.environment.ReplicaEnvironment;
 import dev.memdi.raft.environment.RequestCounter;
+import dev.memdi.raft.maintenance.EntryRetention;
 import dev.memdi.raft.maintenance.MaintenancePlan;
 import dev.memdi.raft.request.AskedFollowers;
 import dev.memdi.raft.storage.LogWriter;
@@ -384,7 +385,13 @@ final class RequestBatcher {
   }
 
   private long room() {
-    return Math.min(driver.retention().room(), pressure.room(this::pendingBytes));
+    EntryRetention retention = driver.retention();
+    long room = retention.room();
+    if (room != Long.MAX_VALUE
+        && writes.waited(environment.clock().nanos()) >= retention.longestHold(core())) {
+      room = Long.MAX_VALUE;
+    }
+    return Math.min(room, pressure.room(this::pendingBytes));
   }
 
   private void flushLater() {

@@ -34,6 +34,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 
 /** A client writes several times the memory of its nodes, while a part of them is slow. */
 class BackPressureSimulationTest {
@@ -49,17 +50,23 @@ class BackPressureSimulationTest {
   private SimNode leader;
   private SimNode follower;
   private boolean appends; // a little to each key, in place of new keys
+  private int keys;
   private int appended;
   private int started;
   private int written;
   private long largestDelta;
   private long largestLog;
   private long sentBytes;
-  private int snapshots;
+  private int givenUp;
+  private int snapshots; // whose first chunk has arrived
+  private long slowestWrite;
 
   @BeforeEach
-  void start() {
-    Scenario scenario = Scenario.threeNodes().ofOneShard().onDisk().with(Scenario.Tables.IN_ENGINE);
+  void start(TestInfo test) {
+    Scenario three = Scenario.threeNodes().ofOneShard();
+    keys = test.getDisplayName().contains("InMemory") ? MEMORY / 2 / VALUE : Integer.MAX_VALUE;
+    Scenario scenario =
+        keys == Integer.MAX_VALUE ? three.onDisk().with(Scenario.Tables.IN_ENGINE) : three;
     Watchers watchers = new Watchers(world, new Coverage(), scenario.bug().lossRules());
     watchers.checkOnly(new Meter());
     String settings =
@@ -120,11 +127,49 @@ class BackPressureSimulationTest {
     assertThat((written - before) * VALUE).as("written meanwhile").isGreaterThan(MEMORY / 2);
   }
 
+  /** The heap has room for a fraction of the writes that arrive meanwhile. */
+  @Test
+  void longCopyHoldsNoWriteForLong() {
+    write(3 * MEMORY);
+    replaceFollower(Duration.ofMillis(1200));
+    int before = written;
+    slowestWrite = 0;
+
+    world.run(Duration.ofSeconds(7));
+    cluster.engines().heal(follower);
+    await(() -> cluster.isWhole(3));
+
+    assertBoundedWithoutErrors();
+    assertThat(Duration.ofNanos(slowestWrite)).isLessThan(Duration.ofMillis(500));
+    assertThat(snapshots).isOne();
+    assertThat((written - before) * VALUE).as("written meanwhile").isGreaterThan(2 * MEMORY);
+    await(cluster.engines()::areTidy);
+  }
+
+  @Test
+  void receiverThatPausesHoldsNoWriteForLongInMemory() {
+    write(MEMORY / 2);
+    follower.kill();
+    var _ = cluster.takeOut(follower);
+    cluster.start(follower);
+    await(() -> snapshots > 0);
+    slowestWrite = 0;
+
+    follower.pause();
+    world.run(Duration.ofMillis(900));
+    follower.resume();
+    await(() -> cluster.isWhole(3));
+
+    assertThat(errors).isEmpty();
+    assertThat(largestLog).as("log").isLessThan(MEMORY);
+    assertThat(Duration.ofNanos(slowestWrite)).isLessThan(Duration.ofMillis(600));
+  }
+
   @Test
   void stuckReceiverDelaysWritesOnlyOnce() {
     write(MEMORY);
     replaceFollower(FOR_EVER);
-    await(() -> snapshots > 1);
+    await(() -> givenUp > 0);
     long begun = world.nanos();
 
     write(2 * MEMORY);
@@ -263,12 +308,14 @@ class BackPressureSimulationTest {
     if (appends && appended >= started) {
       return;
     }
+    long begun = world.nanos();
     submit(
         leader,
         appends
             ? new Operation.Append(Key.utf8("k" + appended++), Bytes.wrap(new byte[8]))
-            : Operation.Set.of(Key.utf8("k" + started++), Bytes.wrap(new byte[VALUE])),
+            : Operation.Set.of(Key.utf8("k" + started++ % keys), Bytes.wrap(new byte[VALUE])),
         outcome -> {
+          slowestWrite = Math.max(slowestWrite, world.nanos() - begun);
           if (outcome instanceof Outcome.Done) {
             written++;
           } else {
@@ -288,8 +335,9 @@ class BackPressureSimulationTest {
     @Override
     public void stepped(int shard, RaftCore before, Input input, StepResult step, Replicas all) {
       largestLog = Math.max(largestLog, step.next().log().bytes());
-      snapshots += input instanceof Input.SnapshotTaken ? 1 : 0;
+      givenUp += input instanceof Input.GiveUpSnapshot ? 1 : 0;
       for (Effect effect : step.now()) {
+        snapshots += effect instanceof Effect.KeepChunk keep && keep.message().chunk() == 0 ? 1 : 0;
         if (effect instanceof Effect.Send(var _, Message.Append append)) {
           sentBytes += append.entries().stream().mapToLong(Entry::bytes).sum();
         }

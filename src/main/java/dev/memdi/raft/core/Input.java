@@ -108,6 +108,15 @@ public sealed interface Input {
   /** The entries after the leader's snapshot take too much memory. Its members start again. */
   record GiveUpSnapshot() implements Input {}
 
-  /** The log up to {@code index} may be compacted. */
-  record Compact(long index) implements Input {}
+  /**
+   * The log up to {@code index} may be compacted.
+   *
+   * @param spilled whether the driver sends these entries itself to a member that lacks them, so
+   *     that a snapshot in progress does not need them in the log
+   */
+  record Compact(long index, boolean spilled) implements Input {
+    public Compact(long index) {
+      this(index, false);
+    }
+  }
 }

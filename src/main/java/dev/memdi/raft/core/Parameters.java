@@ -52,7 +52,7 @@ public record Parameters(
    * How long the leader waits for an answer to that many bytes of entries before it asks for them.
    * Large messages use a separate stream, so heartbeats may overtake them.
    */
-  long overdueNanos(long bytes) {
+  public long overdueNanos(long bytes) {
     return leaseNanos / 4 + Math.min(bytes, MOST_BYTES) * NANOS_PER_BYTE;
   }
 }

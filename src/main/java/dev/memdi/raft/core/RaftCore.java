@@ -267,7 +267,7 @@ public record RaftCore(
       case Input.SnapshotTaken captured ->
           Snapshotting.captured(builder, captured.base(), captured.chunks());
       case Input.GiveUpSnapshot giveUp -> Snapshotting.giveUp(builder);
-      case Input.Compact compact -> Snapshotting.compact(builder, compact.index());
+      case Input.Compact compact -> Snapshotting.compact(builder, compact);
     }
     return builder.toStep();
   }

@@ -14,17 +14,12 @@ final class Snapshotting {
   /** {@code peer} lacks compacted entries, so it gets a snapshot as soon as there is one. */
   static Progress begin(StepBuilder s, NodeId peer, Progress progress) {
     Role.SnapshotState snapshot = s.leader().snapshot();
-    boolean usable =
-        snapshot instanceof Role.SnapshotState.Ready ready
-            && ready.base().index() >= s.log.baseIndex();
-    if (!usable && !(snapshot instanceof Role.SnapshotState.Capturing)) {
+    if (snapshot instanceof Role.SnapshotState.None) {
       s.snapshot(new Role.SnapshotState.Capturing());
       s.effect(new Effect.TakeSnapshot());
     }
     long index =
-        usable && snapshot instanceof Role.SnapshotState.Ready ready
-            ? ready.base().index()
-            : Long.MAX_VALUE;
+        snapshot instanceof Role.SnapshotState.Ready ready ? ready.base().index() : Long.MAX_VALUE;
     Progress installing = progress.in(new Progress.Mode.Installing(index, 0, 0, s.now));
     s.progress(peer, installing);
     return installing;
@@ -161,14 +156,11 @@ final class Snapshotting {
     }
   }
 
-  /**
-   * Compacts the log up to {@code index}, but keeps the entries that must follow a snapshot in
-   * progress.
-   */
-  static void compact(StepBuilder s, long index) {
-    long upTo = Math.min(index, s.commit);
+  /** Compacts the log, but keeps the entries that must follow a snapshot in progress. */
+  static void compact(StepBuilder s, Input.Compact compact) {
+    long upTo = Math.min(compact.index(), s.commit);
     if (s.leads() && s.leader().snapshot() instanceof Role.SnapshotState.Ready ready) {
-      upTo = Math.min(upTo, ready.base().index());
+      upTo = compact.spilled() ? upTo : Math.min(upTo, ready.base().index());
     } else if (s.leads() && s.leader().snapshot() instanceof Role.SnapshotState.Capturing) {
       return;
     }

@@ -74,9 +74,9 @@ public final class CacheBudget {
     var _ = does ? retaining.add(shard) : retaining.remove(shard);
   }
 
-  /** What each such leader may keep. An engine leaves more, since its data is not in the heap. */
-  public long retainedBytes(boolean hasEngine) {
-    return limits.beside(Long.MAX_VALUE, Math.max(1, retaining.size()), hasEngine ? 2 : 4);
+  /** What each such leader may keep. */
+  public long retainedBytes() {
+    return limits.beside(Long.MAX_VALUE, Math.max(1, retaining.size()), 4);
   }
 
   /** Whether that shard is now the one whose snapshot goes first. */

@@ -13,20 +13,20 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which entries a leader keeps in the heap for members that lag, and how many writes fit
- * beside them. Three quarters of the budget open with the chunks of a snapshot, and the rest while
- * the member stores it. Then the member must catch up, so writes get half of what it acknowledges.
- * A member that makes no progress holds up no writes, and loses its entries instead.
+ * The retention of a leader whose table is in the heap, where the entries after a snapshot stay
+ * too. Three quarters of the budget open with the chunks of a snapshot, and the rest while the
+ * member stores it. Then the member must catch up, so writes get half of what it acknowledges. A
+ * member that makes no progress holds up no writes, and loses its entries instead.
  *
- * <p>Large snapshots take turns once one holds up writes. If n of them were sent at once, each
- * would have an nth of the budget for n times as long.
+ * <p>Snapshots take turns once one holds up writes. If n of them were sent at once, each would have
+ * an nth of the budget for n times as long.
  */
-public final class LogRetention {
+public final class LogRetention implements EntryRetention {
   /** A member that lacks less after its snapshot gets that at once. */
   private static final long LEAST_BYTES = 64 << 10;
 
-  /** Writes wait for a member's progress for this many election timeouts. */
-  private static final int PATIENCE = 3;
+  /** The hold grows to two election timeouts at most. */
+  private static final int MOST_DOUBLINGS = 3;
 
   /** Well below the time after which the balancer cancels a move without progress. */
   private static final long LONGEST_WAIT_NANOS = TimeUnit.MINUTES.toNanos(5);
@@ -48,7 +48,6 @@ public final class LogRetention {
 
   private final int shard;
   private final CacheBudget caches;
-  private final boolean forAll;
   private final Set<NodeId> installing = new HashSet<>();
   private final Map<NodeId, Allowance> catchingUp = new HashMap<>();
   private final Allowance transfer = new Allowance();
@@ -62,37 +61,36 @@ public final class LogRetention {
   private boolean waits;
   private boolean mayWait; // only once, so that each snapshot is sent in the end
   private long waitsSince;
+  private int overruns; // snapshots in a row that the writes have outrun
 
-  /**
-   * @param forAll whether snapshots are so large that entries are kept for any member that lags,
-   *     and not only after its snapshot
-   */
-  public LogRetention(int shard, CacheBudget caches, boolean forAll) {
+  public LogRetention(int shard, CacheBudget caches) {
     this.shard = shard;
     this.caches = caches;
-    this.forAll = forAll;
   }
 
-  /** The bytes of writes that may be appended now. */
+  @Override
   public long room() {
     return room;
   }
 
-  /** Whether no chunks are sent now, because another shard has the turn. */
-  public boolean waitsForTurn() {
+  /** It doubles with each snapshot that the writes outrun, so that one arrives in the end. */
+  @Override
+  public long longestHold(RaftCore core) {
+    return core.parameters().quorumNanos() / HOLDS_PER_TIMEOUT << overruns;
+  }
+
+  /** Another shard has the turn. */
+  @Override
+  public boolean withholdsChunks(NodeId member) {
     return waits;
   }
 
-  /** The log must not be compacted beyond this index. */
+  @Override
   public long needsAfter() {
     return needsAfter;
   }
 
-  /**
-   * Call it after each step. Returns false if the leader must give up its snapshot.
-   *
-   * @param heartbeat whether a learner that has caught up is promoted after this step
-   */
+  @Override
   public boolean review(RaftCore core, long now, boolean heartbeat) {
     room = Long.MAX_VALUE;
     needsAfter = Long.MAX_VALUE;
@@ -101,13 +99,13 @@ public final class LogRetention {
       installing.clear();
       catchingUp.clear();
       snapshot = null;
-    } else if (forAll || usesBudget || leader.snapshot() instanceof Role.SnapshotState.Ready) {
+    } else if (usesBudget || leader.snapshot() instanceof Role.SnapshotState.Ready) {
       installing.retainAll(leader.peers().keySet());
       catchingUp.keySet().retainAll(leader.peers().keySet());
       leader.peers().forEach((id, member) -> review(core, id, member, now, heartbeat));
       keeps = reviewSnapshot(core, leader, now);
     }
-    if (forAll && (snapshot == null || transfer.stuck)) {
+    if (snapshot == null || transfer.stuck) {
       caches.endTurn(shard);
     }
     boolean uses =
@@ -133,7 +131,7 @@ public final class LogRetention {
     }
     if (!ready.equals(snapshot)) { // it stays stuck, so that writes do not wait at each attempt
       snapshot = ready;
-      mayWait = forAll && !waits;
+      mayWait = !waits;
       waits = false;
       transfer.bytes = (double) kept + caches.share().log().memoryLogBytes();
       transfer.position = 0;
@@ -154,7 +152,7 @@ public final class LogRetention {
       double opened = Math.sqrt((double) (now - lastChunkAt) / storing); // it is usually quick
       transfer.progressed(transfer.position, quarter() * (opened - before), now);
     }
-    if (forAll && kept >= transfer.bytes && !transfer.stuck) {
+    if (kept >= transfer.bytes && !transfer.stuck) {
       var _ = caches.takeTurn(shard);
     }
     // also if it has room: a client that waits for the other shard sends no writes to this one
@@ -177,18 +175,17 @@ public final class LogRetention {
     }
     long lacks = core.log().bytesAfter(member.match());
     long own = caches.share().log().memoryLogBytes();
-    boolean mayLag = forAll && core.log().entryCount() <= caches.share().log().logEntries();
     double mayLack = Math.max((double) own, quarter());
-    if (installing.remove(id)
-        ? lacks > LEAST_BYTES
-        : mayLag && lacks - core.log().bytesAfter(core.commit()) > mayLack) {
-      if (catchingUp.putIfAbsent(id, new Allowance()) == null) {
+    if (installing.remove(id)) {
+      if (lacks <= LEAST_BYTES) {
+        overruns = 0;
+      } else if (catchingUp.putIfAbsent(id, new Allowance()) == null) {
         catchingUp.get(id).progressed(member.match(), Math.max((double) lacks, mayLack), now);
       }
     } else if (heartbeat
         && lacks <= own / 2
         && core.log().lastIndex() - member.match() <= core.parameters().caughtUpIndices()) {
-      catchingUp.remove(id);
+      overruns = catchingUp.remove(id) == null ? overruns : 0;
     }
     Allowance allowance = catchingUp.get(id);
     if (allowance != null && member.match() > allowance.position) {
@@ -198,7 +195,7 @@ public final class LogRetention {
     if (allowance != null && now - member.heardAt() >= core.parameters().quorumNanos()) {
       allowance.stuck = true;
     }
-    if (allowance == null ? mayLag : keeps(core, allowance, lacks, now)) {
+    if (allowance != null && keeps(core, allowance, lacks, now)) {
       needsAfter = Math.min(needsAfter, member.match());
     }
   }
@@ -208,7 +205,11 @@ public final class LogRetention {
       allowance.progressAt = now;
     }
     allowance.stuck |= now - allowance.progressAt > PATIENCE * core.parameters().quorumNanos();
-    if (!allowance.stuck) {
+    if (!allowance.stuck && kept > Math.max(allowance.bytes + quarter(), 4 * quarter())) {
+      overruns = Math.min(overruns + 1, MOST_DOUBLINGS);
+      allowance.stuck = true; // so that this counts once
+      return false;
+    } else if (!allowance.stuck) {
       room = Math.min(room, (long) Math.ceil(allowance.bytes) - kept);
     } else if (kept > Math.max(allowance.bytes, quarter())) {
       return false;
@@ -219,6 +220,6 @@ public final class LogRetention {
   }
 
   private double quarter() {
-    return caches.retainedBytes(forAll) / 4.0;
+    return caches.retainedBytes() / 4.0;
   }
 }

@@ -102,7 +102,7 @@ public final class ReplicaStores {
   }
 
   /** Creates an empty store, under a name that no snapshot has. */
-  synchronized Named create() {
+  public synchronized Named create() {
     return open(prefix + HexFormat.of().toHexDigits(random.getAsLong()));
   }
 
@@ -120,7 +120,7 @@ public final class ReplicaStores {
   }
 
   /** Deletes a store that no snapshot names. */
-  synchronized void delete(Named unnamed) {
+  public synchronized void delete(Named unnamed) {
     close(unnamed);
     deleteOrWarn(unnamed.name());
   }

@@ -17,7 +17,7 @@ class LogRetentionTest {
   private final Settings settings =
       Settings.from(ConfigFactory.parseString("memdi.limits.memory = 8MiB"));
   private final CacheBudget caches = new CacheBudget(settings.limits(), settings.raft(), 0);
-  private LogRetention retention = new LogRetention(0, caches, false);
+  private final LogRetention retention = new LogRetention(0, caches);
   private final Subject leader = Subject.leader("b", "c");
   private Log.Base base = beginSnapshot();
 
@@ -88,27 +88,38 @@ class LogRetentionTest {
   }
 
   @Test
-  void largeSnapshotWaitsWithoutKeepingTheLogWhileAnotherHoldsUpWrites() {
-    caches.stopped(0);
-    retention = new LogRetention(0, caches, true);
+  void snapshotWaitsWithoutKeepingTheLogWhileAnotherHoldsUpWrites() {
     assertThat(roomKib()).isEqualTo(1024);
     assertThat(caches.takeTurn(1)).isTrue();
 
     assertThat(review()).isFalse();
     leader.tell(new Input.GiveUpSnapshot());
     base = beginSnapshot();
-    assertThat(retention.waitsForTurn()).isTrue();
+    assertThat(retention.withholdsChunks(leader.core.self())).isTrue();
     assertThat(retention.room()).isEqualTo(Long.MAX_VALUE);
     write(1025);
     assertThat(review()).isFalse();
 
     caches.endTurn(1);
     assertThat(roomKib()).isEqualTo(1024);
-    assertThat(retention.waitsForTurn()).isFalse();
+    assertThat(retention.withholdsChunks(leader.core.self())).isFalse();
     assertThat(caches.takeTurn(1)).isFalse();
     leader.acknowledged("b");
     assertThat(review()).isTrue();
     assertThat(caches.takeTurn(1)).isTrue();
+  }
+
+  @Test
+  void writesThatOutrunTheSnapshotEndItAndThenWaitLonger() {
+    long hold = retention.longestHold(leader.core);
+    has(1);
+    write(2000);
+    assertThat(roomKib()).isNegative();
+
+    write(100);
+
+    assertThat(review()).isFalse();
+    assertThat(retention.longestHold(leader.core)).isEqualTo(2 * hold);
   }
 
   @Test

@@ -56,7 +56,8 @@ class CacheBudgetTest {
       small.started(shards);
       small.retains(shards, true);
       long deltas = 2 * Flusher.limit(small.share().engineLog()); // one is being flushed
-      assertThat(shards * (deltas + small.retainedBytes(true))).isLessThanOrEqualTo(112 * MIB);
+      long logs = 2 * small.retainedBytes(); // while a spill waits for the disk
+      assertThat(shards * (deltas + logs)).isLessThanOrEqualTo(112 * MIB);
     }
   }
 

@@ -1,0 +1,44 @@
+package dev.memdi.raft.maintenance;
+
+import dev.memdi.api.NodeId;
+import dev.memdi.raft.core.Input;
+import dev.memdi.raft.core.RaftCore;
+
+/**
+ * Keeps the entries that a leader's members still need after a snapshot or a delay, and slows down
+ * writes so that these members catch up.
+ */
+public interface EntryRetention {
+  /** Writes wait for a member that makes no progress for this many election timeouts. */
+  int PATIENCE = 3;
+
+  /** Each write waits for at most an election timeout divided by this. */
+  int HOLDS_PER_TIMEOUT = 4;
+
+  /**
+   * Call it after each step. Returns false if the leader must give up its snapshot.
+   *
+   * @param heartbeat whether a learner that has caught up is promoted after this step
+   */
+  boolean review(RaftCore core, long now, boolean heartbeat);
+
+  /** Call it before the core gets a message. */
+  default void received(Input.Received received) {}
+
+  /** The bytes of writes that may be appended now, apart from those that have waited too long. */
+  long room();
+
+  /** Writes that have waited this many nanoseconds are appended without room. */
+  long longestHold(RaftCore core);
+
+  /** Whether that member gets no chunks now. */
+  boolean withholdsChunks(NodeId member);
+
+  /** The log in the heap must not be compacted beyond this index. */
+  long needsAfter();
+
+  /** Whether the entries up to {@link #needsAfter} can still be sent after their compaction. */
+  default boolean spills() {
+    return false;
+  }
+}
