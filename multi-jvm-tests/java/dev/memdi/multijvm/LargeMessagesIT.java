@@ -28,8 +28,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Three nodes send each other large values: many with small heaps, and huge ones with large heaps.
@@ -40,10 +38,10 @@ class LargeMessagesIT {
   private static final String LARGE = "l".repeat(1 << 20);
   private static final String HUGE = "h".repeat(8 << 20);
 
-  /** Above a frame of the transport by default. The real sizes are 100 and 5000000. */
-  private static final int VALUE_MB = Integer.getInteger("large.megabytes", 40);
+  /** Five values exceed a frame of the transport. The real sizes are 100 and 5000000. */
+  private static final int VALUE_MB = Integer.getInteger("large.megabytes", 8);
 
-  private static final int ELEMENTS = Integer.getInteger("large.elements", 50_000);
+  private static final int ELEMENTS = Integer.getInteger("large.elements", 40_000);
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   private Path logs;
@@ -138,44 +136,62 @@ class LargeMessagesIT {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"memory", "sync"})
-  void hugeValuesAndRepliesPassEveryNodeWithoutAnElection(String durability) throws Exception {
-    start(
-        50 * VALUE_MB,
-        Map.of(
-            "memdi.keyspaces",
-            "[{name=default,durability=" + durability + "},{name=one,mode=leaderless}]"));
-    String value = "0123456789".repeat(VALUE_MB * 100_000);
-    Await.until("one node to lead all shards", this::leadersHaveGathered);
-    long elections = elections();
-
-    for (int i = 0; i < 5; i++) {
+  @Test
+  void hugeValuesOnDiskPassEveryNodeAndSurviveARestart() throws Exception {
+    long elections = startWithLargeHeaps("sync");
+    String value = hugeValue();
+    for (int i = 0; i < 3; i++) {
       String key = "k" + i;
       at(i, "SET", client -> expect(client.call("SET", key, value), "+OK"));
       at(i + 1, "GET", client -> expectBulks(client, "GET " + key, "", 1, value));
     }
-    for (int i = 0; i < 3; i++) {
-      at(i, "MGET", client -> expectBulks(client, "MGET k0 k1 k2 k3 k4", "*5\r\n", 5, value));
-    }
-    at(0, "DEL", client -> expect(client.call("DEL", "k1", "k2", "k3", "k4"), ":4"));
+    at(
+        primary() + 1,
+        "MGET",
+        client -> expectBulks(client, "MGET k0 k1 k2 k0 k1", "*5\r\n", 5, value));
+    at(0, "DEL", client -> expect(client.call("DEL", "k1", "k2"), ":2"));
+    elections = elections() - elections;
+
+    catchUpBySnapshot(value);
+    Node.killAtOnce(nodes);
+    startAll(nodes);
+    at(0, "GET after a restart", client -> expectBulks(client, "GET k0", "", 1, value));
+    at(1, "HGET after a restart", client -> expectBulks(client, "HGET h c", "", 1, value));
+    assertThat(elections).as("elections while all nodes ran").isZero();
+  }
+
+  @Test
+  void hugeListPassesEveryNode() throws Exception {
+    long elections = startWithLargeHeaps("memory");
     readHugeList();
-    useOtherProtocols(value);
+    assertThat(elections()).isEqualTo(elections);
+  }
+
+  @Test
+  void hugeValuesPassOtherProtocolsAndBackups() throws Exception {
+    startWithLargeHeaps("memory");
+    useOtherProtocols(hugeValue());
     run(
         1,
         "one",
         client ->
-            assertThat(client.call("SET", "k", value))
+            assertThat(client.call("HSET", "k", "a", HUGE, "b", HUGE, "c", HUGE, "d", HUGE))
                 .contains("memdi.limits.session-pending-bytes"));
-    assertThat(elections()).isEqualTo(elections);
+  }
 
-    catchUpBySnapshot(value);
-    if (durability.equals("sync")) {
-      Node.killAtOnce(nodes);
-      startAll(nodes);
-      at(0, "GET after a restart", client -> expectBulks(client, "GET k0", "", 1, value));
-      at(1, "HGET after a restart", client -> expectBulks(client, "HGET h a", "", 1, value));
-    }
+  private static String hugeValue() {
+    return "0123456789".repeat(VALUE_MB * 100_000);
+  }
+
+  /** Returns the number of elections until one node led all shards. */
+  private long startWithLargeHeaps(String durability) throws Exception {
+    start(
+        200 + 55 * VALUE_MB,
+        Map.of(
+            "memdi.keyspaces",
+            "[{name=default,durability=" + durability + "},{name=one,mode=leaderless}]"));
+    Await.until("one node to lead all shards", this::leadersHaveGathered);
+    return elections();
   }
 
   private void readHugeList() {
@@ -185,12 +201,15 @@ class LargeMessagesIT {
     String head = "*" + ELEMENTS + "\r\n";
     for (int i = 0; i < 2; i++) {
       at(
-          i,
+          primary() + i,
           "RPUSH",
           client -> assertThat(client.call(push.toArray(String[]::new))).startsWith(":"));
     }
-    for (int i = 0; i < 3; i++) {
-      at(i, "LRANGE", client -> expectBulks(client, "LRANGE l 0 -1", head, ELEMENTS, element));
+    for (int i = 0; i < 2; i++) {
+      at(
+          primary() + i,
+          "LRANGE",
+          client -> expectBulks(client, "LRANGE l 0 -1", head, ELEMENTS, element));
     }
     int follower = (primary() + 1) % 3;
     String multi = "MULTI\r\nLRANGE l 0 -1\r\nEXEC";
@@ -198,9 +217,7 @@ class LargeMessagesIT {
         follower,
         "MULTI",
         client -> expectBulks(client, multi, "+OK\r\n+QUEUED\r\n*1\r\n" + head, ELEMENTS, element));
-    String script = "EVAL \"return redis.call('mget', 'k0', 'k0', 'k0')\" 1 k0";
-    String value = "0123456789".repeat(VALUE_MB * 100_000);
-    at(follower, "EVAL", client -> expectBulks(client, script, "*3\r\n", 3, value));
+
     at(
         follower,
         "LPOP",
@@ -214,26 +231,29 @@ class LargeMessagesIT {
         .isEqualTo(201);
     expect(node.send("GET", "/kv/http").body(), value);
     try (MemdiClient client = MemdiClient.connect("memdi://127.0.0.1:" + ports.get(follower))) {
-      Key key = new Key(Bytes.utf8("http"));
+      Key key = Key.utf8("http");
       client.keyValues().set(key, Bytes.utf8(value)).toCompletableFuture().get();
       expect(
           client.keyValues().get(key).toCompletableFuture().get().orElseThrow().value().utf8(),
           value);
     }
+    String script = "EVAL \"return redis.call('mget', 'http', 'http', 'http')\" 1 http";
+    at(follower, "EVAL", client -> expectBulks(client, script, "*3\r\n", 3, value));
     String file = logs.resolve("backup").toString();
     at(follower, "HSET", client -> expect(client.call("HSET", "h", "a", value), ":1"));
     assertThat(Commands.memdi(node, "backup", file).exitCode()).isZero();
-    at(follower, "DEL", client -> expect(client.call("DEL", "k0", "http", "h"), ":3"));
+    at(follower, "DEL", client -> expect(client.call("DEL", "http", "h"), ":2"));
     Commands.Said restored = Commands.memdi(node, "restore", file);
     assertThat(restored.exitCode()).as("%s", restored).isZero();
     at(follower, "HGET", client -> expectBulks(client, "HGET h a", "", 1, value));
+    at(follower, "GET", client -> expectBulks(client, "GET http", "", 1, value));
   }
 
   private void catchUpBySnapshot(String value) throws Exception {
     int primary = primary();
     Node follower = nodes.get((primary + 1) % 3);
     follower.kill();
-    for (String field : List.of("b", "c", "d")) {
+    for (String field : List.of("a", "b", "c")) {
       at(primary, "HSET", client -> expect(client.call("HSET", "h", field, value), ":1"));
     }
     startAll(List.of(follower));

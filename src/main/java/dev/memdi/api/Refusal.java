@@ -54,6 +54,9 @@ public sealed interface Refusal {
 
   /** A key, a value or a request exceeds its limit. */
   record TooLarge(String what, long size, long limit) implements Refusal {
+    /** The replicas of a leaderless keyspace exchange whole states, so its writes are smaller. */
+    public static final String LEADERLESS = "the write to a leaderless keyspace";
+
     /** The heap that a command needs at least. */
     public static final String MEMORY = "the command's memory";
 
@@ -68,6 +71,9 @@ public sealed interface Refusal {
 
     /** The setting that limits {@code what}. Nodes of earlier releases don't send it. */
     public static String setting(String what) {
+      if (what.equals(LEADERLESS)) {
+        return "memdi.limits.session-pending-bytes";
+      }
       if (what.equals("the key") || what.equals("the prefix")) {
         return "memdi.limits.key";
       }

@@ -347,7 +347,10 @@ final class RequestBatcher {
     if (driver.readPermit().servesLocalReads()) {
       readHere(read);
     } else {
-      driver.otherLeader().ifPresent(leader -> leader.tell(read));
+      driver
+          .otherLeader()
+          .ifPresent(leader ->
+              environment.sender().send(leader, read, OperationSize.ofReads(read.reads())));
     }
   }
 

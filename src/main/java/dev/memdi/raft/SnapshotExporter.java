@@ -93,6 +93,7 @@ public final class SnapshotExporter extends AbstractBehavior<SnapshotExporter.Co
   private final ActorRef<Store.Command> store;
   private final ActorRef<Reply> openedTo;
   private Optional<ShardSnapshot> snapshot = Optional.empty();
+  private long lastPosition = -1;
 
   private SnapshotExporter(
       ActorContext<Command> context,
@@ -178,6 +179,10 @@ public final class SnapshotExporter extends AbstractBehavior<SnapshotExporter.Co
   }
 
   private void tell(Pull pull, ShardSnapshot held) {
+    if (pull.from() == lastPosition && sender.bytesUnderWay(pull.replyTo()) > 0) {
+      return; // its first copy is on its way
+    }
+    lastPosition = pull.from();
     ShardSnapshot.Page keys =
         held.page(pull.from(), pageBytes, Math.max(readAtMillis, held.stampMillis()));
     Page page = new Page(pull.from(), keys.next(), keys.last(), keys.collections(), keys.entries());

@@ -346,13 +346,19 @@ final class PendingRequests {
         progressOf(pending).answered(pending.arrivedAt, now);
       }
       Refusal.TooLarge excess = Allowance.excess(answer.outcome());
+      Outcome outcome = answer.outcome();
       if (excess != null && !pending.isDivisible()) {
-        awaitRoom(pending, excess);
-        continue;
+        if (excess.limit() <= own.message()) {
+          awaitRoom(pending, excess);
+          continue;
+        }
+        // the limits of the shard do not follow a node without data
+        outcome =
+            new Outcome.Refused(new Refusal.TooLarge("the answer", excess.size(), own.message()));
       }
       (write == null ? reads : writes).remove(pending.sequence);
       latencies.add(now - pending.arrivedAt);
-      conclude(pending, answer.outcome());
+      conclude(pending, outcome);
       if (write != null && write.room != null && write.session() == PendingOperation.OWN) {
         var _ = add(write.request.of(NO_STEPS), now, _ -> {}); // its floor frees the large outcome
       }
@@ -404,7 +410,8 @@ final class PendingRequests {
     pending.releaseRoom();
     pending.waiting = true;
     pending.needsRoom = true;
-    pending.room = memory.reserve(excess.size(), _ -> whenGranted.accept(sequence));
+    pending.room =
+        memory.reserve(Math.min(excess.size(), own.message()), _ -> whenGranted.accept(sequence));
   }
 
   private void conclude(PendingOperation pending, Outcome outcome) {

@@ -401,7 +401,10 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
     Optional<List<NumberedRead>> local = pending.localReads(now);
     if (local.isPresent()) {
       Peer replica = search.hasReplica() ? self : search.leader().orElseGet(search::someNode);
-      refs.replicator(replica).tell(new Replicator.ReadLocal(local.get(), answersTo));
+      sender.send(
+          refs.replicator(replica),
+          new Replicator.ReadLocal(local.get(), answersTo),
+          OperationSize.ofReads(local.get()));
     }
     if (!checking && anyPolled().isPresent()) {
       checking = true;

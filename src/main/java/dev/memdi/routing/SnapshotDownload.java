@@ -5,6 +5,7 @@ import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
 import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
+import dev.memdi.cluster.transport.Transfers;
 import dev.memdi.raft.RejectedBurst;
 import dev.memdi.raft.ReplicaRefs;
 import dev.memdi.raft.Replicator;
@@ -211,6 +212,9 @@ final class SnapshotDownload extends AbstractBehavior<SnapshotDownload.Command> 
         yield this;
       }
       case Retry() -> {
+        if (Transfers.of(getContext().getSystem()).bytesUnderWay(repliesTo) > 0) {
+          attempts = 0; // a large page arrives
+        }
         if (++attempts >= MOST_ATTEMPTS) {
           yield giveUp();
         }

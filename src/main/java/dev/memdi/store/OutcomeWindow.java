@@ -57,6 +57,10 @@ final class OutcomeWindow {
     return sequences[head + index];
   }
 
+  long sizeAt(int index) {
+    return sizes[head + index];
+  }
+
   Outcome outcomeAt(int index) {
     Outcome outcome = outcomes[head + index];
     if (outcome == null) {

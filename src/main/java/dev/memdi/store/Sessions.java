@@ -43,6 +43,11 @@ final class Sessions {
       return kept;
     }
 
+    /** A huge result is left out, since a snapshot would encode it in one piece. */
+    Outcome forSnapshot(int index) {
+      return kept.sizeAt(index) > LARGEST_IN_SNAPSHOT ? DROPPED : kept.outcomeAt(index);
+    }
+
     private void raiseFloor(long stated, StoreRules rules) {
       if (stated > floor) {
         floor = stated;
@@ -56,6 +61,8 @@ final class Sessions {
    * may differ in what they have dropped, since no key depends on it.
    */
   private static final long MOST_BYTES = 32 << 20;
+
+  private static final long LARGEST_IN_SNAPSHOT = 64 << 20;
 
   /** How often the leader looks for idle sessions, while any client has a session. */
   static final long IDLE_CHECK_MILLIS = 60_000;

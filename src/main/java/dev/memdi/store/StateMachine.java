@@ -493,7 +493,7 @@ public final class StateMachine implements WaitedKeys.Source {
     rows.add(new ShardSnapshot.Session(incarnation, session.floor()));
     OutcomeWindow kept = session.kept();
     for (int i = 0; i < kept.size(); i++) {
-      rows.add(new ShardSnapshot.Kept(kept.sequenceAt(i), kept.outcomeAt(i)));
+      rows.add(new ShardSnapshot.Kept(kept.sequenceAt(i), session.forSnapshot(i)));
     }
   }
 }

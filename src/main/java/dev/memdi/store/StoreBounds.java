@@ -1,6 +1,7 @@
 package dev.memdi.store;
 
 import java.time.Duration;
+import java.util.function.LongSupplier;
 
 /**
  * Limits of a store.
@@ -9,7 +10,7 @@ import java.time.Duration;
  * @param chunkBytes approximate size of a snapshot's chunks
  * @param pieceBytes size at which a message is divided, where it can be
  * @param pageBytes size at which a page of a scan ends
- * @param answerBytes largest answer to one operation
+ * @param answerLimit largest answer to one operation
  * @param commandMemory the heap that one read may use
  * @param parkedWatches how many watches may wait for a change at once
  * @param watchPatience how long a watch waits for a change before it gets an empty answer
@@ -21,7 +22,7 @@ public record StoreBounds(
     int chunkBytes,
     int pieceBytes,
     long pageBytes,
-    long answerBytes,
+    LongSupplier answerLimit,
     long commandMemory,
     int parkedWatches,
     Duration watchPatience,
@@ -33,7 +34,7 @@ public record StoreBounds(
           128 << 10,
           128 << 10,
           4 << 20,
-          32 << 20,
+          () -> 32 << 20,
           1 << 30,
           4096,
           Duration.ofSeconds(5),
@@ -47,7 +48,7 @@ public record StoreBounds(
     if (chunkBytes < 1
         || pieceBytes < 1
         || pageBytes < 1
-        || answerBytes < 1
+        || answerLimit.getAsLong() < 1
         || parkedWatches < 1
         || waitingReads < 1) {
       throw new IllegalArgumentException("every bound of a store is at least 1");
@@ -58,20 +59,30 @@ public record StoreBounds(
   }
 
   public StoreBounds withHistoryBytes(long bytes) {
-    return with(bytes, chunkBytes, pageBytes, answerBytes, loopWork);
+    return with(bytes, chunkBytes, pageBytes, answerLimit, loopWork);
   }
 
   public StoreBounds withChunkBytes(int bytes) {
-    return with(historyBytes, bytes, pageBytes, answerBytes, loopWork);
+    return with(historyBytes, bytes, pageBytes, answerLimit, loopWork);
   }
 
   public StoreBounds withLoopWork(long units) {
-    return with(historyBytes, chunkBytes, pageBytes, answerBytes, units);
+    return with(historyBytes, chunkBytes, pageBytes, answerLimit, units);
   }
 
   /** Also limits pages, since a page is an answer. */
   public StoreBounds withAnswerBytes(long bytes) {
-    return with(historyBytes, chunkBytes, Math.min(DEFAULT.pageBytes, bytes), bytes, loopWork);
+    return withAnswerLimit(() -> bytes);
+  }
+
+  /** Like {@link #withAnswerBytes}, for a limit that follows the nodes of the cluster. */
+  public StoreBounds withAnswerLimit(LongSupplier bytes) {
+    return with(
+        historyBytes, chunkBytes, Math.min(DEFAULT.pageBytes, bytes.getAsLong()), bytes, loopWork);
+  }
+
+  public long answerBytes() {
+    return answerLimit.getAsLong();
   }
 
   public StoreBounds withCommandMemory(long bytes) {
@@ -80,7 +91,7 @@ public record StoreBounds(
         chunkBytes,
         pieceBytes,
         pageBytes,
-        answerBytes,
+        answerLimit,
         bytes,
         parkedWatches,
         watchPatience,
@@ -88,7 +99,7 @@ public record StoreBounds(
         loopWork);
   }
 
-  private StoreBounds with(long history, int chunk, long page, long answer, long work) {
+  private StoreBounds with(long history, int chunk, long page, LongSupplier answer, long work) {
     return new StoreBounds(
         history,
         chunk,

@@ -56,7 +56,8 @@ public final class Transfers implements Extension {
     return true;
   }
 
-  long bytesUnderWay(ActorRef<?> to) {
+  /** See {@link MessageSender#bytesUnderWay}. */
+  public long bytesUnderWay(ActorRef<?> to) {
     return bytesByReceiver.isEmpty() ? 0 : bytesByReceiver.getOrDefault(to.path(), 0L);
   }
 

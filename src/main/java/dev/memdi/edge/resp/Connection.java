@@ -57,6 +57,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   private final long openedAt;
   private final RequestQueue inbox;
   private @Nullable Future<?> stall; // ends the connection while its output stays full
+  private long pushedBytes; // at least the unsent ones: a large reply must not count as messages
   private long idleSeconds;
   private boolean pausing; // as a publisher
   private @Nullable HeldOutput held;
@@ -81,7 +82,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
     this.node = node;
     this.inbox =
         new RequestQueue(
-            backend.live(),
+            backend.settings(),
+            backend.live()::limits,
             backend.clients().unparsed(),
             backend.clients().input(),
             this::isUnauthenticated);
@@ -480,12 +482,15 @@ final class Connection extends ChannelInboundHandlerAdapter {
       return;
     }
     long limit = backend.settings().limits().sessionPendingBytes();
-    if (output().unsent() > limit) {
+    long unsent = output().unsent();
+    pushedBytes = Math.min(pushedBytes, unsent);
+    if (pushedBytes > limit) {
       disconnect(context, "reads messages too slowly: more than " + limit + " bytes are waiting");
       return;
     }
     output().getsMessages();
     ReplyWriter.write(push, client().version(), context);
+    pushedBytes += Math.max(0, output().unsent() - unsent);
     pipeline().flushSoon(); // one system call for the messages of a batch
   }
 

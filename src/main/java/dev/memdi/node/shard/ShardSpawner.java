@@ -290,7 +290,7 @@ public final class ShardSpawner {
     Limits limits = parts.settings().limits();
     StoreBounds bounds =
         StoreBounds.DEFAULT
-            .withAnswerBytes(limits.message())
+            .withAnswerLimit(() -> parts.live().limits().message())
             .withCommandMemory(limits.commandMemory())
             .withHistoryBytes(parts.settings().store().historyBytes())
             .withLoopWork(parts.settings().store().loopWork())

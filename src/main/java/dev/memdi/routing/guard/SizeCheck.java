@@ -68,15 +68,11 @@ public final class SizeCheck {
     };
   }
 
-  /** The replicas of a leaderless keyspace exchange whole states, and repeat them by timers. */
   static @Nullable Refusal leaderless(Operation write, Limits limits) {
     int size = OperationSize.of(write);
     return size <= limits.sessionPendingBytes()
         ? null
-        : new Refusal.TooLarge(
-            "the write to a leaderless keyspace (memdi.limits.session-pending-bytes)",
-            size,
-            limits.sessionPendingBytes());
+        : new Refusal.TooLarge(Refusal.TooLarge.LEADERLESS, size, limits.sessionPendingBytes());
   }
 
   static @Nullable Refusal steps(List<Step> steps, Limits limits) {

@@ -25,7 +25,9 @@ import org.apache.pekko.util.ByteString;
  * the response.
  */
 public final class RequestBody {
-  private static final long DROPPED = 64L << 20;
+  /** Above the largest message. The time limits it too. */
+  private static final long DROPPED = 2L << 30;
+
   private static final Duration DROPPING = Duration.ofSeconds(10);
 
   private final HttpRequest request;

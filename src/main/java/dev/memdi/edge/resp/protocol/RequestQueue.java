@@ -1,5 +1,6 @@
 package dev.memdi.edge.resp.protocol;
 
+import dev.memdi.config.Limits;
 import dev.memdi.config.Settings;
 import dev.memdi.routing.guard.PlainSets;
 import io.netty.buffer.ByteBuf;
@@ -50,18 +51,19 @@ public final class RequestQueue {
    *     its requests are short, and each is executed before the next is parsed.
    */
   public RequestQueue(
-      Supplier<Settings> live,
+      Settings settings,
+      Supplier<Limits> inForce,
       AtomicLong unparsedOfAll,
       InputBudget budget,
       BooleanSupplier isUnauthenticated) {
-    Settings settings = live.get();
+
     this.isUnauthenticated = isUnauthenticated;
     this.budget = budget.part();
     this.unparsedOfAll = unparsedOfAll;
     this.maxUnparsedOfAll = settings.limits().memory() / PART_OF_MEMORY;
     this.parser =
         new RequestParser(
-            () -> Math.max(live.get().limits().value(), live.get().limits().key()),
+            () -> Math.max(inForce.get().value(), inForce.get().key()),
             settings.limits().message(),
             isUnauthenticated);
     this.maxWaiting = settings.node().resp().inFlightBytes();

@@ -22,7 +22,7 @@ class RequestQueueTest {
   private final RequestQueue inbox = connection();
 
   private RequestQueue connection() {
-    return new RequestQueue(() -> SETTINGS, ofAll, budget, () -> false);
+    return new RequestQueue(SETTINGS, SETTINGS::limits, ofAll, budget, () -> false);
   }
 
   /** A connection in the middle of a request with a large value. */

@@ -91,6 +91,7 @@ class SetScannerTest {
   }
 
   private static RequestQueue queue() {
-    return new RequestQueue(() -> SETTINGS, new AtomicLong(), InputBudget.ofHeap(), () -> false);
+    return new RequestQueue(
+        SETTINGS, SETTINGS::limits, new AtomicLong(), InputBudget.ofHeap(), () -> false);
   }
 }
