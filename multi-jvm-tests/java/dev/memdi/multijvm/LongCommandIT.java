@@ -21,8 +21,8 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Three nodes store the union of large sorted sets in one shard. {@code -Dmembers=5000000} chooses
- * the size.
+ * Three nodes store the union of large sorted sets, in one shard and over both. {@code
+ * -Dmembers=5000000} chooses the size.
  */
 @Tag("long")
 class LongCommandIT {
@@ -79,7 +79,7 @@ class LongCommandIT {
   @Test
   void unionHoldsUpOnlyItsShardAndSurvivesItsLeaderAsAWhole() throws Exception {
     fill();
-    Node leader = leader();
+    Node leader = leader(BUSY);
     Node asked = nodes.stream().filter(node -> !node.equals(leader)).findFirst().orElseThrow();
     long terms = terms();
 
@@ -123,6 +123,41 @@ class LongCommandIT {
     }
   }
 
+  @Test
+  void unionAndRenameOverShardsHoldUpOnlyTheirKeysAndSurviveTheirCoordinator() throws Exception {
+    fill();
+    String far = tagIn(1 - BUSY) + "far";
+    Node coordinator = leader(0);
+    Node asked = nodes.stream().filter(node -> !node.equals(coordinator)).findFirst().orElseThrow();
+    long terms = terms();
+
+    long begun = System.nanoTime();
+    CompletableFuture<String> union = later(asked, "ZUNIONSTORE", far, "2", TAG + 0, TAG + 1);
+    long slowest = 0;
+    try (RawRespClient other = new RawRespClient(asked.respPort())) {
+      for (int served = 1; !union.isDone(); served++) {
+        long sent = System.nanoTime();
+        assertThat(other.call("INCR", TAG + "counter")).isEqualTo(":" + served);
+        slowest = Math.max(slowest, System.nanoTime() - sent);
+      }
+    }
+    assertThat(union.get()).isEqualTo(ALL);
+    assertThat(slowest).isLessThan((System.nanoTime() - begun) / 2);
+    assertThat(terms()).as("the sum of all terms").isEqualTo(terms);
+
+    assertThat(call(asked, "DEL", TAG + 0, TAG + 1)).isEqualTo(":2");
+    CompletableFuture<String> rename = later(asked, "RENAME", far, TAG + "near");
+    Await.that("the shard to apply it", () -> status(asked, "?timeout=300ms") == 503);
+    coordinator.kill();
+
+    assertThat(rename.get()).isEqualTo("+OK");
+    for (Node node : nodes.stream().filter(Node::isAlive).toList()) {
+      assertThat(call(node, "ZCARD", TAG + "near")).isEqualTo(ALL);
+      assertThat(call(node, "ZSCORE", TAG + "near", "m7")).isEqualTo("7");
+      assertThat(call(node, "EXISTS", far)).isEqualTo(":0");
+    }
+  }
+
   private void fill() {
     try (RawRespClient client = new RawRespClient(nodes.getFirst().respPort())) {
       for (int first = 0; first < MEMBERS; first += 5000) {
@@ -136,9 +171,11 @@ class LongCommandIT {
   }
 
   private static CompletableFuture<String> union(Node node, String target) {
-    return CompletableFuture.supplyAsync(
-        () -> call(node, "ZUNIONSTORE", TAG + target, "2", TAG + 0, TAG + 1),
-        Thread::startVirtualThread);
+    return later(node, "ZUNIONSTORE", TAG + target, "2", TAG + 0, TAG + 1);
+  }
+
+  private static CompletableFuture<String> later(Node node, String... words) {
+    return CompletableFuture.supplyAsync(() -> call(node, words), Thread::startVirtualThread);
   }
 
   private static String call(Node node, String... words) {
@@ -153,9 +190,9 @@ class LongCommandIT {
     return Await.success("an answer", () -> node.send("GET", "/kv/" + key + query).statusCode());
   }
 
-  private Node leader() throws Exception {
+  private Node leader(int shard) throws Exception {
     for (Node node : nodes) {
-      if (node.status().path("shards").path(BUSY).path("role").asText().equals("leader")) {
+      if (node.status().path("shards").path(shard).path("role").asText().equals("leader")) {
         return node;
       }
     }

@@ -46,6 +46,7 @@ final class BatchPreparation {
   private final Set<Integer> asked = new TreeSet<>(); // shards that may hold a lock or be silent
   private List<WaitingExec> requests;
   private int lockRounds;
+  private boolean isLong; // a run was costly, so the batch does not give way to a long command
   private boolean hasManyKeys; // so that their locks are too much work for the event loop
   private int unanswered;
   private Optional<End> failure = Optional.empty();
@@ -151,7 +152,9 @@ final class BatchPreparation {
   }
 
   private void advance(BatchRun run) {
-    if (!missed.advance()) {
+    boolean ended = missed.advance();
+    isLong |= run.isLong();
+    if (!ended) {
       load(() -> context.host().offLoop(() -> advance(run)));
     } else if (missed.isAbandoned()) {
       return; // its run may be cut short
@@ -170,7 +173,7 @@ final class BatchPreparation {
       whenDone.accept(new Aborted());
     } else if (asked.isEmpty()
         && !locksHome
-        && !run.isLong() // a rejected commit would cost two more runs, and a lock at most one
+        && !isLong // a rejected commit would cost two more runs, and a lock at most one
         && !run.table().wasListed()
         && time.lag(run.table(), context.home()) == 0
         && Set.of(context.home()).containsAll(read.keySet())) {
@@ -204,7 +207,8 @@ final class BatchPreparation {
     unanswered = lacking.size();
     for (BatchShard shard : lacking) {
       shard.load(
-          context.messenger().stretch(CoordinatorLimits.LOCK_TIMEOUT),
+          context.messenger().stretch(timeout()),
+          isLong,
           context
               .messenger()
               .unlessCancelled(answered -> {
@@ -244,6 +248,7 @@ final class BatchPreparation {
     hasManyKeys =
         run.table().revisions().values().stream().mapToInt(Map::size).sum()
             > CoordinatorLimits.LOOP_KEYS;
+    isLong |= hasManyKeys;
     locks.forEach((number, lock) -> lock(shard(number), lock, () -> validate(run)));
   }
 
@@ -277,7 +282,8 @@ final class BatchPreparation {
         .sendOnce(
             shard.number,
             TransactionCodec.operation(lock),
-            CoordinatorLimits.LOCK_TIMEOUT,
+            timeout(),
+            isLong,
             reply ->
                 context
                     .host()
@@ -317,6 +323,10 @@ final class BatchPreparation {
       context.host().count(CoordinatorEvent.RERUN, 1);
       run();
     }
+  }
+
+  private Duration timeout() {
+    return isLong ? CoordinatorLimits.LONG_TIMEOUT : CoordinatorLimits.LOCK_TIMEOUT;
   }
 
   private void noAnswerFrom(int shard) {

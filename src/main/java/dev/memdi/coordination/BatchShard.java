@@ -145,7 +145,7 @@ final class BatchShard {
   }
 
   /** Gets the data that were lacking, and tells whether the shard has answered. */
-  void load(Duration timeout, Consumer<Boolean> whenDone) {
+  void load(Duration timeout, boolean waits, Consumer<Boolean> whenDone) {
     FetchedRows rows = fetched;
     boolean asks = answers.hasMisses();
     if (!asks && rows == null) {
@@ -160,12 +160,13 @@ final class BatchShard {
         new Operation.Fetch(
             rows == null || asks ? answers.takeQuery() : rows.takeQuery(rowsAhead())),
         timeout,
+        waits,
         outcome -> {
           Optional<Bytes> answer = ShardMessenger.payload(outcome);
           answer.ifPresent(add);
           if (answer.isPresent() && lacksData()) {
             host.worksLong();
-            load(timeout, whenDone);
+            load(timeout, waits, whenDone);
           } else {
             whenDone.accept(answer.isPresent());
           }

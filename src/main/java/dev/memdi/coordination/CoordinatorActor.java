@@ -117,6 +117,8 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
   private final Set<ActorRef<Answers>> edges = new LinkedHashSet<>(); // since it was idle
   private volatile boolean progressed; // since the last report
   private volatile boolean workedLong; // since the last report
+  private volatile boolean committed; // since the last report, so no batch takes long
+  private boolean leading; // by the latest message, which may still be postponed
   private boolean awaitsBusyShard; // since the last report
   private boolean used;
   private boolean proceeding;
@@ -199,6 +201,7 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
     } else if (command instanceof ReportProgress) {
       reportProgress();
     } else {
+      leading = command instanceof Leads(boolean leads) ? leads : leading;
       postponed.add(command);
     }
     if (command instanceof Arrived arrived && edges.add(arrived.replyTo) && edges.size() == 1) {
@@ -224,19 +227,23 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
       edges.clear();
       return;
     }
-    boolean worksLong = lent || workedLong;
+    boolean worksLong = (lent || workedLong) && !committed && leading;
     if (worksLong || awaitsBusyShard) {
       duringLongWork.run();
     }
     if (worksLong) {
       reportBusy(edges);
+      postponed.add(
+          new Task(
+              () -> Optional.ofNullable(coordinator).ifPresent(TransactionCoordinator::excuseAll)));
     }
-    if (worksLong || progressed) {
+    if (lent || workedLong || progressed) {
       var nothing = new Answers(setup.firstShard + home, List.of());
       edges.forEach(edge -> setup.delivery.deliver(edge, nothing, 0));
     }
     progressed = false;
     workedLong = false;
+    committed = false;
     awaitsBusyShard = false;
     reportLater();
   }
@@ -246,7 +253,7 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
   }
 
   private void reportLater() {
-    timers.startSingleTimer(new ReportProgress(), setup.limits.patience().dividedBy(4));
+    timers.startSingleTimer(new ReportProgress(), setup.limits.reportInterval());
   }
 
   private void lendIfAsked() {
@@ -288,7 +295,10 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
       }
       case LockProgressed _ -> progressed = true;
       case ShardBusy(int shard) when present != null -> {
-        reportBusy(present.shardIsBusy(shard));
+        Set<ActorRef<Answers>> waiting = present.shardIsBusy(shard);
+        // This node's session with the home has made the report, and would answer one with another.
+        waiting.removeIf(edge -> shard == home && edge.path().address().hasLocalScope());
+        reportBusy(waiting);
         awaitsBusyShard = true;
       }
       case ShardBusy _ -> {}
@@ -373,6 +383,7 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
     public void count(CoordinatorEvent event, int times) {
       if (event == CoordinatorEvent.BATCH) {
         progressed = true;
+        committed = true;
       }
       setup.listener.coordinated(setup.firstShard + home, event, times);
     }

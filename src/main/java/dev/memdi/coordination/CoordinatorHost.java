@@ -28,6 +28,15 @@ interface CoordinatorHost {
     submit(shard, operation, timeout, whenDone);
   }
 
+  default void submit(
+      int shard, Operation operation, Duration timeout, boolean waits, Consumer<Outcome> whenDone) {
+    if (waits) {
+      submitAndWait(shard, operation, timeout, whenDone);
+    } else {
+      submit(shard, operation, timeout, whenDone);
+    }
+  }
+
   /** The table of this node's replica of a shard; empty if the node has none. */
   Optional<PublishedTable> replica(int shard);
 

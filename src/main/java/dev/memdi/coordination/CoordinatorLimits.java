@@ -13,6 +13,9 @@ public record CoordinatorLimits(long operationBytes, Duration patience) {
   /** Keys in other shards stay locked while a batch waits for one that does not answer. */
   static final Duration LOCK_TIMEOUT = Duration.ofSeconds(1);
 
+  /** The same for a batch whose run would be costly to repeat. It also waits for long commands. */
+  static final Duration LONG_TIMEOUT = Duration.ofSeconds(5);
+
   /** How often a coordinator looks whether its shard has stayed locked. */
   static final Duration LOCK_CHECK = Duration.ofSeconds(2);
 
@@ -42,6 +45,11 @@ public record CoordinatorLimits(long operationBytes, Duration patience) {
    */
   static long runMillis(long waitedMillis) {
     return Math.clamp(waitedMillis / 4, LONGEST_RUN_MILLIS, LONGEST_RUN_WITH_BACKLOG_MILLIS);
+  }
+
+  /** How often a coordinator reports to the edges that it works. */
+  Duration reportInterval() {
+    return Duration.ofMillis(Math.clamp(patience.toMillis() / 4, 1, 1000));
   }
 
   /** A batch takes no further request once it has this size. */

@@ -75,7 +75,8 @@ final class ShardMessenger {
         shard, message, timeout, message.message().length() > CoordinatorLimits.LOOP_BYTES, reply);
   }
 
-  private void sendOnce(
+  /** With {@code waits}, the timeout does not count while the shard runs a long command. */
+  void sendOnce(
       int shard,
       Operation.Coordination message,
       Duration timeout,
@@ -92,11 +93,7 @@ final class ShardMessenger {
           }
           reply.accept(got);
         });
-    if (waits) {
-      host.submitAndWait(shard, message, stretch(timeout), whenDone);
-    } else {
-      host.submit(shard, message, stretch(timeout), whenDone);
-    }
+    host.submit(shard, message, stretch(timeout), waits, whenDone);
   }
 
   /** The time to wait in place of the {@code usual} one. */

@@ -113,6 +113,11 @@ final class TransactionCoordinator {
         request -> all || request.awaited.equals(Optional.of(shard)), context.host().millis());
   }
 
+  /** The present batch takes long, and the edges know it. So no request is late. */
+  void excuseAll() {
+    var _ = queue.excuse(_ -> true, context.host().millis());
+  }
+
   /** Begins if it has not, and starts a batch if requests wait and none is under way. */
   void proceed() {
     if (busy) {

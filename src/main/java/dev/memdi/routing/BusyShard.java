@@ -23,7 +23,7 @@ public final class BusyShard {
   /** A large request or answer may also be on a network as slow as 100 kB/s. */
   private static final long NANOS_PER_BYTE = 10_000;
 
-  /** The callback of a write that also gets the reports while it waits. */
+  /** The callback of an operation that also gets the reports while it waits. */
   public record Observer(Consumer<Outcome> whenDone, Runnable whenBusy)
       implements Consumer<Outcome> {
     @Override
@@ -37,10 +37,10 @@ public final class BusyShard {
 
   BusyShard() {}
 
-  void reported(long now, Collection<PendingOperation> writes) {
+  void reported(long now, Collection<PendingOperation> waiting) {
     reported = true;
     reportedAt = now;
-    writes.forEach(PendingOperation::shardIsBusy);
+    waiting.forEach(PendingOperation::shardIsBusy);
   }
 
   boolean wasReportedWithin(long nanos, long now) {

@@ -337,8 +337,9 @@ final class PendingRequests {
       if (pending == null) {
         if (answer.equals(Answers.LOCK_PROGRESS)) {
           ofLock.answered(now, now);
+          writes.values().forEach(PendingOperation::shardIsBusy);
         } else if (answer.equals(Answers.BUSY)) {
-          busyShard.reported(now, writes.values());
+          busyShard.reported(now, all());
         }
         continue;
       }
@@ -383,10 +384,11 @@ final class PendingRequests {
     if (now - pending.deadline < 0 || busyShard.extendsTimeout(pending.request, now)) {
       return false;
     }
-    if (!pending.request.patient()) {
-      return true;
-    }
     long timeout = pending.request.timeout().toNanos();
+    if (!pending.request.patient()) { // a long transaction counts as a long command
+      return pending.request.patience() == Request.Patience.NONE
+          || !ofLock.movedAheadOf(now, timeout, now);
+    }
     return !progressOf(pending).movedAheadOf(pending.arrivedAt, timeout, now)
         && !ofWrites.movedAheadOf(pending.arrivedAt, timeout, now) // reads wait for these too
         && !ofLock.movedAheadOf(now, timeout, now)

@@ -156,6 +156,32 @@ class LongCommandSimulationTest {
     assertThat(terms()).as("terms").isEqualTo(terms);
   }
 
+  /** The commit takes long in shard 0, and the list stays locked in shard 1 meanwhile. */
+  @Test
+  void longTransactionEndsNoRequestThatWaitsForIt() {
+    start(1, StoreRules.SOUND);
+    String target = keyIn("target", 0).bytes().utf8();
+    List<CompletableFuture<Outcome>> waiting = new ArrayList<>();
+    waiting.add(submit(anyNode(), waits(calls("RENAME " + list + " " + target))));
+    world.run(Duration.ofSeconds(1));
+
+    List<CompletableFuture<Outcome>> lengths = new ArrayList<>();
+    for (SimNode node : world.nodes()) {
+      lengths.add(submit(node, waits(length())));
+      waiting.add(submit(node, waits(new Operation.Batch(List.of(), List.of(set(0), set(1))))));
+    }
+    world.run(LONG.dividedBy(2));
+
+    assertThat(waiting).noneMatch(CompletableFuture::isDone);
+    assertThat(await(submit(anyNode(), request(set(1))))).isInstanceOf(Outcome.Done.class);
+    assertThat(waiting.stream().map(this::await)).allMatch(Outcome.Done.class::isInstance);
+    assertThat(lengths.stream().map(this::number)).containsOnly(0L);
+  }
+
+  private static Request waits(Operation operation) {
+    return request(operation).with(Request.Patience.LONG_COMMANDS);
+  }
+
   @Test
   void longReadGetsItsAnswerAfterOneRun() {
     start(0, StoreRules.SOUND);
