@@ -6,6 +6,7 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Step;
+import dev.memdi.api.WriteBounds;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -45,6 +46,22 @@ public interface ScriptKeys {
 
   /** A count that grows with the work of commands and listings, in the units of {@link Keys}. */
   long work();
+
+  /** The limits of the request, if all nodes have those on large data. */
+  default Optional<WriteBounds> bounds() {
+    return Optional.empty();
+  }
+
+  /** The memory that commands keep until the commit; in a transaction, also its earlier ones. */
+  default long held() {
+    return 0;
+  }
+
+  /** Adds to {@link #held}. */
+  default void hold(long bytes) {}
+
+  /** The script has done another million steps or so. */
+  default void lapEnded() {}
 
   /** Notes the steps of Lua that a run has used. The scripts of one request share a limit. */
   void countSteps(long steps);

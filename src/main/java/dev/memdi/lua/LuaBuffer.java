@@ -46,6 +46,7 @@ public final class LuaBuffer {
     if (needed > text.capacity()) {
       long capacity = Math.max(needed, 2L * text.capacity() + 2);
       lua.allocate(capacity - text.capacity());
+      lua.checkLength(needed);
       text.ensureCapacity((int) capacity);
     }
   }

@@ -11,24 +11,19 @@ public final class LuaChunk {
   }
 
   /**
-   * Compiles within the default limits.
+   * Compiles a text whose syntax tree fits the memory of these limits.
    *
    * @param text its characters are bytes
    * @param name such as {@code @user_script}; messages leave out a leading {@code @} or {@code =}
    * @throws LuaError if the syntax is wrong
    * @throws LuaLimitException if the text is too long or too complex
    */
-  public static LuaChunk compile(String text, String name) {
-    return compile(new LuaState(EMPTY, EMPTY, LuaLimits.DEFAULT), text, name);
+  public static LuaChunk compile(String text, String name, LuaLimits limits) {
+    return compile(new LuaState(EMPTY, EMPTY, limits), text, name);
   }
 
   /** Compiles at the cost of a run. */
   public static LuaChunk compile(LuaState lua, String text, String name) {
-    if (text.length() > LuaLimits.TEXT_BYTES) {
-      throw new LuaLimitException(
-          LuaLimitException.Kind.TEXT,
-          "the script is longer than " + LuaLimits.TEXT_BYTES + " bytes: pass data as arguments");
-    }
     lua.allocate((long) LiveBytes.CODE * text.length());
     lua.step(200);
     LuaClosure.Source source = new LuaClosure.Source(name, label(name, 60), text.length());

@@ -8,8 +8,8 @@ public final class LuaLimitException extends RuntimeException {
   public enum Kind {
     STEPS,
     MEMORY,
-    DEPTH,
-    TEXT
+    SIZE,
+    DEPTH
   }
 
   private final Kind kind;

@@ -8,8 +8,8 @@ package dev.memdi.lua;
  * @param stackBytes the stack size of the thread that runs it, which limits the depth of calls
  */
 public record LuaLimits(long steps, long bytes, int stackBytes) {
-  /** The longest text that is compiled. */
-  public static final int TEXT_BYTES = 1 << 20;
+  /** The longest string, and the largest array of a table. Java's arrays are not much larger. */
+  static final int LARGEST_OBJECT = 1 << 30;
 
   /** The most values that {@code unpack} and {@code string.byte} return, as in Redis. */
   public static final int RESULTS = 8000;
@@ -17,9 +17,9 @@ public record LuaLimits(long steps, long bytes, int stackBytes) {
   public static final LuaLimits DEFAULT = new LuaLimits(60_000_000, 64 << 20, 16 << 20);
 
   public LuaLimits {
-    if (steps < 1 || steps > 1L << 60 || bytes < 1 || bytes > 1 << 30 || stackBytes < 1 << 20) {
+    if (steps < 1 || steps > 1L << 60 || bytes < 1 || stackBytes < 1 << 20) {
       throw new IllegalArgumentException(
-          "a script needs 1 to 2^60 steps, 1 byte to 1 GiB of memory, and at least 1 MiB of stack");
+          "a script needs 1 to 2^60 steps, some memory, and at least 1 MiB of stack");
     }
   }
 
@@ -29,6 +29,10 @@ public record LuaLimits(long steps, long bytes, int stackBytes) {
 
   public LuaLimits withAtMostSteps(long most) {
     return withSteps(Math.min(steps, most));
+  }
+
+  public LuaLimits withBytes(long most) {
+    return new LuaLimits(steps, most, stackBytes);
   }
 
   public LuaLimits withStackBytes(int size) {

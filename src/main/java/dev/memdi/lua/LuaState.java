@@ -19,6 +19,9 @@ public final class LuaState {
   /** A level of the syntax tree takes about half of this. That varies with the JVM's compilers. */
   private static final int STACK_BYTES_PER_LEVEL = 600;
 
+  /** The steps between two calls of the {@link #watch}er. They take about 10 ms. */
+  public static final long STEPS_PER_LAP = 1_000_000;
+
   private static final int LEVELS_OF_BUILTIN = 12;
 
   /** A level of nested data can take over 1 KB, when the JVM has inlined a codec's calls. */
@@ -43,7 +46,9 @@ public final class LuaState {
   private final Map<Class<?>, Object> locals = new HashMap<>();
   private int heldCount;
   private int levelsLeft;
-  private long stepsLeft;
+  private long stepsLeft; // of this lap
+  private long laterSteps;
+  private Runnable watcher = () -> {};
   private long bytes;
   private long retained;
   private int counts;
@@ -58,7 +63,8 @@ public final class LuaState {
   public LuaState(LuaTable globals, LuaTable stringMetatable, LuaLimits limits) {
     this.limits = limits;
     this.stringMetatable = stringMetatable;
-    this.stepsLeft = limits.steps();
+    this.stepsLeft = Math.min(STEPS_PER_LAP, limits.steps());
+    this.laterSteps = limits.steps() - stepsLeft;
     this.levelsLeft = (limits.stackBytes() - RESERVED_STACK_BYTES) / STACK_BYTES_PER_LEVEL;
     this.globals = globals;
     setGlobals(globals);
@@ -165,7 +171,8 @@ public final class LuaState {
     running = call.caller;
   }
 
-  void hold(@Nullable Object value) {
+  /** Keeps a value that only a Java variable has in the count of memory. */
+  public void hold(@Nullable Object value) {
     if (heldCount == held.length) {
       held = Arrays.copyOf(held, 2 * heldCount);
     }
@@ -180,18 +187,29 @@ public final class LuaState {
   public void step(long steps) {
     stepsLeft -= steps;
     if (stepsLeft < 0) {
-      throw outOfSteps();
+      nextLap();
     }
   }
 
-  private LuaLimitException outOfSteps() {
-    return new LuaLimitException(
-        LuaLimitException.Kind.STEPS,
-        "the script needs more than " + limits.steps() + " steps: do less in one call");
+  /** Names a task that runs after each lap of steps. It may end the run by an exception. */
+  public void watch(Runnable eachLap) {
+    watcher = eachLap;
+  }
+
+  private void nextLap() {
+    long left = laterSteps + stepsLeft;
+    if (left < 0) {
+      throw new LuaLimitException(
+          LuaLimitException.Kind.STEPS,
+          "the script needs more than " + limits.steps() + " steps: do less in one call");
+    }
+    stepsLeft = Math.min(STEPS_PER_LAP, left);
+    laterSteps = left - stepsLeft;
+    watcher.run();
   }
 
   public long stepsUsed() {
-    return limits.steps() - Math.max(0, stepsLeft);
+    return limits.steps() - Math.max(0, laterSteps + stepsLeft);
   }
 
   /** Charges for memory, and for the work to fill it. Call it before the allocation. */
@@ -219,7 +237,8 @@ public final class LuaState {
       bytes = retained + LiveBytes.count(this, ++counts);
       needsRecount = wanted > 0;
     }
-    if (wanted > limits.bytes() - bytes) {
+    // without this reserve, a run at its limit would count again for each allocation
+    if (wanted > limits.bytes() - bytes - (wanted > 0 ? limits.bytes() / 32 : 0)) {
       throw new LuaLimitException(
           LuaLimitException.Kind.MEMORY,
           "the script needs more than " + limits.bytes() + " bytes of memory: keep less at once");
@@ -228,6 +247,16 @@ public final class LuaState {
 
   public void allocateString(long length) {
     allocate(LiveBytes.STRING + Math.min(length, Integer.MAX_VALUE));
+    checkLength(length);
+  }
+
+  /** Ends the run if a string or an array is too long for any limit on memory. */
+  void checkLength(long length) {
+    if (length >= LuaLimits.LARGEST_OBJECT) {
+      throw new LuaLimitException(
+          LuaLimitException.Kind.SIZE,
+          "the script needs a string of 1 GiB, or a table of hundreds of millions of values");
+    }
   }
 
   /** Charges for an array of values. */

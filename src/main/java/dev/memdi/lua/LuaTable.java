@@ -404,6 +404,7 @@ public final class LuaTable extends LuaObject {
   private void allocate(long bytes) {
     if (lua != null) {
       lua.allocate(bytes);
+      lua.checkLength(bytes / LiveBytes.VALUE * 2);
     }
   }
 }

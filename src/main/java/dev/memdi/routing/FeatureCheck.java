@@ -93,7 +93,7 @@ public final class FeatureCheck {
       case Step.OnStrings(Step inner) -> Feature.COLLECTIONS.and(needed(inner));
       case Step.Call call -> Feature.ofCommand(call.call().level());
       case Step.Script script ->
-          ScriptCommand.flushOf(script).isPresent() ? Feature.ATOMIC_FLUSHES : Feature.TRANSACTIONS;
+          ScriptCommand.plainOf(script).isPresent() ? Feature.ATOMIC_FLUSHES : Feature.TRANSACTIONS;
       case Step.AsOf timed -> Feature.EXACT_EXPIRY.and(needed(timed.step()));
       default -> Feature.STRINGS;
     };

@@ -3,6 +3,7 @@ package dev.memdi.script;
 import dev.memdi.api.Bytes;
 import dev.memdi.command.CommandException;
 import dev.memdi.lua.LuaChunk;
+import dev.memdi.lua.LuaLimits;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -14,7 +15,7 @@ import java.util.Set;
  */
 public record CompiledScript(
     String sha, Bytes text, LuaChunk chunk, boolean declaresFlags, Set<ScriptFlag> flags) {
-  static CompiledScript of(String sha, Bytes text) {
+  static CompiledScript of(String sha, Bytes text, LuaLimits limits) {
     ScriptText parts = ScriptText.of(text, "ERR Invalid script shebang");
     List<String> words = parts.shebang();
     if (!words.isEmpty() && !words.getFirst().equals("#!lua")) {
@@ -33,7 +34,8 @@ public record CompiledScript(
                     () -> new CommandException("ERR Unexpected flag in script shebang: " + word)));
       }
     }
-    LuaChunk chunk = parts.compile("@user_script", "ERR Error compiling script (new function): ");
+    LuaChunk chunk =
+        parts.compile("@user_script", "ERR Error compiling script (new function): ", limits);
     return new CompiledScript(sha, text, chunk, !words.isEmpty(), flags);
   }
 }

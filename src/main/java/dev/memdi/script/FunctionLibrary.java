@@ -28,7 +28,7 @@ public record FunctionLibrary(String name, Bytes text, LuaChunk chunk, List<Entr
   static FunctionLibrary of(Bytes text, LuaLimits limits) {
     ScriptText parts = ScriptText.of(text, "ERR Invalid library metadata");
     String name = name(parts.shebang());
-    LuaChunk chunk = parts.compile("@user_function", "ERR Error compiling function: ");
+    LuaChunk chunk = parts.compile("@user_function", "ERR Error compiling function: ", limits);
     LuaState lua =
         StandardLibrary.newState(RedisLibrary.OF_LOADING, limits.withAtMostSteps(MOST_STEPS));
     String problem;
@@ -48,7 +48,7 @@ public record FunctionLibrary(String name, Bytes text, LuaChunk chunk, List<Entr
           "ERR "
               + (e.kind() == LuaLimitException.Kind.STEPS
                   ? "FUNCTION LOAD timeout"
-                  : e.getMessage() + OwnRefusals.SCRIPT_LIMIT);
+                  : LuaScripts.advice(e) + OwnRefusals.SCRIPT_LIMIT);
     }
     throw new CommandException("ERR Error registering functions: " + ScriptReplies.line(problem));
   }

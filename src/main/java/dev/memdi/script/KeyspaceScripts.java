@@ -40,9 +40,11 @@ public final class KeyspaceScripts implements Scripts {
   @Override
   public Outcome run(Step.Script step, ScriptKeys keys) {
     try {
-      Optional<String> flush = ScriptCommand.flushOf(step);
-      if (flush.isPresent()) {
-        return flushKeys(flush.get(), step, keys);
+      Optional<String> plain = ScriptCommand.plainOf(step);
+      if (plain.isPresent()) {
+        return ScriptCommand.flushOf(step).isPresent()
+            ? flushKeys(plain.get(), step, keys)
+            : lua.command(step.words(), plainRequest(step), keys);
       }
       ScriptCommand command = ScriptCommand.of(step.words()).orElseThrow(CommandException::syntax);
       command.checkArity(step.words());
@@ -92,9 +94,8 @@ public final class KeyspaceScripts implements Scripts {
       case FUNCTION_STATS -> done(function.stats());
       case FUNCTION_DUMP -> done(function.dump());
       case FUNCTION_RESTORE -> done(function.restore(in));
-      // Redis calls a script busy after seconds. Here its limits have ended it by then.
-      case SCRIPT_KILL, FUNCTION_KILL ->
-          throw new CommandException("NOTBUSY No scripts in execution right now.");
+      // The scripts before it have ended. Only the Redis protocol's kill does not wait for them.
+      case SCRIPT_KILL, FUNCTION_KILL -> throw new CommandException(ScriptCommand.NOT_BUSY);
     };
   }
 
@@ -189,6 +190,17 @@ public final class KeyspaceScripts implements Scripts {
   private static ScriptRequest request(Step.Script step) {
     return ScriptRequest.of(
         step.words(), step.database(), step.epochMillis(), step.seed(), ScriptRights.of(step));
+  }
+
+  private static ScriptRequest plainRequest(Step.Script step) {
+    return new ScriptRequest(
+        List.of(),
+        List.of(),
+        true,
+        step.database(),
+        step.epochMillis(),
+        step.seed(),
+        ScriptRights.of(step));
   }
 
   private static Outcome done(ReplyValue reply) {

@@ -7,6 +7,7 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
 import dev.memdi.api.SizeEstimate;
+import dev.memdi.api.WriteBounds;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.OwnRefusals;
 import dev.memdi.command.ScriptKeys;
@@ -20,6 +21,7 @@ import dev.memdi.lua.library.StandardLibrary;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
@@ -36,17 +38,45 @@ public final class LuaScripts {
   private static final int STACK_OF_ANY_THREAD = 1 << 20;
 
   final ScriptHost host;
-  final long replyBytes;
+  private final long replyBytes;
 
-  private final RecentValues<CompiledScript> scripts = new RecentValues<>(CACHED_BYTES);
-  private final RecentValues<FunctionLibrary> libraries = new RecentValues<>(CACHED_BYTES);
+  private final RecentValues<CompiledScript> scripts;
+  private final RecentValues<FunctionLibrary> libraries;
+  private final LongScripts longScripts;
+  private final String keyspace;
   private final LuaLimits limits;
 
-  /** {@code replyBytes} bounds a reply, as {@link SizeEstimate} counts it. */
+  /**
+   * {@code replyBytes} bounds a reply, as {@link SizeEstimate} counts it. For a run, the {@link
+   * ScriptKeys#bounds} of its request replace that and the limit on memory.
+   */
   public LuaScripts(LuaLimits limits, long replyBytes, ScriptHost host) {
     this.limits = limits;
     this.replyBytes = replyBytes;
     this.host = host;
+    this.scripts = new RecentValues<>(CACHED_BYTES);
+    this.libraries = new RecentValues<>(CACHED_BYTES);
+    this.longScripts = new LongScripts();
+    this.keyspace = "";
+  }
+
+  private LuaScripts(LuaScripts node, String keyspace) {
+    this.limits = node.limits;
+    this.replyBytes = node.replyBytes;
+    this.host = node.host;
+    this.scripts = node.scripts;
+    this.libraries = node.libraries;
+    this.longScripts = node.longScripts;
+    this.keyspace = keyspace;
+  }
+
+  /** These scripts for one keyspace, whose name a kill of {@link #longScripts} takes. */
+  public LuaScripts in(String name) {
+    return new LuaScripts(this, name);
+  }
+
+  public LongScripts longScripts() {
+    return longScripts;
   }
 
   /** The name of a text: its SHA-1 in lower case. */
@@ -74,7 +104,8 @@ public final class LuaScripts {
         .get(sha)
         .filter(known -> known.text().equals(text)) // SHA-1 has collisions
         .orElseGet(() ->
-            scripts.put(sha, CompiledScript.of(sha, text), (long) BYTES_OF_ENTRY + text.length()));
+            scripts.put(
+                sha, CompiledScript.of(sha, text, limits), (long) BYTES_OF_ENTRY + text.length()));
   }
 
   /** Runs a library's text to learn its functions. Throws {@link CommandException}. */
@@ -131,27 +162,45 @@ public final class LuaScripts {
         });
   }
 
+  /** Runs one command of a transaction that only a script's way to the keys can answer. */
+  Outcome command(List<Bytes> words, ScriptRequest request, ScriptKeys keys) {
+    return execute(
+        RedisLibrary.OF_LOADING, "", request, keys, run -> ScriptCommands.run(run, words));
+  }
+
   private interface Body {
+    /** Returns values of Lua, or the reply of a command. */
     @Nullable Object run(ScriptRun run);
   }
 
   private Outcome execute(
       LuaTable globals, String name, ScriptRequest request, ScriptKeys keys, Body body) {
     OptionalLong onLoop = keys.stepsOnLoop();
+    Optional<WriteBounds> bounds = keys.bounds();
+    LuaLimits own = bounds.isEmpty() ? limits : limits.withBytes(bounds.get().memory());
     LuaState lua =
         StandardLibrary.newState(
             globals,
             onLoop.isEmpty()
-                ? limits
-                : limits.withAtMostSteps(onLoop.getAsLong()).withStackBytes(STACK_OF_ANY_THREAD));
-    ScriptRun run = new ScriptRun(lua, request, keys, this);
+                ? own
+                : own.withAtMostSteps(onLoop.getAsLong()).withStackBytes(STACK_OF_ANY_THREAD));
+    long mostBytes = bounds.isEmpty() ? replyBytes : bounds.get().operation();
+    ScriptRun run = new ScriptRun(lua, request, keys, this, mostBytes);
+    var id = new LongScripts.Request(keyspace, request.epochMillis(), request.seed());
+    lua.watch(() -> {
+      keys.lapEnded();
+      longScripts.check(id, lua.stepsUsed());
+    });
     try {
       ReplyValue reply;
       try {
-        Object result = LuaValues.first(body.run(run));
-        reply = new ScriptReplies(lua, run.isResp3, replyBytes).reply(result, 1);
+        Object result = body.run(run);
+        if (result instanceof ReplyValue ofCommand) { // the asked node counts it
+          return new Outcome.Done(new Result.Replied(ofCommand), new Assurance.Linearizable());
+        }
+        reply = new ScriptReplies(lua, run.isResp3, mostBytes).of(LuaValues.first(result));
       } catch (LuaError e) {
-        reply = new ScriptReplies(lua, run.isResp3, replyBytes).failure(e.value(), name);
+        reply = new ScriptReplies(lua, run.isResp3, mostBytes).failure(e.value(), name);
       }
       ScriptTally tally = run.tally; // the batch must not keep the whole run
       tally.replied(reply);
@@ -163,12 +212,21 @@ public final class LuaScripts {
     } catch (ScriptAbort e) {
       return new Outcome.Refused(e.refusal);
     } catch (LuaLimitException e) {
-      String advice =
-          e.kind() == LuaLimitException.Kind.STEPS ? ", or raise memdi.scripts.max-steps" : "";
       return new Outcome.Refused(
-          Refusal.Invalid.ofCommand("ERR " + e.getMessage() + advice + OwnRefusals.SCRIPT_LIMIT));
+          Refusal.Invalid.ofCommand("ERR " + advice(e) + OwnRefusals.SCRIPT_LIMIT));
     } finally {
       keys.countSteps(lua.stepsUsed());
+      longScripts.ended(id, lua.stepsUsed());
     }
+  }
+
+  /** The message with the setting of its limit. */
+  static String advice(LuaLimitException e) {
+    return e.getMessage()
+        + switch (e.kind()) {
+          case STEPS -> ", or raise memdi.scripts.max-steps";
+          case MEMORY -> ", or raise memdi.limits.command-memory";
+          case SIZE, DEPTH -> "";
+        };
   }
 }

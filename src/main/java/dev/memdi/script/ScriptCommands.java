@@ -16,6 +16,7 @@ import dev.memdi.command.OwnRefusals;
 import dev.memdi.command.ReservedChannels;
 import dev.memdi.command.Subscribed;
 import dev.memdi.command.Words;
+import dev.memdi.command.key.MemoryCommands;
 import dev.memdi.command.registry.DataCommands;
 import dev.memdi.command.registry.KeyUses;
 import dev.memdi.command.scan.ScanCommands;
@@ -44,13 +45,15 @@ final class ScriptCommands {
    */
   private static final int STEPS_PER_PUBLISHED_BYTE = 8;
 
+  private static final long HEAP_OF_MESSAGE = 128;
+
   private static final int STEPS_OF_INFO = 20_000;
 
   /** Redis 7.4 runs these in scripts, and no row of memdi has its flags for them. */
   private static final Set<String> ONLY_IN_REDIS =
       Set.of(
           ("asking cluster lolwut memory|doctor memory|malloc-stats memory|purge"
-                  + " memory|stats migrate pfdebug pfselftest restore-asking waitaof")
+                  + " migrate pfdebug pfselftest restore-asking waitaof")
               .split(" "));
 
   /** Redis forbids these in scripts, and memdi has no row for them. */
@@ -68,6 +71,8 @@ final class ScriptCommands {
       case "time" -> (run, _) -> time(run);
       case "select" -> ScriptCommands::select;
       case "info" -> ScriptCommands::info;
+      case "memory|stats" -> (run, _) -> memoryStats(run);
+      case "command|count" -> (run, _) -> ReplyValue.integer(run.scripts.host.commandCount());
       case "wait" -> (_, in) -> waitForReplicas(in);
       case "publish" -> (run, in) -> publish(run, in, false);
       case "spublish" -> (run, in) -> publish(run, in, true);
@@ -131,7 +136,7 @@ final class ScriptCommands {
     ScriptTally.Calls calls = admit(run, row, words);
     checkRights(run, refuse(run, row, words));
     boolean flushes = row instanceof DataCommand command && command.has(DataCommand.Trait.WRITE);
-    checkWrite(run, flushes || row.name().endsWith("publish"), words);
+    checkWrite(run, flushes || row.name().endsWith("publish"));
     if (flushes) {
       run.requireReplicas();
     }
@@ -148,7 +153,7 @@ final class ScriptCommands {
     ScriptTally.Calls calls = admit(run, command, words);
     Step.Call step = command.step(words, run.database, run.epochMillis, run.random.nextLong());
     checkRights(run, run.request.rights().refuse(step.call()));
-    checkWrite(run, step.writes(), words);
+    checkWrite(run, step.writes());
     if (step.writes()) {
       run.requireReplicas();
     }
@@ -257,11 +262,9 @@ final class ScriptCommands {
     }
   }
 
-  private static void checkWrite(ScriptRun run, boolean writes, List<Bytes> words) {
+  private static void checkWrite(ScriptRun run, boolean writes) {
     if (writes && run.isReadOnly) {
       throw new CommandException("ERR Write commands are not allowed from read-only scripts.");
-    } else if (writes) {
-      run.retain(words);
     }
   }
 
@@ -316,6 +319,20 @@ final class ScriptCommands {
     return new ReplyValue.Verbatim(Bytes.utf8("txt"), Bytes.utf8(text));
   }
 
+  private static ReplyValue memoryStats(ScriptRun run) {
+    if (!run.request.rights().read().isAll() || !run.request.rights().write().isAll()) {
+      checkRights(run, Optional.of(new Denial(Verb.READ, Bytes.utf8("*"))));
+    }
+    run.lua.step(STEPS_OF_INFO);
+    List<Bytes> words = List.of(Bytes.utf8("info"), Bytes.utf8("memory"));
+    long keys = 0;
+    for (int database = 0; database < Database.COUNT; database++) {
+      Bytes prefix = Database.prefix(database);
+      keys += run.charged(() -> run.keys.count(prefix));
+    }
+    return MemoryCommands.stats(run.scripts.host.info(words, true).orElse(""), keys);
+  }
+
   /** No replica has the writes of a script before it ends. */
   private static ReplyValue waitForReplicas(Words in) {
     var _ = in.integer(1);
@@ -327,7 +344,10 @@ final class ScriptCommands {
     ReservedChannels.checkPublish(in.word(1));
     ScriptHost host = run.scripts.host;
     run.keys.countSteps((long) STEPS_PER_PUBLISHED_BYTE * in.word(2).length());
-    run.keys.afterCommit(() -> host.publish(sharded, in.word(1), in.word(2)));
-    return ReplyValue.integer(run.charged(() -> host.subscribers(sharded, in.word(1))));
+    Bytes channel = in.word(1);
+    Bytes message = in.word(2);
+    run.keys.hold(HEAP_OF_MESSAGE + channel.length() + message.length());
+    run.keys.afterCommit(() -> host.publish(sharded, channel, message));
+    return ReplyValue.integer(run.charged(() -> host.subscribers(sharded, channel)));
   }
 }

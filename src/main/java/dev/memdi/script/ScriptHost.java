@@ -15,6 +15,11 @@ public interface ScriptHost {
   /** The row of a command in the table of the node. */
   Optional<? extends CommandInfo> command(List<Bytes> words);
 
+  /** The reply to {@code COMMAND COUNT}. */
+  default int commandCount() {
+    return 0;
+  }
+
   /** Whether all nodes are known to have a feature. */
   default boolean has(Feature feature) {
     return false;

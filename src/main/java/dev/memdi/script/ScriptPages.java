@@ -166,7 +166,6 @@ final class ScriptPages implements KeyPages {
   @Override
   public void delete(List<Key> keys, Runnable next) {
     for (Key key : keys) {
-      run.retain(List.of(key.bytes()));
       run.step(new Step.Make(Operation.Delete.of(key))).checkAllDone();
       run.audit.wrote(Database.name(key));
     }

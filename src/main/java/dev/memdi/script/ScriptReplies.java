@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 /** Converts the result of one script to a reply of bounded size and depth. */
 final class ScriptReplies {
   private static final int BYTES_OF_VALUE = 16;
+  private static final int HEAP_OF_VALUE = 40;
   private static final int LONGEST_LINE = 1 << 16;
   private static final ReplyValue TOO_DEEP = new ReplyValue.Failure("ERR reached lua stack limit");
 
@@ -55,9 +56,15 @@ final class ScriptReplies {
         line(message == null ? "ERR unknown error" : message) + line(where));
   }
 
+  ReplyValue of(@Nullable Object result) {
+    lua.hold(result); // so that it counts beside its copy
+    return reply(result, 1);
+  }
+
   /** The depth of the whole result is 1. */
-  ReplyValue reply(@Nullable Object value, int depth) {
+  private ReplyValue reply(@Nullable Object value, int depth) {
     count(BYTES_OF_VALUE);
+    lua.retain(HEAP_OF_VALUE);
     return switch (value) {
       case String text -> ReplyValue.bulk(bytes(counted(text)));
       case Double number ->
@@ -121,10 +128,10 @@ final class ScriptReplies {
 
   /** A table or string counts each time that it occurs. */
   private void count(long bytes) {
-    lua.step(4);
     size += bytes;
     if (size > mostBytes) {
       throw new ScriptAbort(new Refusal.TooLarge("the script's reply", size, mostBytes));
     }
+    lua.retain(bytes);
   }
 }

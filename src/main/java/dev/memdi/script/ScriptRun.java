@@ -50,14 +50,16 @@ final class ScriptRun {
   private boolean allowsOom;
   private boolean hasFlushed;
   private int lines;
+  private long held; // by its commands, as far as it was charged
 
-  ScriptRun(LuaState lua, ScriptRequest request, ScriptKeys keys, LuaScripts scripts) {
+  ScriptRun(
+      LuaState lua, ScriptRequest request, ScriptKeys keys, LuaScripts scripts, long replyBytes) {
     this.lua = lua;
     this.request = request;
     this.keys = keys;
     this.scripts = scripts;
     this.random = new SplittableRandom(request.seed());
-    this.audit = new ScriptAudit(request.rights().terms().audit(), scripts.replyBytes);
+    this.audit = new ScriptAudit(request.rights().terms().audit(), replyBytes);
     this.database = request.database();
     this.epochMillis = request.epochMillis();
   }
@@ -126,21 +128,16 @@ final class ScriptRun {
     return new StepAnswers(outcome);
   }
 
-  /** Charges for a command, and for the work that it counts. */
+  /** Charges for a command, for the work that it counts, and for the memory that it leaves. */
   <T> T charged(Supplier<T> command) {
     long before = keys.work();
     T result = command.get();
     lua.step(STEPS_PER_COMMAND + STEPS_PER_UNIT * (keys.work() - before));
-    return result;
-  }
-
-  /** Counts words that stay in memory until the commit. */
-  void retain(List<Bytes> words) {
-    long bytes = 0;
-    for (Bytes word : words) {
-      bytes += 32L + word.length();
+    if (keys.held() > held) {
+      lua.retain(keys.held() - held);
+      held = keys.held();
     }
-    lua.retain(bytes);
+    return result;
   }
 
   /** This node logs a flush too: the report is lost if the asked node gets no answer in time. */

@@ -6,6 +6,7 @@ import dev.memdi.command.Words;
 import dev.memdi.lua.LuaChunk;
 import dev.memdi.lua.LuaError;
 import dev.memdi.lua.LuaLimitException;
+import dev.memdi.lua.LuaLimits;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -36,13 +37,20 @@ record ScriptText(List<String> shebang, String code) {
   }
 
   /** Throws {@link CommandException}, whose line starts with {@code failed}. */
-  LuaChunk compile(String name, String failed) {
+  LuaChunk compile(String name, String failed, LuaLimits limits) {
     try {
-      return LuaChunk.compile(code, name);
+      // a stored text must compile whatever the limits on its runs are
+      return LuaChunk.compile(
+          code,
+          name,
+          new LuaLimits(
+              Math.max(limits.steps(), LuaLimits.DEFAULT.steps()),
+              Math.max(limits.bytes(), LuaLimits.DEFAULT.bytes()),
+              LuaLimits.DEFAULT.stackBytes()));
     } catch (LuaError e) {
       throw new CommandException(failed + ScriptReplies.line(String.valueOf(e.value())));
     } catch (LuaLimitException e) {
-      throw new CommandException(failed + e.getMessage());
+      throw new CommandException(failed + LuaScripts.advice(e));
     }
   }
 }

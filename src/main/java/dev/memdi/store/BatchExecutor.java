@@ -62,6 +62,7 @@ public final class BatchExecutor {
   private long requests;
   private long luaSteps; // of the current request
   private boolean isTransaction; // that request
+  private long heldBesidesChanges; // by that request, less the heap of the table
   private OptionalLong stepsOnLoop = OptionalLong.empty(); // that are left
 
   /** Ends a request whose result is of no use. */
@@ -95,6 +96,7 @@ public final class BatchExecutor {
     int actions = afterCommit.size();
     int counted = counts.size();
     luaSteps = 0;
+    heldBesidesChanges = -table.heap();
     isTransaction = steps.isTransaction();
     Outcome outcome;
     try {
@@ -143,11 +145,18 @@ public final class BatchExecutor {
     return counts;
   }
 
+  /** The memory that the request keeps until its commit. */
+  private long held() {
+    return executor.transaction().held() + table.heap() + heldBesidesChanges;
+  }
+
   private Outcome script(Step.Script script) {
-    if (luaSteps >= MOST_STEPS && !isTransaction) {
+    if (!isTransaction
+        && (luaSteps >= MOST_STEPS
+            || (luaSteps > 0 && held() > executor.transaction().memory() / 2))) {
       return new Outcome.Refused(
           Refusal.Invalid.ofCommand(
-              "ERR earlier scripts of this request have used "
+              "ERR earlier scripts of this request have used much memory or "
                   + MOST_STEPS
                   + OwnRefusals.NO_STEPS_LEFT));
     }
@@ -179,6 +188,7 @@ public final class BatchExecutor {
   private final class KeysOfScript implements ScriptKeys {
     private final int changesBefore;
     private final List<Key> declared;
+    private final long heldBefore = isTransaction ? 0 : BatchExecutor.this.held();
     private long micros; // 0 until the script asks
     private final Set<Key> read = new LinkedHashSet<>();
     private long room; // for the names of further keys that are read
@@ -258,6 +268,29 @@ public final class BatchExecutor {
     @Override
     public long work() {
       return executor.transaction().work() + table.visited();
+    }
+
+    @Override
+    public Optional<WriteBounds> bounds() {
+      WriteBounds bounds = executor.transaction().bounds();
+      return bounds.allowsLargeData() ? Optional.of(bounds) : Optional.empty();
+    }
+
+    @Override
+    public long held() {
+      return BatchExecutor.this.held() - heldBefore;
+    }
+
+    @Override
+    public void hold(long bytes) {
+      heldBesidesChanges += bytes;
+    }
+
+    @Override
+    public void lapEnded() {
+      if (table.lacksData()) {
+        throw new Stopped(); // it may loop for ever on what it takes for absent
+      }
     }
 
     @Override

@@ -35,7 +35,6 @@ class InlineCodeTest {
           "ALTER",
           "CLIENT PAUSE",
           "GOAWAY",
-          "MEMORY STATS",
           "MIGRATE",
           "PFDEBUG",
           "PFSELFTEST",

@@ -38,7 +38,7 @@ class LuaComparisonTest {
       return table.concat(lines, '~~')
       """;
 
-  private static final LuaChunk CHUNK = LuaChunk.compile(REPORT, "@user_script");
+  private static final LuaChunk CHUNK = LuaChunk.compile(REPORT, "@user_script", LuaLimits.DEFAULT);
 
   @TempDir private Path directory;
 

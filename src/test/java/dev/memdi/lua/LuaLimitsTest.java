@@ -177,7 +177,7 @@ class LuaLimitsTest {
     }
     assertThat(run("local a ".repeat(201)))
         .endsWith("main function has more than 200 local variables");
-    assertThat(run(" ".repeat(LuaLimits.TEXT_BYTES + 1))).isEqualTo("TEXT");
+    assertThat(run(" ".repeat(2 << 20))).isEqualTo("MEMORY");
     assertThat(run("('a'):rep(600):find(('a?'):rep(600))")).isEqualTo("DEPTH");
   }
 
@@ -208,7 +208,8 @@ class LuaLimitsTest {
   @Test
   void threadsShareAChunkButNotTheirGlobals() {
     LuaChunk chunk =
-        LuaChunk.compile("local n=0 for i=1,100 do n=n+_G.N+('x'):len() end return n", "@s");
+        LuaChunk.compile(
+            "local n=0 for i=1,100 do n=n+_G.N+('x'):len() end return n", "@s", LuaLimits.DEFAULT);
     assertThat(
             IntStream.range(0, 200)
                 .parallel()

@@ -24,7 +24,7 @@ final class LuaRuns {
 
   static String run(LuaState lua, String text) {
     try {
-      Object result = lua.call(LuaChunk.compile(text, "@s").function());
+      Object result = lua.call(LuaChunk.compile(text, "@s", LuaLimits.DEFAULT).function());
       return Arrays.stream(LuaValues.all(result))
           .map(lua::describe)
           .collect(Collectors.joining(" "));

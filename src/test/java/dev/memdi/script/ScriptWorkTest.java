@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 
 /** The work of scripts is counted where a coordinator runs them. */
 class ScriptWorkTest implements MergedTable.Shards {
+  private WriteBounds bounds = new WriteBounds(1 << 20, 32 << 20);
   private final Table shard = new MemoryTable();
   private final MergedTable table = new MergedTable(this);
 
@@ -40,6 +41,26 @@ class ScriptWorkTest implements MergedTable.Shards {
       assertThat(run(executor, loop.formatted(heavy), 1).toString())
           .as(heavy)
           .contains("more than 1000000 steps");
+    }
+  }
+
+  @Test
+  void memoryOfTheRequestBoundsWhatAScriptKeepsAndNotItsGarbage() {
+    bounds = new WriteBounds(1 << 10, 1 << 20, 1 << 20, WriteBounds.Room.FREE);
+    BatchExecutor executor = executor(LuaLimits.DEFAULT.steps());
+    String loop = "local s = ('x'):rep(1000) local all = {} for i = 1, 2000 do %s end";
+    for (String garbage :
+        List.of("local copy = s .. i", "redis.call('del', s)", "redis.call('srem', 'none', s)")) {
+      assertThat(run(executor, loop.formatted(garbage), 1))
+          .as(garbage)
+          .singleElement()
+          .isInstanceOf(Result.Replied.class);
+    }
+    for (String kept :
+        List.of("all[i] = s .. i", "redis.call('get', s .. i)", "redis.call('publish', 'c', s)")) {
+      assertThat(run(executor, loop.formatted(kept), 1).toString())
+          .as(kept)
+          .contains("1048576 bytes of memory", "memdi.limits.command-memory");
     }
   }
 
@@ -86,18 +107,16 @@ class ScriptWorkTest implements MergedTable.Shards {
     return new BatchExecutor(table, scripts, () -> false);
   }
 
-  private static List<Result> run(BatchExecutor executor, String text, int times) {
+  private List<Result> run(BatchExecutor executor, String text, int times) {
     Outcome outcome = outcome(executor, times, "eval", text, "0");
     return ((Result.Many) ((Outcome.Done) outcome).result()).results();
   }
 
-  private static Outcome outcome(BatchExecutor executor, int times, String... command) {
+  private Outcome outcome(BatchExecutor executor, int times, String... command) {
     List<Bytes> words = Stream.of(command).map(Bytes::utf8).toList();
     Step script = new Step.Script(words, List.of(), 0, 1, 1);
     return executor.execute(
-        new Operation.Steps(List.of(), Collections.nCopies(times, script)),
-        new WriteBounds(1 << 20, 32 << 20),
-        Allowance.ANY);
+        new Operation.Steps(List.of(), Collections.nCopies(times, script)), bounds, Allowance.ANY);
   }
 
   @Override

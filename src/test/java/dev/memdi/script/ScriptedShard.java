@@ -38,6 +38,7 @@ final class ScriptedShard implements ScriptKeys, ScriptHost {
   final List<Runnable> afterCommit = new ArrayList<>();
   final List<String> published = new ArrayList<>();
   final LuaScripts scripts;
+  private long held;
   final Cursors cursors = new Cursors(1 << 20);
   ScriptRights rights = ScriptRights.ALL;
   Function<Step, Optional<Refusal>> check = _ -> Optional.empty();
@@ -83,6 +84,7 @@ final class ScriptedShard implements ScriptKeys, ScriptHost {
   }
 
   private String show(Supplier<Outcome> run) {
+    held = 0;
     try {
       Outcome outcome = onOwnStack(run);
       if (outcome instanceof Outcome.Refused(Refusal refusal)) {
@@ -158,6 +160,16 @@ final class ScriptedShard implements ScriptKeys, ScriptHost {
   @Override
   public void flush(List<Bytes> prefixes) {
     throw new AssertionError("the host lacks the feature");
+  }
+
+  @Override
+  public long held() {
+    return held;
+  }
+
+  @Override
+  public void hold(long bytes) {
+    held += bytes;
   }
 
   @Override

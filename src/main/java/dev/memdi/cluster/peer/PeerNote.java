@@ -13,7 +13,9 @@ public record PeerNote(Topic topic, int kind, long number, Bytes name, Bytes bod
     CLIENTS,
     TRACKING,
     PRIMARY,
-    EVICTION
+    EVICTION,
+    /** Kills the long scripts of the keyspace with that name. No bytes answer that it has none. */
+    SCRIPTS
   }
 
   /** The publishers of larger messages pause while a queue is full. */

@@ -237,6 +237,11 @@ public final class Peers {
     whenDone.accept(new TreeMap<>());
   }
 
+  /** The answer of this node's own service to a question. */
+  public Bytes askSelf(PeerNote question) {
+    return answerTo(self, question);
+  }
+
   private void enqueue(Other peer, PeerNote note) {
     long now = network.millis();
     peer.queue.add(new PeerQueue.Queued(note, position.incrementAndGet(), now, false));

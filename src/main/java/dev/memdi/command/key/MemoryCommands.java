@@ -13,6 +13,7 @@ import dev.memdi.api.Step;
 import dev.memdi.api.feature.Feature;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
+import dev.memdi.command.Doubles;
 import dev.memdi.command.KeySpec;
 import dev.memdi.command.Keys;
 import dev.memdi.command.PartReader;
@@ -21,10 +22,23 @@ import dev.memdi.command.StepPlan;
 import dev.memdi.command.StringView;
 import dev.memdi.command.Words;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /** {@code MEMORY}: the memory use of keys. */
 public final class MemoryCommands {
+  /** Programs read these fields. They are 0, since {@code used_memory} counts only data. */
+  private static final List<String> OVERHEADS =
+      List.of(
+          "startup.allocated",
+          "replication.backlog",
+          "clients.slaves",
+          "clients.normal",
+          "aof.buffer",
+          "lua.caches",
+          "overhead.total");
+
   private MemoryCommands() {}
 
   public static List<DataCommand> rows() {
@@ -42,6 +56,40 @@ public final class MemoryCommands {
     Key key = in.key(2);
     StringView string = keys.collectionType(key) == null ? keys.stringView(key) : null;
     return string == null ? plan.runOn(keys) : ReplyValue.integer(string.footprint());
+  }
+
+  /**
+   * The reply to {@code MEMORY STATS}.
+   *
+   * @param info the section {@code memory} of {@code INFO}
+   */
+  public static ReplyValue stats(String info, long keys) {
+    long used = field(info, "used_memory");
+    long peak = field(info, "used_memory_peak");
+    long resident = field(info, "used_memory_rss");
+    Map<String, ReplyValue> all = new LinkedHashMap<>();
+    all.put("peak.allocated", ReplyValue.integer(peak));
+    all.put("total.allocated", ReplyValue.integer(used));
+    for (String overhead : OVERHEADS) {
+      all.put(overhead, ReplyValue.integer(0));
+    }
+    all.put("keys.count", ReplyValue.integer(keys));
+    all.put("keys.bytes-per-key", ReplyValue.integer(keys == 0 ? 0 : used / keys));
+    all.put("dataset.bytes", ReplyValue.integer(used));
+    all.put("dataset.percentage", Doubles.reply(used == 0 ? 0 : 100));
+    all.put("peak.percentage", Doubles.reply(peak == 0 ? 0 : 100.0 * used / peak));
+    all.put("fragmentation", Doubles.reply(used == 0 ? 0 : (double) resident / used));
+    all.put("fragmentation.bytes", ReplyValue.integer(resident - used));
+    List<ReplyValue> items = new ArrayList<>();
+    all.forEach((name, value) -> items.addAll(List.of(ReplyValue.text(name), value)));
+    return ReplyValue.map(items);
+  }
+
+  private static long field(String info, String name) {
+    return info.lines()
+        .filter(line -> line.startsWith(name + ":"))
+        .mapToLong(line -> Long.parseLong(line.substring(name.length() + 1)))
+        .sum();
   }
 
   private static StepPlan usage(Words in) {

@@ -2,6 +2,8 @@ package dev.memdi.command.key;
 
 import static dev.memdi.command.Planner.read;
 
+import dev.memdi.api.Bytes;
+import dev.memdi.api.CollectionType;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
@@ -9,12 +11,15 @@ import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.KeySpec;
 import dev.memdi.command.Keys;
+import dev.memdi.command.Numbers;
+import dev.memdi.command.PartReader;
 import dev.memdi.command.StepPlan;
+import dev.memdi.command.StringView;
 import dev.memdi.command.Words;
 import java.util.List;
 import java.util.function.Function;
 
-/** {@code OBJECT}: how a key is stored and used. All strings have the same encoding. */
+/** {@code OBJECT}: how a key is stored and used. */
 public final class ObjectCommands {
 
   private static final String NO_IDLE_TIME =
@@ -25,6 +30,8 @@ public final class ObjectCommands {
           + " tracked. Please note that when switching between policies at"
           + " runtime LRU and LFU data will take some time to adjust.";
 
+  private static final int LONGEST_EMBEDDED = 44;
+
   private ObjectCommands() {}
 
   public static List<DataCommand> rows() {
@@ -32,8 +39,8 @@ public final class ObjectCommands {
         read(
                 "object|encoding",
                 3,
-                ObjectCommands::encoding,
-                "Returns the name that Redis has for the encoding of a large key of this type")
+                new PartReader(ObjectCommands::encoding, ObjectCommands::encodingInShard),
+                "Returns the name that Redis has for the encoding of this string, or of a large key of this type")
             .keys(KeySpec.at(2, KeySpec.Access.READ)),
         read(
                 "object|refcount",
@@ -52,17 +59,33 @@ public final class ObjectCommands {
   }
 
   private static StepPlan encoding(Words in) {
-    return ofKey(
-        in,
-        type ->
-            ReplyValue.text(
-                switch (type) {
-                  case "string" -> "raw";
-                  case "list" -> "quicklist";
-                  case "zset" -> "skiplist";
-                  case "stream" -> "stream";
-                  default -> "hashtable";
-                }));
+    return ofKey(in, ObjectCommands::encodingOfLarge);
+  }
+
+  private static ReplyValue encodingOfLarge(String type) {
+    return ReplyValue.text(
+        switch (type) {
+          case "string" -> "raw";
+          case "list" -> "quicklist";
+          case "zset" -> "skiplist";
+          case "stream" -> "stream";
+          default -> "hashtable";
+        });
+  }
+
+  private static ReplyValue encodingInShard(Words in, Keys keys) {
+    CollectionType type = keys.collectionType(in.key(2));
+    if (type != null) {
+      return encodingOfLarge(type.text());
+    }
+    StringView string = keys.stringView(in.key(2));
+    if (string == null) {
+      return ReplyValue.NULL;
+    } else if (string.length() > LONGEST_EMBEDDED) {
+      return encodingOfLarge("string");
+    }
+    Bytes value = Bytes.wrap(string.read(0, string.length()));
+    return ReplyValue.text(Numbers.integer(value).isPresent() ? "int" : "embstr");
   }
 
   private static DataCommand use(String name, boolean frequency, String summary) {

@@ -6,8 +6,10 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Step;
 import dev.memdi.command.CommandContext;
 import dev.memdi.command.CommandException;
+import dev.memdi.command.DataCommand;
 import dev.memdi.command.KeySpec;
 import dev.memdi.command.Words;
+import dev.memdi.command.scan.ScanCommands;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,7 +27,7 @@ public enum ScriptCommand {
   SCRIPT_LOAD("script|load", 3, Kind.OPEN),
   SCRIPT_EXISTS("script|exists", -3, Kind.OPEN),
   SCRIPT_FLUSH("script|flush", -2, Kind.MANAGES),
-  SCRIPT_KILL("script|kill", 2, Kind.OPEN),
+  SCRIPT_KILL("script|kill", 2, Kind.MANAGES),
   FUNCTION_LOAD("function|load", -3, Kind.MANAGES),
   FUNCTION_DELETE("function|delete", 3, Kind.MANAGES),
   FUNCTION_FLUSH("function|flush", -2, Kind.MANAGES),
@@ -33,7 +35,7 @@ public enum ScriptCommand {
   FUNCTION_LIST("function|list", -2, Kind.OPEN),
   FUNCTION_DUMP("function|dump", 2, Kind.OPEN),
   FUNCTION_STATS("function|stats", 2, Kind.OPEN),
-  FUNCTION_KILL("function|kill", 2, Kind.OPEN);
+  FUNCTION_KILL("function|kill", 2, Kind.MANAGES);
 
   /** What a command does, and so which rights it needs. */
   public enum Kind {
@@ -55,6 +57,8 @@ public enum ScriptCommand {
 
   /** The first letter of the fields of {@link #LIBRARIES} that hold a library's text. */
   public static final char LIBRARY_TEXT = 't';
+
+  public static final String NOT_BUSY = "NOTBUSY No scripts in execution right now.";
 
   private static final int LONGEST_WORD = 16;
   private static final KeySpec DECLARED = KeySpec.counted(2, KeySpec.Access.READ_WRITE);
@@ -119,19 +123,37 @@ public enum ScriptCommand {
   }
 
   /**
-   * Words that name no command count as the kind that needs most rights. A flush needs none, since
-   * it covers only the keys that the script is allowed.
+   * Words that name no command count as the kind that needs most rights. A plain command needs
+   * none, since it covers only the keys that the script is allowed.
    */
   public static Kind kindOf(Step.Script script) {
     return of(script.words())
         .map(ScriptCommand::kind)
-        .orElseGet(() -> flushOf(script).isPresent() ? Kind.OPEN : Kind.MANAGES);
+        .orElseGet(() -> plainOf(script).isPresent() ? Kind.OPEN : Kind.MANAGES);
   }
 
   /** The name, if it is {@code flushall} or {@code flushdb}. These need a coordinator too. */
   public static Optional<String> flushOf(Step.Script script) {
     return script.keys().isEmpty() && script.words().size() == 1
         ? Optional.of(lower(script.words(), 0)).filter(name -> name.matches("flush(all|db)"))
+        : Optional.empty();
+  }
+
+  /**
+   * The name, if it is a command on all keys or on the use of a key. No shard can run these in a
+   * transaction, so they go to a coordinator as scripts do.
+   */
+  public static Optional<String> plainOf(Step.Script script) {
+    DataCommand command =
+        script.words().isEmpty() || of(script.words()).isPresent()
+            ? null
+            : DataCommands.find(script.words());
+    if (command == null || command.has(DataCommand.Trait.WRITE)) {
+      return command == null ? Optional.empty() : flushOf(script);
+    }
+    return command.action() instanceof ScanCommands.OfKeys
+            || command.action() instanceof DataCommand.AsksLeader
+        ? Optional.of(command.name())
         : Optional.empty();
   }
 

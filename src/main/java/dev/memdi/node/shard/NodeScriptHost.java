@@ -39,6 +39,11 @@ record NodeScriptHost(
   }
 
   @Override
+  public int commandCount() {
+    return StandardCommands.table().topLevel().size();
+  }
+
+  @Override
   public boolean has(Feature feature) {
     return limits.has(feature);
   }

@@ -1,7 +1,9 @@
 package dev.memdi.node.shard;
 
+import dev.memdi.api.Bytes;
 import dev.memdi.api.Keyspace;
 import dev.memdi.catalog.entry.CreatedKeyspace;
+import dev.memdi.cluster.peer.PeerNote;
 import dev.memdi.cluster.transport.MessageSender;
 import dev.memdi.config.Limits;
 import dev.memdi.config.NodeSettings;
@@ -81,7 +83,8 @@ public final class ShardSpawner {
     this.lua =
         new LuaScripts(
             CoordinatorThreads.limits(context.getSystem().settings().config())
-                .withSteps(parts.settings().scripts().maxSteps()),
+                .withSteps(parts.settings().scripts().maxSteps())
+                .withBytes(parts.settings().limits().commandMemory()),
             parts.settings().limits().sessionPendingBytes(),
             new NodeScriptHost(
                 parts.live(),
@@ -91,6 +94,11 @@ public final class ShardSpawner {
                 parts.limits(),
                 NodeCursors.of(context.getSystem()),
                 new AtomicLong()));
+    channels
+        .peers()
+        .serve(
+            PeerNote.Topic.SCRIPTS,
+            (_, note) -> lua.longScripts().kill(note.name().utf8()) ? note.name() : Bytes.EMPTY);
     SharedKeySamples.share(parts.memory().samples(), channels.peers(), parts.clock());
     this.revisions = new RevisionClock(parts.clock());
     this.pace =
@@ -168,7 +176,7 @@ public final class ShardSpawner {
         parts.replicaListener(),
         new CoordinatorLimits(
             parts.settings().limits().sessionPendingBytes(), timeout.minus(timeout.dividedBy(5))),
-        new KeyspaceScripts(lua, keyspace.shards()),
+        new KeyspaceScripts(lua.in(keyspace.name()), keyspace.shards()),
         parts.storeRules(),
         parts.clock(),
         sender::send,

@@ -50,7 +50,7 @@ final class EqualCommands {
       case Step.Call call -> ofWords(call.call().words());
       case Step.Script script ->
           Stream.of(
-              ScriptCommand.flushOf(script)
+              ScriptCommand.plainOf(script)
                   .or(() -> ScriptCommand.of(script.words()).map(ScriptCommand::word))
                   .orElse("eval"));
       case Step.Look _ -> Stream.of("get");

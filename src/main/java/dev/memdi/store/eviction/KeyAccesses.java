@@ -4,7 +4,6 @@ import dev.memdi.api.EvictionPolicy;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Result;
-import dev.memdi.command.DataCommand;
 import dev.memdi.command.Keys;
 import dev.memdi.command.registry.DataCommands;
 import dev.memdi.table.OrderedCells;
@@ -175,7 +174,10 @@ public final class KeyAccesses {
     }
   }
 
-  /** Records a read with that result. As in Redis, a check whether a key exists does not count. */
+  /**
+   * Records a read with that result. As in Redis, a check whether a key exists does not count, nor
+   * does {@code OBJECT}.
+   */
   public void read(Operation.Read read, Result result, OrderedCells keys, long now) {
     switch (read) {
       case Operation.Get(Key key) when !(result instanceof Result.Missing) -> touch(key, now);
@@ -191,7 +193,7 @@ public final class KeyAccesses {
       }
       case Operation.Call(var call)
           when result instanceof Result.Failed
-              || DataCommands.of(call.words()).action() instanceof DataCommand.AsksLeader -> {}
+              || onlyDescribes(DataCommands.of(call.words()).name()) -> {}
       case Operation.Call _, Operation.Elements _, Operation.GetVersions _ -> {
         for (Key key : read.keys()) {
           touch(key, now, keys);
@@ -199,6 +201,10 @@ public final class KeyAccesses {
       }
       default -> {}
     }
+  }
+
+  private static boolean onlyDescribes(String command) {
+    return command.startsWith("object|") || command.equals("memory|usage");
   }
 
   /** Records an access of a key that exists. */

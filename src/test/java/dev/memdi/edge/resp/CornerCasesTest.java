@@ -176,13 +176,27 @@ class CornerCasesTest {
   }
 
   @Test
-  void countBetweenTwoWritesIsRefusedBeforeAnythingIsDone() {
-    client.call("MULTI");
-    client.call("SET", "a", "1");
-    client.call("DBSIZE");
-    assertThat(client.call("DEL", "a")).startsWith("-ERR 'dbsize' can't stand between two writes");
-    assertThat(client.call("EXEC")).startsWith("-EXECABORT");
-    assertThat(client.call("EXISTS", "a")).isEqualTo(":0");
+  void commandsOnAllKeysWorkBetweenTheWritesOfATransaction() {
+    client.call("SET", "old", "1");
+    assertThat(
+            exec(
+                "SET a 1",
+                "KEYS a*",
+                "DBSIZE",
+                "FLUSHDB",
+                "RANDOMKEY",
+                "SET b 1",
+                "SCAN 0 TYPE string",
+                "SCAN 0 COUNT 0",
+                "RANDOMKEY",
+                "SELECT 1",
+                "SET c 1",
+                "KEYS *",
+                "SELECT 0",
+                "DEL b",
+                "DBSIZE"))
+        .isEqualTo(
+            "[+OK, [a], :2, +OK, nil, +OK, [0, [b]], -ERR syntax error, b, +OK, +OK, [c], +OK, :1, :0]");
   }
 
   @Test
@@ -190,8 +204,8 @@ class CornerCasesTest {
     IntStream.range(0, 100).forEach(i -> client.call("SET", i + "k".repeat(1000), "v"));
     String[] lists = Collections.nCopies(45, "KEYS *").toArray(String[]::new); // 4 MiB are allowed
     assertThat(exec(lists))
-        .startsWith("[[")
-        .endsWith("is over the limit of 4194304 (memdi.limits.message)]");
+        .startsWith("-EXECABORT")
+        .contains("is over the limit", "memdi.limits.message");
   }
 
   @Test

@@ -34,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("long")
 class EvictionTest {
   private static final long LIMIT = 8 << 20;
+  private static final String IDLE = ":[1-9]\\d*";
   private static final String VALUE = "v".repeat(1000);
   private static final String SCRIPT =
       "for _, key in ipairs(KEYS) do redis.call('SET', key, ARGV[1], 'EX', 9999) end";
@@ -238,7 +239,7 @@ class EvictionTest {
       }
     }
     assertThat(client.call("EVAL", "return redis.call('OBJECT', 'FREQ', 'hot')", "0"))
-        .contains("can't be read in a script");
+        .matches(":(1[7-9]|20)");
 
     configure("allkeys-lru", 0);
     Await.that(
@@ -248,6 +249,35 @@ class EvictionTest {
                 && client.call("OBJECT", "IDLETIME", "hot").matches(":[1-9]\\d*"));
     client.call("GET", "hot");
     assertThat(client.call("OBJECT", "IDLETIME", "hot")).isEqualTo(":0");
+  }
+
+  @Test
+  void idleTimeNeedsNoPolicyAndIsNotResetByAsking() {
+    configure("noeviction", 0);
+    List<String> keys = List.of("a", "b", "c", "d");
+    keys.forEach(key -> client.call("SET", key, "1"));
+    Await.that(
+        "they are idle",
+        () -> keys.stream().allMatch(key -> client.call("OBJECT", "IDLETIME", key).matches(IDLE)));
+    String ask = "return redis.call('object', 'idletime', ARGV[1])";
+    for (int node = 0; node < 3; node++) {
+      try (RawRespClient other = nodes.raw(node)) {
+        for (String key : keys) {
+          assertThat(other.call("EVAL", ask, "0", key)).matches(IDLE);
+          other.call("MULTI");
+          other.call("OBJECT", "IDLETIME", key);
+          assertThat(other.call("EXEC")).matches("\\[" + IDLE + "]");
+        }
+      }
+    }
+    assertThat(client.call("EVAL", "redis.call('ttl', 'a') " + ask, "0", "a")).matches(IDLE);
+    assertThat(client.call("EVAL", "redis.call('get', 'b') " + ask, "0", "b")).isEqualTo(":0");
+    assertThat(client.call("EVAL", "redis.call('del', 'a') " + ask, "0", "a")).isEqualTo("nil");
+    client.call("SET", "c", "2");
+    client.call("TOUCH", "d");
+    for (String key : List.of("b", "c", "d")) {
+      assertThat(client.call("OBJECT", "IDLETIME", key)).as(key).isEqualTo(":0");
+    }
   }
 
   @Test

@@ -71,20 +71,31 @@ class IntrospectionTest {
   }
 
   @Test
-  void stringsHaveTheRawEncoding() {
+  void memoryStatsHasTheFieldsOfRedis() {
+    try (RawRespClient client = nodes.raw(0)) {
+      client.call("SET", "k", "v");
+      String fields = "\\[peak.allocated, :[1-9].*keys.count, :[1-9].*dataset.bytes, :[1-9].*";
+      assertThat(client.call("MEMORY", "STATS")).matches(fields);
+      assertThat(client.call("EVAL", "return redis.call('memory', 'stats')", "0")).matches(fields);
+    }
+  }
+
+  @Test
+  void objectDescribesAString() {
     try (RawRespClient client = nodes.raw(0)) {
       client.call("SET", "n", "5");
-      assertThat(client.call("OBJECT", "ENCODING", "n")).isEqualTo("raw");
+      assertThat(client.call("OBJECT", "ENCODING", "n")).isEqualTo("int");
+      client.call("MSET", "short", "05", "long", "1".repeat(45));
+      assertThat(client.call("OBJECT", "ENCODING", "short")).isEqualTo("embstr");
+      assertThat(client.call("OBJECT", "ENCODING", "long")).isEqualTo("raw");
       assertThat(client.call("OBJECT", "REFCOUNT", "n")).isEqualTo(":1");
-      assertThat(client.call("OBJECT", "IDLETIME", "n"))
-          .isEqualTo(
-              "-ERR An LFU maxmemory policy or noeviction is selected, idle time not tracked.");
+      assertThat(client.call("OBJECT", "IDLETIME", "n")).matches(":\\d+");
       assertThat(client.call("OBJECT", "IDLETIME", "none")).isEqualTo("nil");
       client.write("MULTI\r\nOBJECT ENCODING n\r\nMEMORY USAGE n\r\nOBJECT FREQ n\r\nEXEC\r\n");
       for (int i = 0; i < 4; i++) {
         assertThat(client.read()).isIn("+OK", "+QUEUED");
       }
-      assertThat(client.read()).startsWith("[raw, :32, -ERR An LFU maxmemory policy is not");
+      assertThat(client.read()).startsWith("[int, :32, -ERR An LFU maxmemory policy is not");
     }
   }
 

@@ -214,12 +214,14 @@ class RespScriptsTest {
   }
 
   @Test
-  void scriptOverALimitWritesNothingWhileItsShardServes() {
+  void scriptThatIsKilledOrOverALimitWritesNothingWhileItsShardServes() {
     String write = "redis.call('set', KEYS[1], 1) ";
     client.send("EVAL", write + "while true do end", "1", "a");
     assertThat(other.call("SET", "{a}2", "2")).isEqualTo("+OK");
     assertThat(other.call("MGET", "a", "{a}2")).isEqualTo("[nil, 2]");
-    assertThat(client.read()).startsWith("-ERR").contains("steps").endsWith("It changed nothing");
+    Await.that("it is killed", () -> other.call("SCRIPT", "KILL").equals("+OK"));
+    assertThat(client.read()).startsWith("-ERR Script killed").endsWith("It changed nothing");
+    assertThat(other.call("SCRIPT", "KILL")).startsWith("-NOTBUSY");
     for (String rest :
         List.of(
             "return ('x'):rep(2^30)",
@@ -292,10 +294,10 @@ class RespScriptsTest {
 
   @Test
   void limitOfStepsIsASettingThatItsErrorNames() {
-    try (RespNode node = RespNode.start(1, "memdi.scripts.max-steps = 150000000");
+    try (RespNode node = RespNode.start(1, "memdi.scripts.max-steps = 1500000");
         RawRespClient own = node.raw(0)) {
       assertThat(own.call("EVAL", "while true do end", "0"))
-          .contains("150000000 steps", "raise memdi.scripts.max-steps");
+          .contains("1500000 steps", "raise memdi.scripts.max-steps");
     }
   }
 

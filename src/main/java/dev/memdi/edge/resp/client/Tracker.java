@@ -133,7 +133,7 @@ public final class Tracker {
       return plan;
     }
     if (keyed.steps().getFirst() instanceof Step.Script script) {
-      return wanted && ScriptCommand.flushOf(script).isEmpty() ? track(script, since) : plan;
+      return wanted && ScriptCommand.plainOf(script).isEmpty() ? track(script, since) : plan;
     }
     if (!readOnly || !wanted) {
       return !readOnly && !mayBlock && has(Option.NOLOOP) ? own.note(keyed, client) : plan;

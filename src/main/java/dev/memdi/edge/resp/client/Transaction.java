@@ -15,7 +15,8 @@ public final class Transaction {
   /**
    * A queued command.
    *
-   * @param readsAllKeys whether it reads keys that it does not name, such as {@code DBSIZE}
+   * @param readsAllKeys whether it reads keys that it does not name, such as {@code DBSIZE}, and no
+   *     coordinator can do that
    */
   public record Queued(String name, List<Bytes> words, boolean writes, boolean readsAllKeys) {}
 
@@ -68,7 +69,7 @@ public final class Transaction {
     return commands;
   }
 
-  /** All writes are one log entry, so a read of other shards can't come between them. */
+  /** Without a coordinator the writes are sent together, so such a read can't come between them. */
   private void keepWritesTogether(Queued command) {
     if (command.writes() && readAfterWrites != null) {
       throw new CommandException(

@@ -64,6 +64,11 @@ public record Call(
     return command.name().startsWith("flush") && has(Feature.ATOMIC_FLUSHES);
   }
 
+  /** Whether this is in a transaction whose coordinator can also run commands on all keys. */
+  public boolean joinsTransaction() {
+    return client.transaction().isPresent() && has(Feature.ATOMIC_FLUSHES);
+  }
+
   public int size() {
     return words.size();
   }

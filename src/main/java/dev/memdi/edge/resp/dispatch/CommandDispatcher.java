@@ -156,7 +156,10 @@ public final class CommandDispatcher {
     Command command = call.command();
     var queued =
         new Transaction.Queued(
-            command.name(), call.words(), command.writes(), command.readsAllKeys());
+            command.name(),
+            call.words(),
+            command.writes(),
+            command.readsAllKeys() && !call.joinsTransaction());
     long limit = call.backend().settings().limits().sessionPendingBytes();
     call.client().transaction().orElseThrow().queue(queued, limit);
     return Plan.now(Reply.QUEUED);

@@ -34,16 +34,14 @@ import java.util.function.Supplier;
 
 /**
  * One {@code EXEC}. The steps of all commands are one atomic write. Commands without steps run in
- * order after it has succeeded. Only a read of all keys, such as {@code DBSIZE}, runs first if it
- * was queued before the writes. Behind them, it is tried first. One of {@link OwnRefusals} discards
- * the whole transaction. Runs on the connection's thread.
+ * order after it has succeeded. A read of all keys, such as {@code DBSIZE}, has no step in a
+ * leaderless keyspace or while a node is of an earlier release. It then runs first if it was queued
+ * before the writes. One of {@link OwnRefusals} discards the whole transaction. Runs on the
+ * connection's thread.
  */
 public final class TransactionRun {
   /** Without an element they reply as {@code LMOVE} does here, and not as after a timeout. */
   private static final Set<String> BLOCKING_MOVES = Set.of("blmove", "brpoplpush");
-
-  /** The bytes of a key in a list, besides its name. */
-  private static final int KEY_OVERHEAD = 16;
 
   private final List<Call> calls;
   private final WatchedKeys watched;
@@ -119,46 +117,7 @@ public final class TransactionRun {
         return await(read, later, () -> afterRead(read));
       }
     }
-    return tryLaterReads(0, listed);
-  }
-
-  /**
-   * A read of all keys behind the writes can't undo them. So it must succeed before them, and leave
-   * room for the keys that they may add.
-   */
-  private Plan tryLaterReads(int from, long bytes) {
-    for (int i = from; i < calls.size(); i++) {
-      Call call = calls.get(i);
-      if (call.command().readsAllKeys()
-          && plans.get(i) instanceof Plan.Later
-          && CommandDispatcher.planIfAllowed(call) instanceof Plan.Later trial) {
-        int next = i + 1;
-        return Plan.after(
-            trial.work(),
-            reply -> {
-              discardIfOwnFailure(reply, call);
-              long more = bytes + size(reply) + addedKeyBytes(call);
-              tooLarge(more)
-                  .ifPresent(refusal -> {
-                    throw discarded(refusal);
-                  });
-              return tryLaterReads(next, more);
-            });
-      }
-    }
     return watched.ifStillAbsent(client, this::write);
-  }
-
-  /** How much the writes may add to the reply of {@code KEYS}. */
-  private long addedKeyBytes(Call read) {
-    return read.command().name().equals("keys")
-        ? calls.stream()
-            .filter(call -> call.command().writes())
-            .flatMap(call -> call.keys().stream())
-            .distinct()
-            .mapToLong(key -> KEY_OVERHEAD + key.length())
-            .sum()
-        : 0;
   }
 
   private Plan afterRead(int read) {

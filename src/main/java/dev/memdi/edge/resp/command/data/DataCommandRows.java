@@ -1,6 +1,7 @@
 package dev.memdi.edge.resp.command.data;
 
 import dev.memdi.api.Consistency;
+import dev.memdi.api.Key;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Step;
 import dev.memdi.command.CommandException;
@@ -98,8 +99,10 @@ public final class DataCommandRows {
   private static Plan walk(ScanCommands.OfKeys action, Call call) {
     ConnectionPages pages = new ConnectionPages(call);
     Runnable work = action.plan(call.in(), pages); // checks the words and the rights
-    if (!call.isAtomicFlush() || call.client().transaction().isEmpty()) {
+    if (!call.joinsTransaction()) {
       return pages.later(work);
+    } else if (!call.isAtomicFlush()) {
+      return asScript(call, List.of());
     }
     return Plan.one(
         pages.flushStep(),
@@ -110,9 +113,18 @@ public final class DataCommandRows {
         });
   }
 
+  private static Plan asScript(Call call, List<Key> keys) {
+    return Plan.one(
+        new Step.Script(call.words(), keys, call.database(), call.epochMillis(), call.seed()),
+        answers -> answers.replied(0));
+  }
+
   /** In a batch, the read could become part of a write, or go to a follower. */
   private static Plan atLeader(Step step, Call call) {
     CommandException.throwIf(call.client().router().refuse(List.of(step)));
+    if (call.joinsTransaction()) {
+      return asScript(call, step.keys());
+    }
     CommandBatch.Options own = call.client().options();
     CommandBatch batch =
         new CommandBatch(

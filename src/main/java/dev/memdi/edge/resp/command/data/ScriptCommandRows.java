@@ -1,8 +1,12 @@
 package dev.memdi.edge.resp.command.data;
 
 import dev.memdi.access.Need;
+import dev.memdi.api.Bytes;
 import dev.memdi.api.Step;
 import dev.memdi.api.feature.Feature;
+import dev.memdi.cluster.peer.PeerNote;
+import dev.memdi.cluster.peer.Peers;
+import dev.memdi.command.CommandException;
 import dev.memdi.command.registry.ScriptCommand;
 import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.dispatch.Call;
@@ -38,7 +42,8 @@ public final class ScriptCommandRows {
       case EVAL_RO, EVALSHA_RO, FCALL_RO -> running(row).flags(Flag.READONLY).needs(Need.READ);
       case SCRIPT_LOAD -> row.flags(Flag.STALE).alone();
       case SCRIPT_EXISTS, FUNCTION_LIST, FUNCTION_DUMP -> row.alone();
-      case SCRIPT_KILL, FUNCTION_KILL, FUNCTION_STATS -> row.flags(Flag.ALLOW_BUSY).alone();
+      case FUNCTION_STATS -> row.flags(Flag.ALLOW_BUSY).alone();
+      case SCRIPT_KILL, FUNCTION_KILL -> row.flags(Flag.ALLOW_BUSY).needs(Need.WRITE).alone();
       case SCRIPT_FLUSH -> row.needs(Need.WRITE).alone();
       case FUNCTION_DELETE, FUNCTION_FLUSH -> row.flags(Flag.WRITE).needs(Need.WRITE).alone();
       case FUNCTION_LOAD, FUNCTION_RESTORE ->
@@ -58,8 +63,29 @@ public final class ScriptCommandRows {
     }
     call.require(Feature.TRANSACTIONS);
     Step.Script script = command.step(call.words(), call);
+    if (command == ScriptCommand.SCRIPT_KILL || command == ScriptCommand.FUNCTION_KILL) {
+      CommandException.throwIf(call.client().router().refuse(List.of(script)));
+      return kill(call);
+    }
     boolean lacksReplicas = call.backend().minReplicas().refusesWrites(call.client().router());
     return Plan.one(
         lacksReplicas ? script.lackingReplicas() : script, answers -> answers.replied(0));
+  }
+
+  /** Asks the nodes themselves, since a request to a coordinator would wait for its script. */
+  private static Plan kill(Call call) {
+    Peers peers = call.backend().clients().peers();
+    var note =
+        new PeerNote(PeerNote.Topic.SCRIPTS, 0, 0, Bytes.utf8(call.router().keyspace().name()));
+    return new Plan.Later(whenDone -> {
+      boolean killedHere = !peers.askSelf(note).isEmpty();
+      peers.ask(
+          note,
+          others ->
+              whenDone.accept(
+                  killedHere || others.values().stream().anyMatch(answer -> !answer.isEmpty())
+                      ? Reply.OK
+                      : Reply.error(ScriptCommand.NOT_BUSY)));
+    });
   }
 }

@@ -8,9 +8,11 @@ import dev.memdi.api.KeyspaceSize;
 import dev.memdi.api.Status;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.KeySpec;
+import dev.memdi.command.key.MemoryCommands;
 import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.dispatch.Call;
 import dev.memdi.edge.resp.dispatch.Category;
+import dev.memdi.edge.resp.plan.Errors;
 import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Reply;
 import dev.memdi.routing.Router;
@@ -21,6 +23,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
+import java.util.stream.LongStream;
 
 /** Commands about the server, such as {@code INFO}, {@code ROLE} and {@code TIME}. */
 public final class ServerCommands {
@@ -39,6 +42,7 @@ public final class ServerCommands {
         CommandRow.parent("module"),
         CommandRow.plain("module|list", 2, _ -> Plan.now(Reply.array())).admin(Need.USER),
         CommandRow.help("module"),
+        CommandRow.plain("memory|stats", 2, ServerCommands::memoryStats).needs(Need.STATUS).alone(),
         server("time", 1, ServerCommands::time).fast(),
         CommandRow.write("swapdb", 3, ServerCommands::swap)
             .keys(KeySpec.NONE)
@@ -64,6 +68,21 @@ public final class ServerCommands {
 
   private static Plan role(Call call) {
     return Plan.now(Reply.array(Reply.bulk("master"), Reply.integer(0), Reply.array()));
+  }
+
+  private static Plan memoryStats(Call call) {
+    return new Plan.Later(whenDone ->
+        call.client()
+            .node()
+            .administration()
+            .node()
+            .thenCompose(node -> sizes(call, node))
+            .thenApply(sizes ->
+                MemoryCommands.stats(
+                    InfoSections.text(sections(call, true, InfoSections.MEMORY::equals)),
+                    LongStream.of(sizes).sum()))
+            .whenComplete((stats, failure) ->
+                whenDone.accept(failure == null ? Reply.of(stats) : Reply.error(Errors.INTERNAL))));
   }
 
   /** {@code INFO}: details of this node. Only the counts of clients and keys need other nodes. */
@@ -136,7 +155,8 @@ public final class ServerCommands {
     if (!wants.test(KEYSPACE)) {
       return withScripts;
     }
-    return keyspace(call, node)
+    return sizes(call, node)
+        .thenApply(sizes -> databases(call, sizes))
         .thenCombine(
             withScripts,
             (lines, _) -> {
@@ -145,15 +165,14 @@ public final class ServerCommands {
             });
   }
 
-  /** The number of keys, and of those with a TTL in this node's replicas. */
-  private static CompletionStage<Map<String, Object>> keyspace(Call call, Status.Node node) {
+  /** The number of keys in each database. */
+  private static CompletionStage<long[]> sizes(Call call, Status.Node node) {
     Router router = call.client().router();
     Keyspace keyspace = router.keyspace();
     if (!keyspace.isLeaderless()) {
       return call.client()
           .node()
-          .databaseSizes(keyspace, node.replicas(), call.client().options().timeout())
-          .thenApply(sizes -> databases(call, sizes));
+          .databaseSizes(keyspace, node.replicas(), call.client().options().timeout());
     }
     long keys =
         router
@@ -164,7 +183,7 @@ public final class ServerCommands {
                     .filter(replica -> keyspace.holds(replica.shard()))
                     .mapToLong(Status.Replica::keys)
                     .sum());
-    return CompletableFuture.completedFuture(databases(call, keys));
+    return CompletableFuture.completedFuture(new long[] {keys});
   }
 
   private static Map<String, Object> databases(Call call, long... sizes) {
