@@ -47,7 +47,7 @@ public interface CollectionView {
 
   /**
    * Elements by name. A range is from {@code from} on and before {@code to}; null is the end of the
-   * part. On a storage engine, a rank takes a scan from the nearer end.
+   * part.
    */
   interface Part {
     long size();

@@ -9,6 +9,7 @@ import dev.memdi.raft.core.log.Payload;
 import dev.memdi.raft.environment.ReplicaEnvironment;
 import dev.memdi.raft.storage.Flusher;
 import dev.memdi.store.Store;
+import dev.memdi.table.layered.ReplicaStores;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -64,6 +65,7 @@ final class BackPressure {
   private final Executor thread;
   private final boolean hasEngine;
   private Input.@Nullable Received reminder; // a heartbeat that follows an ignored entry
+  private long progress;
   private long leaderCommit; // from the first ignored entry until the follower has caught up
 
   /**
@@ -140,6 +142,13 @@ final class BackPressure {
   /** Whether a follower lacks committed entries because it has ignored some. */
   boolean isBehind(RaftCore core) {
     return core.commit() < leaderCommit;
+  }
+
+  /** Whether one entry has made the delta huge, and its flush has gone on since the last call. */
+  boolean takeProgressOfHugeFlush() {
+    long before = progress;
+    progress = environment.stores().map(ReplicaStores::progress).orElse(0L);
+    return progress != before && actors.publishedTable().footprint() > 2 * mostDelta();
   }
 
   boolean isDeltaFull() {

@@ -324,6 +324,9 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
         batcher.reportLargeEntries(driver.noteTransfers());
         maintenance.heartbeat();
         batcher.reviewEviction();
+        if (driver.pressure().takeProgressOfHugeFlush()) {
+          busy.send(() -> {}); // to clients, that flush is a part of the long command
+        }
       }
       case ShardReplica.ViewChanged m -> {
         batcher.viewChanged(m.view());

@@ -79,7 +79,7 @@ final class ElementChanges {
     return held;
   }
 
-  /** A mark saves no memory here, since only some kinds of table have marks. */
+  /** A mark saves no memory here, since merged tables have no marks. */
   private void hold(
       @Nullable Change shared, byte[] key, int valueLength, @Nullable StoredValue before) {
     if (shared != null && shared.scope == Scope.COLLECTION) {

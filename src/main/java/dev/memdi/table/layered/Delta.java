@@ -62,8 +62,8 @@ public final class Delta {
     return needs;
   }
 
-  String engineName() {
-    return stores.engineName();
+  ReplicaStores stores() {
+    return stores;
   }
 
   ReplicaStores.Named store() {
@@ -143,6 +143,7 @@ public final class Delta {
     if (!batch.isEmpty()) {
       store.store().write(List.copyOf(batch));
       batch.clear();
+      stores.progressed();
     }
   }
 

@@ -32,7 +32,7 @@ public final class DeltaEncoder {
 
   public void encode(int piece, ByteWriter out) {
     if (piece == 0) {
-      out.putText(delta.engineName());
+      out.putText(delta.stores().engineName());
       out.putText(delta.store().name());
       out.putVarint(delta.needs());
       out.putVarint(delta.index());
@@ -40,6 +40,7 @@ public final class DeltaEncoder {
       delta.counters().forEach(out::putSigned);
       return;
     }
+    delta.stores().progressed();
     int rest = piece - 1;
     for (Map.Entry<RowKind, Pieces> kind : pieces.entrySet()) {
       if (rest < kind.getValue().count()) {

@@ -1,5 +1,6 @@
 package dev.memdi.table.layered;
 
+import dev.memdi.table.BPlusTree;
 import dev.memdi.table.Elements;
 import dev.memdi.table.OrderedCells;
 import dev.memdi.table.StoredValue;
@@ -126,6 +127,18 @@ final class LayeredElements extends Elements {
           gaps.forget(range);
           countRange(range, size);
         });
+  }
+
+  @Override
+  public Runnable mark() {
+    Runnable back = store.markElements();
+    BPlusTree.View sizesBefore = store.delta(RowKind.SIZE).view();
+    Size before = total;
+    return () -> {
+      back.run();
+      store.delta(RowKind.SIZE).restore(sizesBefore);
+      restore(before);
+    };
   }
 
   @Override

@@ -189,6 +189,7 @@ public final class LayeredStore {
     BPlusTree.View all = tree.view();
     tree.clear();
     all.scan(present -> {
+      stores().progressed();
       byte[] key = present.key().array();
       StoredValue written = flushed.cells(kind).get(key);
       if (written == null

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,6 +34,7 @@ public final class ReplicaStores {
   private final FlushRules rules;
   private final Map<String, EngineStore> open = new ConcurrentHashMap<>();
   private final Queue<EngineStore> abandoned = new ConcurrentLinkedQueue<>();
+  private final AtomicLong progress = new AtomicLong();
   private volatile boolean unusedAreObsolete;
   private volatile boolean quarantined;
   private volatile BPlusTree.View flushedRanges = new BPlusTree().view();
@@ -66,6 +68,15 @@ public final class ReplicaStores {
 
   void setFlushedRanges(BPlusTree.View ranges) {
     flushedRanges = ranges;
+  }
+
+  /** A number that grows while a delta is saved, flushed or dropped. */
+  public long progress() {
+    return progress.get();
+  }
+
+  void progressed() {
+    progress.incrementAndGet();
   }
 
   /** The size of the open stores on disk. */

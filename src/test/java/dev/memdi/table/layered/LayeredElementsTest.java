@@ -168,6 +168,14 @@ class LayeredElementsTest {
         Delta delta = capture();
         pending.add(delta::flush);
         pending.add(() -> table.flushed(delta));
+      } else if (choice > 92) {
+        Runnable back = table.elements().mark();
+        for (int undone = 0; undone < 5; undone++) {
+          table.elements().remove(key(1, random.nextInt(40)));
+          table.elements().put(element(1, random.nextInt(40), 1));
+          read(cells(), random.nextLong());
+        }
+        back.run();
       } else {
         change(model);
       }
