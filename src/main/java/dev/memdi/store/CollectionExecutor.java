@@ -268,7 +268,7 @@ final class CollectionExecutor {
       this.key = key;
       this.type = type;
       this.stored = stored;
-      this.number = stored == null ? transaction.elements().create() : stored.number();
+      this.number = stored == null ? transaction.elements().createForPuts() : stored.number();
       this.live = LiveFields.of(transaction.elements().cells(), stored, transaction.stamp());
       this.reader = new ElementReader(live, number);
       this.timed = stored != null && stored.hasFieldDeadlines();

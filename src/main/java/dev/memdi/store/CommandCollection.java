@@ -248,7 +248,7 @@ final class CommandCollection implements CollectionView {
         if (!transaction.elements().canCreate()) {
           throw new CommandException("ERR " + OwnRefusals.TOO_MANY_COLLECTIONS);
         }
-        number = transaction.elements().create();
+        number = transaction.elements().createForPuts();
         hasNumber = true;
       }
       mayBeEmpty &= part != Elements.MAIN;

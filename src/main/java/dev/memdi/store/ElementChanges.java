@@ -31,7 +31,7 @@ final class ElementChanges {
   private long index;
   private int created;
   private long held; // see CommandMemory
-  private long newest; // the number of the collection that was created last
+  private long newest; // the last result of createForPuts
   private boolean isNewestUntouched;
 
   /** The changes that one record undoes. */
@@ -104,9 +104,14 @@ final class ElementChanges {
     do {
       number = (index << COUNT_BITS) + created++;
     } while (!of(number).isEmpty());
-    newest = number;
-    isNewestUntouched = true;
     return number;
+  }
+
+  /** Like {@link #create}, for a collection whose first element comes by {@link #put}. */
+  long createForPuts() {
+    newest = create();
+    isNewestUntouched = true;
+    return newest;
   }
 
   ElementReader of(long collection) {
