@@ -334,6 +334,25 @@ class ReplicatorTest {
     assertThat(only(RejectedBurst.class, replicator.tell(replicator.write(3, 600)))).isEmpty();
   }
 
+  @Test
+  void smallWritesHaveTheLimitBesideOneOversizedWriteWhoseEdgeGetsReports() {
+    LoneReplicator replicator = replicator(BOTH, Stage.NOBODY_LISTENS, 1000);
+    replicator.lead();
+    replicator.tell(new Replicator.BecomeLeader(1, List.of(Stage.OTHER.id()), List.of()));
+    assertThat(only(Answers.class, replicator.tell(new Replicator.Heartbeat()))).isEmpty();
+
+    List<Object> heard =
+        replicator.tell(
+            replicator.write(1, LARGE),
+            replicator.write(2, 600),
+            replicator.write(3, 600),
+            replicator.write(4, LARGE));
+
+    assertThat(only(RejectedBurst.class, heard)).map(RejectedBurst::burst).containsExactly(3L, 4L);
+    assertThat(only(Answers.class, replicator.tell(new Replicator.Heartbeat())))
+        .containsExactly(Answers.busy(0));
+  }
+
   /** Otherwise its batch would keep its locks for ever. */
   @Test
   void oneMessageOfACoordinatorMayExceedTheLimit() {

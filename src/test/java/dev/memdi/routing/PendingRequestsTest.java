@@ -10,6 +10,7 @@ import dev.memdi.api.ClientSession;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.Condition;
 import dev.memdi.api.Consistency;
+import dev.memdi.api.Expiry;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
@@ -20,6 +21,7 @@ import dev.memdi.api.WriteNumber;
 import dev.memdi.api.codec.Allowance;
 import dev.memdi.api.codec.BurstDecoder;
 import dev.memdi.api.codec.LoggedCommand;
+import dev.memdi.api.feature.Feature;
 import dev.memdi.command.RandomCalls;
 import dev.memdi.config.Settings;
 import dev.memdi.edge.http.data.ManualClock;
@@ -108,6 +110,39 @@ class PendingRequestsTest {
     assertThat(outcomes).hasSize(1);
     assertThat(memory.used()).isZero();
     assertThat(onlySentWrite().floor()).as("the replicas may drop the answer").isEqualTo(4);
+  }
+
+  @Test
+  void oneOversizedWriteGoesAloneAndIsNotRepeatedWhileItMoves() {
+    seeCluster(ClusterView.Node.LATEST);
+    Operation.Set set =
+        new Operation.Set(
+            Key.utf8("k"), Bytes.wrap(new byte[33 << 20]), Expiry.NEVER, Condition.ALWAYS);
+    Request large = new Request(set, Ack.QUORUM, Consistency.LINEARIZABLE, Duration.ofSeconds(5));
+    write();
+    assertThat(pending.add(large, 0, _ -> {})).isEmpty();
+    assertThat(pending.add(large, 0, _ -> {})).get().isInstanceOf(Refusal.Busy.class);
+    write();
+
+    List<WriteBursts.WriteBurst> bursts = pending.writeBursts(0);
+    assertThat(bursts).map(WriteBursts.WriteBurst::isLarge).containsExactly(false, true, false);
+    LoggedCommand.Client sent = commands(bursts.get(1)).getFirst();
+    assertThat(List.of(sent.floor(), sent.sequence())).containsExactly(1L, 2L);
+    assertThat(sent.write().equals(set)).isTrue();
+
+    pending.answered(Answers.busy(0), 60_000 * MILLI);
+    assertThat(pending.sendOverdueAgain(60_000 * MILLI)).isTrue();
+    assertThat(pending.writeBursts(60_000 * MILLI)).noneMatch(WriteBursts.WriteBurst::isLarge);
+  }
+
+  @Test
+  void oversizedWriteIsRefusedWhileANodeIsEarlier() {
+    seeCluster(Feature.LARGE_DATA.level() - 1);
+    Operation.Set set =
+        new Operation.Set(
+            Key.utf8("k"), Bytes.wrap(new byte[33 << 20]), Expiry.NEVER, Condition.ALWAYS);
+    Request large = new Request(set, Ack.QUORUM, Consistency.LINEARIZABLE, Duration.ofSeconds(5));
+    assertThat(pending.add(large, 0, _ -> {})).get().isInstanceOf(Refusal.TooLarge.class);
   }
 
   @Test
