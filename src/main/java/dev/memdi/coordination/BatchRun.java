@@ -165,7 +165,9 @@ final class BatchRun implements MergedTable.Shards {
 
   private boolean mustStop() {
     stoppedBy = stoppedBy.or(() -> excess(0));
-    return unusable.isPresent() || stoppedBy.isPresent();
+    // A run that lists keys counts only under locks of all shards, so it need not go on without.
+    boolean lacksLocks = table.wasListed() && wholeShards.size() < copies.size();
+    return unusable.isPresent() || stoppedBy.isPresent() || lacksLocks;
   }
 
   private Optional<Refusal> excess(long answerSize) {

@@ -126,6 +126,7 @@ class CommandNeedsTest {
       MEMDI DO x
       MEMDI HELLO 1
       MEMDI HELP
+      MEMORY STATS
       MONITOR
       MULTI
       PING
@@ -187,6 +188,8 @@ class CommandNeedsTest {
           "flushall",
           "flushdb",
           "script|flush",
+          "script|kill",
+          "function|kill",
           "function|delete",
           "function|flush",
           "function|load",
