@@ -70,13 +70,17 @@ final class ReplicaBoard implements StoreListener {
   }
 
   /** The batch that holds the shard's lock, and when this replica first saw that. */
-  private record Locked(BatchId by, long sinceNanos) {}
+  /**
+   * {@code progress} is {@link StateMachine#lockProgress}, which last grew at {@code movedNanos}.
+   */
+  private record Locked(BatchId by, long sinceNanos, long progress, long movedNanos) {}
 
   private static final long LONG_LOG_BYTES = 1 << 20; // less is applied within milliseconds
 
   private final int shard;
   private final Clock clock;
   private volatile @Nullable Locked locked;
+  private volatile boolean appliesUnderLock; // which may take long
   private volatile @Nullable Seen seen;
   private volatile @Nullable RequestCounter requests;
   private final AtomicReference<RemovedWrites> losses =
@@ -209,6 +213,9 @@ final class ReplicaBoard implements StoreListener {
 
   @Override
   public void applying(StateMachine state) {
+    if (locked != null) {
+      appliesUnderLock = true;
+    }
     expiredBefore = state.expired();
     evictedBefore = state.evictedKeys();
     if (losses.get().asks()) {
@@ -251,7 +258,15 @@ final class ReplicaBoard implements StoreListener {
     ShardLock lock = state.transactions().lock().orElse(null);
     Locked last = locked;
     if (lock == null ? last != null : last == null || !last.by.equals(lock.id())) {
-      locked = lock == null ? null : new Locked(lock.id(), clock.nanos());
+      locked =
+          lock == null
+              ? null
+              : new Locked(lock.id(), clock.nanos(), state.lockProgress(), clock.nanos());
+    } else if (last != null && last.progress != state.lockProgress()) {
+      locked = new Locked(last.by, last.sinceNanos, state.lockProgress(), clock.nanos());
+    }
+    if (appliesUnderLock) {
+      appliesUnderLock = false;
     }
   }
 
@@ -265,6 +280,14 @@ final class ReplicaBoard implements StoreListener {
   Duration lockAge() {
     Locked last = locked;
     return last == null ? Duration.ZERO : Duration.ofNanos(clock.nanos() - last.sinceNanos);
+  }
+
+  /** How long the batch that holds the shard's lock has shown no work. */
+  Duration lockStandstill() {
+    Locked last = locked;
+    return last == null || appliesUnderLock
+        ? Duration.ZERO
+        : Duration.ofNanos(clock.nanos() - last.movedNanos);
   }
 
   private void takes(long now) {

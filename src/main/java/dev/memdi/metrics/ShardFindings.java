@@ -39,7 +39,7 @@ final class ShardFindings {
     if (leads && replica.isReplaying()) {
       add(Finding.Kind.REPLAYING, "a leader is still replaying its log", name);
     }
-    if (leads && replica.lockAge().compareTo(LONG_LOCK) > 0) {
+    if (leads && replica.lockStandstill().compareTo(LONG_LOCK) > 0) {
       add(
           Finding.Kind.LOCK_HELD,
           ("a transaction has locked keys for over %d seconds; it needs shard %d, so give that a"

@@ -141,6 +141,9 @@ final class RequestBatcher {
       return;
     }
     long now = environment.clock().nanos();
+    if (table.isBusy()) {
+      eviction.awaitLongRun(now);
+    }
     Admission admission = eviction.admission(now - delayed.element().since, now);
     if (admission != Admission.WAIT || !takesWrites()) {
       delayed.forEach(waiting -> admit(marked(waiting.write, admission)));

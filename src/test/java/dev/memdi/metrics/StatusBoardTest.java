@@ -130,7 +130,7 @@ class StatusBoardTest {
   }
 
   @Test
-  void lockThatOneBatchHoldsForLongIsAProblem() {
+  void lockThatOneBatchHoldsForLongWithoutWorkIsAProblem() {
     StateMachine state = new StateMachine(1, 0, StoreRules.SOUND);
     lead();
     apply(state, new CommitMessage.Lock(new BatchId(0, 1, 1), List.of(), true));
@@ -141,10 +141,12 @@ class StatusBoardTest {
     assertThat(problems()).isEmpty();
 
     clock.nanos += Duration.ofSeconds(2).toNanos();
+    assertThat(problems()).as("the batch has renewed its lock").isEmpty();
+    clock.nanos += Duration.ofSeconds(9).toNanos();
     assertThat(problems()).containsExactly(Finding.Kind.LOCK_HELD);
     assertThat(board.findings().current().getFirst().text()).contains("it needs shard 0");
     assertThat(meters.get("memdi.store.lock.seconds").tag("shard", "1").gauge().value())
-        .isEqualTo(11);
+        .isEqualTo(20);
 
     apply(state, new CommitMessage.Release(new BatchId(0, 1, 2), Optional.empty()));
     assertThat(problems()).isEmpty();

@@ -140,6 +140,11 @@ public final class ShardPressure implements Evictor.Demand {
     return memory.limit() / 4 / use.shards();
   }
 
+  /** The store runs a long command. It evicts again afterwards, so eviction is not stuck. */
+  public void awaitLongRun(long now) {
+    evictedAt = now;
+  }
+
   /** Decides on writes of which the oldest has waited for {@code waited} nanoseconds. */
   public Admission admission(long waited, long now) {
     boolean canEvict = use.canEvict();
