@@ -60,7 +60,11 @@ class LongCommandIT {
             "memdi.raft.suspect-after.max",
             System.getProperty("suspect.max", "2s"));
     List<String> jvm =
-        List.of("-Xmx" + (512 + MEMBERS / 1400) + "m", "-XX:-UseSerialGC", "-XX:+UseG1GC");
+        List.of(
+            "-Xmx" + (512 + MEMBERS / 1400) + "m",
+            "-XX:-UseSerialGC",
+            "-XX:+UseG1GC",
+            "-XX:TieredStopAtLevel=4");
     for (int i = 0; i < 3; i++) {
       nodes.add(new Node("n" + i, seeds.get(i), seeds, settings, "dev.memdi.Main", jvm, logs));
       nodes.getLast().serveResp();
@@ -175,7 +179,13 @@ class LongCommandIT {
   }
 
   private static CompletableFuture<String> later(Node node, String... words) {
-    return CompletableFuture.supplyAsync(() -> call(node, words), Thread::startVirtualThread);
+    return CompletableFuture.supplyAsync(
+        () -> {
+          try (RawRespClient client = new RawRespClient(node.respPort()).withoutTimeout()) {
+            return client.call(words);
+          }
+        },
+        Thread::startVirtualThread);
   }
 
   private static String call(Node node, String... words) {

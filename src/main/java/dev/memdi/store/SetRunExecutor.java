@@ -29,7 +29,10 @@ final class SetRunExecutor {
         || run.sizeInBytes() > bounds.operation()
         || table.nextDeadline() <= stamp
         || (bounds.allowsLargeData() && hasLongValue(run))) {
-      return executeAsSteps(run, bounds, firstIndex, stamp);
+      return writes // each set is published by itself, so the run can't be undone
+          .transaction()
+          .budget()
+          .spendFirst(1, () -> executeAsSteps(run, bounds, firstIndex, stamp));
     }
     // Three short loops are faster than one. Each store into the tree passes a memory fence of the
     // collector, which would wait for the writes to new cells and to the history.

@@ -13,8 +13,11 @@ import dev.memdi.api.ElementEdit;
 import dev.memdi.api.ElementQuery;
 import dev.memdi.api.NumberedRead;
 import dev.memdi.api.Operation;
+import dev.memdi.api.SetRun;
 import dev.memdi.api.Step;
+import dev.memdi.api.WriteBounds;
 import dev.memdi.api.codec.Allowance;
+import dev.memdi.api.codec.BurstEncoder;
 import dev.memdi.command.RandomCalls;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,6 +28,8 @@ import org.junit.jupiter.api.Test;
 /** Stores whose commands exceed the budget of the event loop. */
 class LongRunTest {
   private static final int BUDGET = 50;
+  private static final WriteBounds LARGE_DATA =
+      new WriteBounds(1 << 20, 1 << 20, 1 << 30, WriteBounds.Room.FREE);
   private static final Operation.Read LONG_READ =
       new Operation.Call(RandomCalls.of("LRANGE l 0 -1").call());
 
@@ -50,11 +55,42 @@ class LongRunTest {
     TestStore store = new TestStore(rules, StoreBounds.DEFAULT.withLoopWork(budget));
     Random random = new Random(1);
     for (int i = 1; i < 150; i += 3) {
-      Burst burst = TestShard.burst(1, i, i, steps(random), steps(random));
-      store.tell(
-          new Store.Apply(List.of(store.entry(i, List.of(burst), List.of(store.edge.getRef())))));
-      store.read(i + 2, RandomCalls.read(random), i);
+      BurstEncoder burst = new BurstEncoder(1, i % 2 == 0 ? LARGE_DATA : WriteBounds.WIDEST);
+      burst.add(i, steps(random));
+      burst.add(i + 1, steps(random));
+      apply(store, burst.build(i));
+      store.read(i + 2, RandomCalls.read(random), 0);
     }
+    return seenIn(store);
+  }
+
+  /** Its sets are writes of their own, so none can be undone when the next one has begun. */
+  @Test
+  void runOfSetsIsNotInterrupted() {
+    List<Object> unlimited = runOfSets(Integer.MAX_VALUE);
+
+    assertThat(runOfSets(1200))
+        .as("a budget for the entry, but not for its pieces")
+        .isEqualTo(unlimited);
+  }
+
+  private static List<Object> runOfSets(int budget) {
+    TestStore store = new TestStore(StoreRules.SOUND, StoreBounds.DEFAULT.withLoopWork(budget));
+    SetRun.Builder run = new SetRun.Builder();
+    for (int length : List.of(1, 70_000)) {
+      run.beginWrite();
+      run.add(TestShard.bytes("k" + length), new byte[length], 0, 0, 0, length);
+    }
+    apply(store, TestShard.bounded(LARGE_DATA, 1, run.build()));
+    return seenIn(store);
+  }
+
+  private static void apply(TestStore store, Burst burst) {
+    var entry = store.entry(0, List.of(burst), List.of(store.edge.getRef()));
+    store.tell(new Store.Apply(List.of(entry)));
+  }
+
+  private static List<Object> seenIn(TestStore store) {
     List<Object> seen = new ArrayList<>();
     store.edge.getAllReceived().forEach(answers -> seen.addAll(answers.answers()));
     store.watch("", 1);

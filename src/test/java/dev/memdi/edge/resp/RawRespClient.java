@@ -39,6 +39,16 @@ public final class RawRespClient implements AutoCloseable {
     }
   }
 
+  /** From now on, it waits for replies however long they take. */
+  public RawRespClient withoutTimeout() {
+    try {
+      socket.setSoTimeout(0);
+      return this;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
   /** The answer to one command. */
   public String call(String... words) {
     send(words);
