@@ -2,9 +2,14 @@ package dev.memdi.raft;
 
 import dev.memdi.config.RaftSettings;
 import dev.memdi.raft.core.Input;
+import dev.memdi.raft.core.Progress;
+import dev.memdi.raft.core.RaftCore;
+import dev.memdi.raft.core.Role;
+import dev.memdi.raft.core.log.Entry;
 import dev.memdi.raft.core.log.Log;
 import dev.memdi.store.ShardSnapshot;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 
 /** Decides when to compact the log in memory. */
 final class Compaction {
@@ -14,7 +19,39 @@ final class Compaction {
    */
   private static final long ALONE = 1 << 20;
 
+  /** An entry above this size may be too large for the log by itself. */
+  private static final long LARGE_ENTRY = 3 << 20;
+
+  /** A member is waited for during that many election timeouts of silence. */
+  private static final int PATIENCE = 5;
+
+  private long lastLarge; // the index of the last committed large entry
   private long lastAsked; // a snapshot on its way to followers may delay the compaction
+
+  void committed(Entry entry) {
+    lastLarge = entry.bytes() > LARGE_ENTRY ? entry.last() : lastLarge;
+  }
+
+  /**
+   * The index after which a leader keeps entries for the members that still receive large ones.
+   * Otherwise the slower follower would need a snapshot after each of them.
+   *
+   * @param mostUnsent the bytes that may wait behind those in transit
+   */
+  long neededAfter(RaftCore core, long now, LongSupplier mostUnsent) {
+    long needed = Long.MAX_VALUE;
+    if (lastLarge > core.log().baseIndex() && core.role() instanceof Role.Leader leader) {
+      for (Progress member : leader.peers().values()) {
+        if (member.match() >= core.log().baseIndex()
+            && member.match() < lastLarge
+            && now - member.heardAt() < PATIENCE * core.parameters().quorumNanos()
+            && core.log().bytesAfter(member.next() - 1) <= mostUnsent.getAsLong()) {
+          needed = Math.min(needed, member.match());
+        }
+      }
+    }
+    return needed;
+  }
 
   /**
    * Drops half of the log, if that is due and was not requested yet.
@@ -26,6 +63,12 @@ final class Compaction {
     long most = alone ? Math.min(ALONE, limits.memoryLogBytes()) : limits.memoryLogBytes();
     boolean large = log.bytes() > most || log.entryCount() > limits.logEntries();
     long middle = large ? log.middle(passedToStore) : 0;
+    if (large
+        && middle <= log.baseIndex()
+        && lastLarge <= passedToStore
+        && log.bytes() > 2 * most) {
+      middle = lastLarge; // the last entry, which an idle shard would keep for good
+    }
     if (middle <= log.baseIndex() || middle == lastAsked) {
       return Optional.empty();
     }

@@ -335,7 +335,10 @@ final class CoreDriver {
       // a store with an engine may pause, and its snapshot needs the entries that follow it
       long applied =
           environment.stores().isPresent() ? actors.publishedTable().appliedIndex() : passedToStore;
-      long unneeded = Math.min(applied, retention.needsAfter());
+      long forLarge =
+          compaction.neededAfter(
+              core, environment.clock().nanos(), () -> environment.caches().retainedBytes() / 4);
+      long unneeded = Math.min(Math.min(applied, forLarge), retention.needsAfter());
       compaction
           .due(core.log(), unneeded, share.log())
           .ifPresent(due -> step(new Input.Compact(due.index(), retention.spills())));
@@ -412,6 +415,7 @@ final class CoreDriver {
     for (Entry entry : core.log().between(passedToStore, commit)) {
       bytes += entry.bytes();
       committed.add(toCommitted(entry));
+      compaction.committed(entry);
     }
     passedToStore = Math.max(passedToStore, commit);
     if (!committed.isEmpty()) {

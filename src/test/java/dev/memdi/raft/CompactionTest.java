@@ -7,6 +7,7 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.NodeId;
 import dev.memdi.config.RaftSettings;
 import dev.memdi.raft.core.Input;
+import dev.memdi.raft.core.Subject;
 import dev.memdi.raft.core.log.Configuration;
 import dev.memdi.raft.core.log.Entry;
 import dev.memdi.raft.core.log.Log;
@@ -50,6 +51,28 @@ class CompactionTest {
   void aLogThatNobodyElseCouldWantIsShort() {
     assertThat(new Compaction().due(log("a"), HANDED_OVER, limit(4 << 20)))
         .contains(new Input.Compact(25));
+  }
+
+  @Test
+  void largeEntryStaysUntilTheSlowerFollowerHasItAndThenGoes() {
+    Subject leader = Subject.leader("b", "c");
+    leader.propose("x".repeat(4 << 20));
+    leader.persisted().acknowledged("c");
+    Compaction compaction = new Compaction();
+    long last = leader.core.commit();
+    Log log = leader.core.log();
+    log.between(0, last).forEach(compaction::committed);
+
+    assertThat(compaction.neededAfter(leader.core, leader.now, () -> 0)).isEqualTo(last - 1);
+    assertThat(compaction.neededAfter(leader.core, leader.now + 60_000_000_000L, () -> 0))
+        .as("for a silent follower")
+        .isGreaterThan(last);
+    assertThat(compaction.due(log.compactTo(last - 1), last - 1, limit(1 << 20))).isEmpty();
+
+    leader.acknowledged("b");
+    assertThat(compaction.neededAfter(leader.core, leader.now, () -> 0)).isGreaterThan(last);
+    assertThat(compaction.due(log.compactTo(last - 1), last, limit(1 << 20)))
+        .contains(new Input.Compact(last));
   }
 
   @Test

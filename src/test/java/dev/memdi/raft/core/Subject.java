@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 public final class Subject {
   public RaftCore core;
   StepResult last;
-  long now = Given.ms(1_000);
+  public long now = Given.ms(1_000);
 
   private Subject(RaftCore core) {
     this.core = core;
@@ -149,12 +149,12 @@ public final class Subject {
     return this;
   }
 
-  StepResult propose(String... texts) {
+  public StepResult propose(String... texts) {
     return tell(new Input.Propose(Given.commands(texts).bursts()));
   }
 
   /** {@code from} answers a message sent now that it has the whole log. */
-  StepResult acknowledged(String from) {
+  public StepResult acknowledged(String from) {
     return acknowledged(from, core.log().lastIndex());
   }
 
