@@ -358,7 +358,7 @@ final class CoreDriver {
   private void execute(Effect effect) {
     switch (effect) {
       case Effect.Send(NodeId to, Message.SnapshotChunk _)
-          when retention.withholdsChunks(to) || bytesUnderWay(to) > MOST_CHUNK_BYTES -> {}
+          when retention.withholdsChunks(core, to) || bytesUnderWay(to) > MOST_CHUNK_BYTES -> {}
       case Effect.Send(NodeId to, Message.SnapshotChunk chunk) ->
           snapshots.send(to, chunk, isPaced(to), whole -> sendChunk(to, chunk.chunk(), whole));
       case Effect.Send send when holdback.drops(send.message(), core) -> {}

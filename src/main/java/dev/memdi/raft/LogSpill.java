@@ -64,7 +64,6 @@ final class LogSpill implements EntryRetention {
     long sentTo;
     long sentAt;
     long rewoundAt;
-    boolean readsSpill;
     boolean reading;
     boolean probes; // with one batch, since the last ones were not answered
 
@@ -141,9 +140,10 @@ final class LogSpill implements EntryRetention {
   }
 
   @Override
-  public boolean withholdsChunks(NodeId member) {
-    Receiver receiver = spill == null ? null : spill.receivers.get(member);
-    return receiver != null && receiver.readsSpill;
+  public boolean withholdsChunks(RaftCore core, NodeId member) {
+    Progress progress =
+        core.role() instanceof Role.Leader leader ? leader.peers().get(member) : null;
+    return spill != null && progress != null && progress.match() >= spill.from;
   }
 
   @Override
@@ -162,7 +162,7 @@ final class LogSpill implements EntryRetention {
     Spill current = spill;
     if (current != null && received.message() instanceof Message.Rejected rejected) {
       Receiver receiver = current.receivers.get(received.from());
-      if (receiver == null || !receiver.readsSpill || rejected.term() != current.term) {
+      if (receiver == null || receiver.match < current.from || rejected.term() != current.term) {
         return;
       }
       if (rejected.previousIndex() <= receiver.match) {
@@ -226,7 +226,7 @@ final class LogSpill implements EntryRetention {
       return;
     }
     write(current, core);
-    needsAfter = fitsHeap(core, needed) ? needed : current.to;
+    needsAfter = fitsHeap(core, needed) ? Math.min(needed, current.to) : current.to;
     current.receivers.keySet().retainAll(leader.peers().keySet());
     stuck.retainAll(leader.peers().keySet());
     long appended = log.bytesAfter(current.countedTo);
@@ -325,8 +325,8 @@ final class LogSpill implements EntryRetention {
     } else {
       receiver.credit = Math.max(0, receiver.credit); // debt would slow down writes later
     }
-    receiver.readsSpill = member.match() >= current.from;
-    if (receiver.readsSpill) {
+    if (member.match() >= current.from
+        && now - member.heardAt() < core.parameters().quorumNanos()) {
       send(current, core, id, receiver, now);
     }
   }

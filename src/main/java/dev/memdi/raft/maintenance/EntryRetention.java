@@ -32,7 +32,7 @@ public interface EntryRetention {
   long longestHold(RaftCore core);
 
   /** Whether that member gets no chunks now. */
-  boolean withholdsChunks(NodeId member);
+  boolean withholdsChunks(RaftCore core, NodeId member);
 
   /** The log in the heap must not be compacted beyond this index. */
   long needsAfter();

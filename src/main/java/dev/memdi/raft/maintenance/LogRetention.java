@@ -81,7 +81,7 @@ public final class LogRetention implements EntryRetention {
 
   /** Another shard has the turn. */
   @Override
-  public boolean withholdsChunks(NodeId member) {
+  public boolean withholdsChunks(RaftCore core, NodeId member) {
     return waits;
   }
 

@@ -95,14 +95,14 @@ class LogRetentionTest {
     assertThat(review()).isFalse();
     leader.tell(new Input.GiveUpSnapshot());
     base = beginSnapshot();
-    assertThat(retention.withholdsChunks(leader.core.self())).isTrue();
+    assertThat(retention.withholdsChunks(leader.core, leader.core.self())).isTrue();
     assertThat(retention.room()).isEqualTo(Long.MAX_VALUE);
     write(1025);
     assertThat(review()).isFalse();
 
     caches.endTurn(1);
     assertThat(roomKib()).isEqualTo(1024);
-    assertThat(retention.withholdsChunks(leader.core.self())).isFalse();
+    assertThat(retention.withholdsChunks(leader.core, leader.core.self())).isFalse();
     assertThat(caches.takeTurn(1)).isFalse();
     leader.acknowledged("b");
     assertThat(review()).isTrue();
