@@ -124,7 +124,8 @@ def without_numbers(reply):
 DIGESTS = {name: digest for digest, names in (
     (unordered, "SMEMBERS SUNION SINTER SDIFF HKEYS HVALS GEOSEARCH GEORADIUS_RO GEORADIUSBYMEMBER GEORADIUSBYMEMBER_RO"),
     (unordered_pairs, "HGETALL"),
-    (lambda reply: reply.count(b"\r\n"), "SRANDMEMBER SPOP HRANDFIELD ZRANDMEMBER GEOPOS MEMORY|USAGE XINFO|STREAM"),
+    (lambda reply: reply.count(b"\r\n"), "SRANDMEMBER SPOP HRANDFIELD ZRANDMEMBER GEOPOS MEMORY|USAGE"),
+    (lambda reply: zlib.crc32(reply.partition(b"\r\nentries\r\n")[2].partition(b"\r\ngroups\r\n")[0]), "XINFO|STREAM"),
     (without_numbers, "XPENDING XINFO|CONSUMERS"),
     (lambda reply: reply[:1], "HSCAN SSCAN ZSCAN DUMP"),
 ) for name in names.split()}
@@ -319,7 +320,7 @@ def measure(data, line, tag, enough):
 
 def run(servers, cases, size):
     rows, faults = {}, []
-    print("%-66s %10s %10s %6s %7s" % ("", "memdi, ms", "Redis, ms", "ratio", "growth"))
+    print("%-73s %10s %10s %6s %7s" % ("", "memdi, ms", "Redis, ms", "ratio", "growth"))
     for count in (size // 10, size):
         data = Data(servers, count)
         for line, tag in cases:
@@ -334,8 +335,8 @@ def run(servers, cases, size):
                 row[count] = {"memdi": round(ours, 5), "redis": round(theirs, 5)}
                 if count == size:
                     row.update(ratio=round(ours / theirs, 1), growth=round(ours / before, 1))
-                    print("%-66s %10.1f %10.1f %6.1f %7.1f"
-                          % (title[-66:], 1000 * ours, 1000 * theirs, row["ratio"], row["growth"]), flush=True)
+                    print("%-73s %10.1f %10.1f %6.1f %7.1f"
+                          % (title, 1000 * ours, 1000 * theirs, row["ratio"], row["growth"]), flush=True)
                     found += ["it grows by %s" % row["growth"]] if row["growth"] > MOST_GROWTH else []
             faults += ["%s, with %d elements: %s" % (title, count, fault) for fault in found]
         shared = sorted(key for key in data.filled if key.endswith("_work"))

@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -135,7 +134,9 @@ final class StreamWriter {
     first = length == 0 ? entry.id() : first;
     length++;
     node.add(entry);
-    nodeBytes += entry.fields().stream().mapToLong(field -> 2L + field.length()).sum();
+    for (Bytes field : entry.fields()) {
+      nodeBytes += 2L + field.length();
+    }
     if (node.size() == NODE_ENTRIES || nodeBytes >= NODE_BYTES) {
       endNode();
     }
@@ -179,7 +180,11 @@ final class StreamWriter {
   }
 
   private static List<Bytes> everyOther(List<Bytes> fields, int from) {
-    return IntStream.range(0, fields.size() / 2).mapToObj(i -> fields.get(2 * i + from)).toList();
+    List<Bytes> half = new ArrayList<>(fields.size() / 2);
+    for (int at = from; at < fields.size(); at += 2) {
+      half.add(fields.get(at));
+    }
+    return half;
   }
 
   private void packIntegers(long... numbers) throws IOException {

@@ -83,6 +83,7 @@ public final class BPlusTree implements RankedCells {
   private TreeNode root;
 
   private @Nullable PrefixCache recent; // only in a packed tree
+  private byte @Nullable [] lastCell; // the cell with the highest key; null if it is not known
 
   public BPlusTree() {
     this(false);
@@ -176,7 +177,18 @@ public final class BPlusTree implements RankedCells {
 
   /** Like {@link #put(StoredValue)}, for a caller that has the key of {@code stored} at hand. */
   public @Nullable StoredValue put(byte[] key, StoredValue stored) {
-    StoredValue before = rootWithRoomFor(stored).put(key, stored.cell());
+    // A new collection has the highest keys, so its elements need no search if they are in order.
+    byte[] highest = packed ? lastCell() : null;
+    int order = highest == null ? 1 : Cell.compare(highest, key);
+    StoredValue before = null;
+    if (order < 0) {
+      rootWithRoomFor(stored).putLast(stored.cell(), highest);
+    } else {
+      before = rootWithRoomFor(stored).put(key, stored.cell());
+    }
+    if (order <= 0) {
+      lastCell = stored.cell();
+    }
     if (recent != null && recent.covers(key)) {
       recent.changed(key, Cell.isPlain(stored.cell()) ? stored : null, before == null ? 1 : 0);
     }
@@ -186,7 +198,21 @@ public final class BPlusTree implements RankedCells {
   /** Adds a key that the caller knows to be above all others, without a search. */
   public void putLast(StoredValue stored) {
     recent = null;
-    rootWithRoomFor(stored).putLast(stored.cell());
+    rootWithRoomFor(stored).putLast(stored.cell(), lastCell);
+    lastCell = packed ? stored.cell() : null;
+  }
+
+  /** Null if the last leaf is empty. A higher key may then belong into an earlier leaf. */
+  private byte @Nullable [] lastCell() {
+    if (lastCell == null) {
+      TreeNode node = root;
+      while (node instanceof InnerNode inner) {
+        node = inner.child(inner.size);
+      }
+      lastCell =
+          node instanceof PackedLeaf leaf && leaf.size > 0 ? leaf.cellAt(leaf.size - 1) : null;
+    }
+    return lastCell;
   }
 
   private TreeNode rootWithRoomFor(StoredValue stored) {
@@ -208,6 +234,9 @@ public final class BPlusTree implements RankedCells {
     }
     root = root.ownedBy(owner);
     StoredValue before = root.remove(key);
+    if (lastCell != null && Cell.compare(lastCell, key) == 0) {
+      lastCell = null;
+    }
     if (before != null && recent != null && recent.covers(key)) {
       recent.changed(key, null, -1);
     }
@@ -228,6 +257,7 @@ public final class BPlusTree implements RankedCells {
     root = root.ownedBy(owner);
     root.removeRange(from, to);
     recent = null;
+    lastCell = null;
     if (root.count() == 0) {
       root = emptyLeaf();
     }
@@ -286,11 +316,13 @@ public final class BPlusTree implements RankedCells {
     owner = new Object();
     root = view.root;
     recent = null;
+    lastCell = null;
   }
 
   public void clear() {
     owner = new Object();
     root = emptyLeaf();
     recent = null;
+    lastCell = null;
   }
 }

@@ -102,13 +102,13 @@ final class InnerNode extends CellNode {
   }
 
   @Override
-  void putLast(byte[] cell) {
+  void putLast(byte[] cell, byte @Nullable [] previous) {
     TreeNode child = ownChild(size);
     if (child.isFull()) {
       splitChild(size, child, Cell.key(cell));
       child = child(size);
     }
-    child.putLast(cell);
+    child.putLast(cell, previous);
     weight += BPlusTree.weight(cell);
     addToCount(size, 1);
   }

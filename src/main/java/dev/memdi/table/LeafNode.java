@@ -57,7 +57,7 @@ final class LeafNode extends CellNode {
   }
 
   @Override
-  void putLast(byte[] cell) {
+  void putLast(byte[] cell, byte @Nullable [] previous) {
     weight += BPlusTree.weight(cell);
     insertCell(size, cell);
   }

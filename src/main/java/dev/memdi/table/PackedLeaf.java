@@ -213,7 +213,7 @@ final class PackedLeaf extends TreeNode {
     return cell;
   }
 
-  private byte[] cellAt(int index) {
+  byte[] cellAt(int index) {
     int position = positionOf(index);
     return cell(position, prefixOf(position), 0);
   }
@@ -257,7 +257,10 @@ final class PackedLeaf extends TreeNode {
 
   @Override
   @Nullable StoredValue put(byte[] key, byte[] cell) {
-    long found = search(key);
+    return put(search(key), key, cell);
+  }
+
+  private @Nullable StoredValue put(long found, byte[] key, byte[] cell) {
     int at = (int) found;
     weight += BPlusTree.weight(cell);
     if (found < 0) {
@@ -283,8 +286,15 @@ final class PackedLeaf extends TreeNode {
   }
 
   @Override
-  void putLast(byte[] cell) {
-    put(Cell.key(cell), cell);
+  void putLast(byte[] cell, byte @Nullable [] previous) {
+    byte[] key = Cell.key(cell);
+    if (previous == null || size == 0) {
+      put(key, cell);
+      return;
+    }
+    int longest = Math.min(Math.min(key.length, Cell.keyLength(previous)), LONGEST);
+    int shared = KeyOrder.common(previous, Cell.keyAt(previous), key, 0, longest);
+    put(between(position(used, size), shared, 0), key, cell);
   }
 
   private static int headerFor(byte[] key, byte[] cell, int shared) {
@@ -527,7 +537,9 @@ final class PackedLeaf extends TreeNode {
     right.scan(all::add);
     cut(0, size);
     large = null;
-    all.forEach(stored -> putLast(stored.cell()));
+    for (int i = 0; i < all.size(); i++) {
+      putLast(all.get(i).cell(), i == 0 ? null : all.get(i - 1).cell());
+    }
   }
 
   /**

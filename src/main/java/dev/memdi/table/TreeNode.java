@@ -22,8 +22,12 @@ abstract sealed class TreeNode permits CellNode, PackedLeaf {
   /** Returns the previous value. Only for the owner, and not for a full node. */
   abstract @Nullable StoredValue put(byte[] key, byte[] cell);
 
-  /** Adds a key above all others. Only for the owner, and not for a full node. */
-  abstract void putLast(byte[] cell);
+  /**
+   * Adds a key above all others. Only for the owner, and not for a full node.
+   *
+   * @param previous the last cell so far; null if it is not known
+   */
+  abstract void putLast(byte[] cell, byte @Nullable [] previous);
 
   /** Returns the previous value. Only for the owner. */
   abstract @Nullable StoredValue remove(byte[] key);

@@ -50,7 +50,11 @@ public final class StreamPieces {
     switch (piece) {
       case Piece.Entry(var id, var fields) -> {
         // Entries share their names, so the bytes that are stored do not bound this work.
-        keys.spend(fields.stream().mapToLong(field -> 32L + field.length()).sum() / 256);
+        long bytes = 0;
+        for (Bytes field : fields) {
+          bytes += 32L + field.length();
+        }
+        keys.spend(bytes / 256);
         stream.add(inner(id), fields);
       }
       case Piece.Counters(var last, long added, var highestDeleted) -> {
