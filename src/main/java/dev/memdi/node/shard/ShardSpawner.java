@@ -85,7 +85,7 @@ public final class ShardSpawner {
             CoordinatorThreads.limits(context.getSystem().settings().config())
                 .withSteps(parts.settings().scripts().maxSteps())
                 .withBytes(parts.settings().limits().commandMemory()),
-            parts.settings().limits().sessionPendingBytes(),
+            parts.settings().limits().message(),
             new NodeScriptHost(
                 parts.live(),
                 channels,

@@ -160,7 +160,7 @@ public final class CommandDispatcher {
             call.words(),
             command.writes(),
             command.readsAllKeys() && !call.joinsTransaction());
-    long limit = call.backend().settings().limits().sessionPendingBytes();
+    long limit = call.backend().live().limits().message();
     call.client().transaction().orElseThrow().queue(queued, limit);
     return Plan.now(Reply.QUEUED);
   }

@@ -164,7 +164,7 @@ public final class TransactionRun {
   }
 
   private Optional<Refusal> tooLarge(long bytes) {
-    long limit = backend.settings().limits().sessionPendingBytes();
+    long limit = backend.live().limits().message();
     return bytes > limit
         ? Optional.of(new Refusal.TooLarge("the answer", bytes, limit))
         : Optional.empty();

@@ -66,7 +66,7 @@ final class ConnectionPages implements KeyPages {
 
   @Override
   public long replyBytes() {
-    return call.backend().settings().limits().sessionPendingBytes();
+    return call.backend().live().limits().message();
   }
 
   @Override

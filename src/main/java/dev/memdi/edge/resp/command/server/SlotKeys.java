@@ -47,7 +47,7 @@ record SlotKeys(
     if (!isSlot(slot) || limit < 0) {
       throw new CommandException("ERR Invalid slot or number of keys");
     }
-    KeyList keys = new KeyList(call.backend().settings().limits().sessionPendingBytes());
+    KeyList keys = new KeyList(call.backend().live().limits().message());
     if (limit == 0) {
       return Plan.now(Reply.of(keys.reply()));
     }
