@@ -7,6 +7,7 @@
  *                                               ├─ ExecQueue           requests without an answer
  *                                               ├─ BatchPreparation    runs and locks
  *                                               │    ├─ BatchRun       one run, on copies
+ *                                               │    ├─ MissedRows     repeats or pauses a run
  *                                               │    └─ BatchShard     a shard's lock and data
  *   shards ◄─ Begin, Lock, Commit, Release ─────┴─ ShardMessenger
  * </pre>
