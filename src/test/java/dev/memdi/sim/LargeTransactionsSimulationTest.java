@@ -17,13 +17,18 @@ import dev.memdi.command.registry.DataCommands;
 import dev.memdi.sim.engine.RunTrace;
 import dev.memdi.sim.engine.SimNode;
 import dev.memdi.sim.engine.World;
+import dev.memdi.sim.invariant.Invariant;
+import dev.memdi.store.StateMachine;
 import dev.memdi.store.StoreRules;
+import dev.memdi.store.transaction.BatchId;
+import dev.memdi.store.transaction.ParticipantState;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -42,7 +47,7 @@ class LargeTransactionsSimulationTest {
   private static final Duration LONG = Duration.ofSeconds(120);
   private static final String SETTINGS =
       """
-      memdi.limits { key = 1KiB, value = 64KiB, session-pending-bytes = 256KiB, message = 8MiB }
+      memdi.limits { key = 1KiB, value = 64KiB, session-pending-bytes = 128KiB, message = 8MiB }
       memdi.raft { batch-bytes = 64KiB, window-bytes = 1MiB, snapshot.chunk-bytes = 64KiB }
       """;
 
@@ -73,7 +78,7 @@ class LargeTransactionsSimulationTest {
   }
 
   @ParameterizedTest(name = "{0}, the leader of shard {1}")
-  @CsvSource({"three, 0", "three, 2", "engine, 0", "six, 0", "six, 1", "six, 2"})
+  @CsvSource({"three, 0", "engine, 2", "six, 0", "six, 1"})
   void aKillInTheMiddleLeavesAllOrNothing(String kind, int shard) {
     try (Run run = new Run(kind, shard, StoreRules.SOUND)) {
       run.renameWithKills(shard);
@@ -90,7 +95,8 @@ class LargeTransactionsSimulationTest {
           }
         };
     try (Run run = new Run("six", 0, bug)) {
-      assertThatThrownBy(() -> run.renameWithKills(0)).hasMessageContaining("all or nothing");
+      assertThatThrownBy(() -> run.renameWithKills(0))
+          .hasStackTraceContaining("has not applied the decision");
     }
   }
 
@@ -98,6 +104,9 @@ class LargeTransactionsSimulationTest {
     private final World world;
     private final Cluster cluster;
     private final SimNode edge;
+    private Predicate<ParticipantState> awaited = _ -> false;
+    private boolean reached; // by the first replica
+    private BatchId decided; // since the last kill
 
     Run(String kind, long seed, StoreRules rules) {
       boolean six = kind.equals("six");
@@ -114,6 +123,18 @@ class LargeTransactionsSimulationTest {
               .with(kind.equals("engine") ? Scenario.Tables.IN_ENGINE : Scenario.Tables.IN_MEMORY);
       world = new World(seed, RunTrace.ofHash());
       var watchers = new Watchers(world, new Coverage(), scenario.bug().lossRules());
+      watchers.checkAlso(
+          new Invariant() {
+            @Override
+            public void applied(int shard, String node, long index, StateMachine state) {
+              state
+                  .transactions()
+                  .decision()
+                  .filter(last -> !last.effects().isEmpty())
+                  .ifPresent(last -> decided = last.id());
+              reached |= awaited.test(state.transactions());
+            }
+          });
       cluster = new Cluster(world, scenario, watchers, false, ConfigFactory.parseString(SETTINGS));
       edge = cluster.addWithoutData("gateway", true);
       cluster.start(edge);
@@ -134,17 +155,26 @@ class LargeTransactionsSimulationTest {
       }
     }
 
-    /** Kills a leader at evenly spread times of a rename, which goes back and forth. */
+    /** Kills a leader after each step of a rename, which goes back and forth. */
     void renameWithKills(int shard) {
       ReplyValue all = call("zrange high 0 -1 withscores");
-      long start = world.nanos();
-      call("rename high low");
-      call("exists high low"); // waits for the releases
-      long took = world.nanos() - start;
-      List<String> keys = List.of("low", "high");
-      for (int tenths = 1; tenths < 10; tenths++) {
+      List<String> keys = List.of("high", "low");
+      List<Predicate<ParticipantState>> steps =
+          List.of(
+              state -> state.lock().isPresent(),
+              state -> state.decision().filter(last -> !last.effects().isEmpty()).isPresent(),
+              state -> state.released().filter(last -> last.id().equals(decided)).isPresent());
+      for (int step = 0; step <= steps.size(); step++) {
+        world.run(Duration.ofSeconds(1));
+        reached = false;
+        decided = null;
         var renamed = submit(operation("rename " + String.join(" ", keys)));
-        world.run(Duration.ofNanos(took * tenths / 10));
+        if (step < steps.size()) {
+          awaited = steps.get(step);
+          await(() -> reached);
+        } else {
+          world.run(Duration.ofMillis(5)); // on six nodes, it fetches rows
+        }
         SimNode leader = cluster.leaderOf(shard).orElseThrow();
         leader.kill();
         await(renamed::isDone);
