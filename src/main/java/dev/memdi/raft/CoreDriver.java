@@ -502,10 +502,10 @@ final class CoreDriver {
 
   /** A member ignores a chunk while it lacks an earlier one, so a huge one waits for its turn. */
   private void sendChunk(NodeId to, int number, Message chunk) {
+    Progress progress = core.role() instanceof Role.Leader leader ? leader.peers().get(to) : null;
     if (MessageSize.of(chunk) <= MOST_CHUNK_BYTES
         || (bytesUnderWay(to) == 0
-            && core.role() instanceof Role.Leader leader
-            && leader.peers().get(to) instanceof Progress progress
+            && progress != null
             && progress.mode() instanceof Progress.Mode.Installing installing
             && installing.acknowledged() == number)) {
       send(to, chunk);

@@ -6,7 +6,6 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.SetRun;
 import dev.memdi.api.WriteBounds;
-import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.function.Supplier;
 
@@ -151,15 +150,13 @@ public final class BurstEncoder {
     out.setLong(FLOOR_OFFSET, floor);
     BurstEncoder own = new BurstEncoder(incarnation);
     own.whole = whole;
-    own.out = ByteWriter.inPieces();
+    own.out = ByteWriter.inPieces(256);
     own.out.putRaw(out.array(), 0, out.size());
     incarnation = home;
     begin();
     return () -> {
       own.add(sequence, write, allowance);
-      ByteBuffer all = ByteBuffer.allocate(Math.toIntExact(own.out.totalSize()));
-      own.out.pieces().forEach(all::put);
-      return new Burst(own.count, Bytes.wrap(all.array()));
+      return new Burst(own.count, own.out.toBytes());
     };
   }
 

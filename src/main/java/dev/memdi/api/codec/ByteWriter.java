@@ -42,10 +42,10 @@ public final class ByteWriter {
 
   /**
    * Creates a writer that continues in a new array when one is large, and refers to large byte
-   * strings in place of a copy. Take its content only with {@link #pieces}.
+   * strings in place of a copy. Take its content only with {@link #toBytes}.
    */
-  static ByteWriter inPieces() {
-    ByteWriter out = new ByteWriter(256);
+  public static ByteWriter inPieces(int capacity) {
+    ByteWriter out = new ByteWriter(capacity);
     out.divides = true;
     return out;
   }
@@ -97,7 +97,12 @@ public final class ByteWriter {
 
   /** Returns a copy of the written bytes. */
   public Bytes toBytes() {
-    return Bytes.copyOf(buffer, 0, size);
+    if (earlier == null) {
+      return Bytes.copyOf(buffer, 0, size);
+    }
+    ByteBuffer all = ByteBuffer.allocate(Math.toIntExact(totalSize()));
+    pieces().forEach(all::put);
+    return Bytes.wrap(all.array());
   }
 
   public void putByte(int value) {

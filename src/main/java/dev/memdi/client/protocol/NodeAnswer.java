@@ -51,7 +51,7 @@ public sealed interface NodeAnswer
 
   /** Begins an answer. */
   static ByteWriter begin(long sequence, int flags) {
-    ByteWriter out = new ByteWriter();
+    ByteWriter out = ByteWriter.inPieces(64);
     out.putVarint(sequence);
     out.putByte(flags);
     return out;
