@@ -190,16 +190,36 @@ class ArrangedCommitsTest {
 
   @Test
   void aScriptWhoseRowsHaveNoRoomRunsOnlyAFewTimes() {
-    addLinks("fields", 3000);
-    shards.get(0).memory = 100_000;
+    addLinks("fields", 1000);
+    shards.get(0).memory = 30_000;
     Stepped home = new Stepped(0);
     home.replicas = _ -> null;
     home.add(1, script("fields"));
     home.run();
 
-    assertThat(home.answers).singleElement().asString().contains("Int[value=3000]");
+    assertThat(home.answers).singleElement().asString().contains("Int[value=1000]");
     assertThat(home.fetches).isGreaterThan(20);
     assertThat(home.runs).isLessThan(15);
+  }
+
+  @ParameterizedTest(name = "with writes: {0}")
+  @ValueSource(booleans = {false, true})
+  void aLongRunIsRepeatedOnlyAfterAWriteAndOnlyOnce(boolean writes) {
+    addLinks("fields", 3);
+    Stepped home = new Stepped(1);
+    home.runMillis = 1000;
+    home.run();
+    Step notOnLoop = new Step.Peek(B);
+    home.add(1, exec(script("fields").steps().steps().getFirst(), notOnLoop));
+    home.runUntil(_ -> {
+      if (writes) {
+        write(1, exec(call("hincrby " + link(0) + " other 1")).steps());
+      }
+      return home.runs > 2;
+    });
+
+    assertThat(home.answers).singleElement().asString().contains("Int[value=3]");
+    assertThat(home.runs).isEqualTo(writes ? 2 : 1);
   }
 
   @Test
@@ -587,6 +607,7 @@ class ArrangedCommitsTest {
     Runnable duringRun = () -> {}; // of the present batch
     int fetches;
     int runs; // of scripts
+    long runMillis;
     Thread thread; // of the last one
     long millis;
     long latencyMillis;
@@ -604,6 +625,7 @@ class ArrangedCommitsTest {
 
     private Outcome runScript(Step.Script script, ScriptKeys keys) {
       runs++;
+      millis += runMillis;
       thread = Thread.currentThread();
       return followLinks(script, keys);
     }
