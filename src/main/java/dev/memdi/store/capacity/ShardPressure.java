@@ -29,6 +29,9 @@ public final class ShardPressure implements Evictor.Demand {
   /** A leader with an older sample is woken by that of another shard. */
   private static final long RENEW_SAMPLE_MILLIS = 20;
 
+  /** Each sample may wake all other shards. So one that has not reacted yet is left alone. */
+  private static final long WAKE_AGAIN_MILLIS = 200;
+
   /** When eviction begins, a leader waits this long for the samples of the others. */
   private static final long AWAIT_SAMPLES_MILLIS = 500;
 
@@ -53,6 +56,7 @@ public final class ShardPressure implements Evictor.Demand {
   private long evicted;
   private long evictedAt;
 
+  private volatile long wakeFrom = Long.MIN_VALUE;
   private long samplingSince;
   private long sentAt = Long.MIN_VALUE;
   private long seenEvicted;
@@ -72,7 +76,9 @@ public final class ShardPressure implements Evictor.Demand {
             (other, now) -> {
               if (use.leads(shard)
                   && use.replicas().contains(other)
-                  && !memory.samples().hasSince(shard, now - RENEW_SAMPLE_MILLIS)) {
+                  && !memory.samples().hasSince(shard, now - RENEW_SAMPLE_MILLIS)
+                  && now >= wakeFrom) {
+                wakeFrom = now + WAKE_AGAIN_MILLIS;
                 review.run();
               }
             });
@@ -113,6 +119,7 @@ public final class ShardPressure implements Evictor.Demand {
       progressAt = now;
     }
     samples.put(shard, own, now);
+    wakeFrom = now;
     if (now >= sentAt + SEND_SAMPLE_MILLIS) {
       sentAt = now;
       samples.send(shard, own);

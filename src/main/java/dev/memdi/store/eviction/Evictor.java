@@ -33,7 +33,6 @@ public final class Evictor {
 
   private static final int MOST_KEYS = 1024;
   private static final long LOST_AFTER_MILLIS = 1_000;
-  private static final KeySample.Cutoff NOTHING_YET = new KeySample.Cutoff(Long.MIN_VALUE, 0);
 
   /** What the keyspace and the nodes ask of the shard. */
   public interface Demand {
@@ -145,8 +144,11 @@ public final class Evictor {
             ? KeySample.Cutoff.NONE
             : wanted
                 .cutoff(victims.sample(policy, shardTime()), clock.nanos() / 1_000_000)
-                .orElse(NOTHING_YET);
+                .orElse(null);
     if (policy.isVolatile() ? table.nextDeadline() == Long.MAX_VALUE : table.count() == 0) {
+      return;
+    } else if (cutoff == null) {
+      reviewSoon.run();
       return;
     }
     double part = GAIN * table.count() * (1 - TARGET / fill) * cutoff.factor();
@@ -157,8 +159,8 @@ public final class Evictor {
     if (!chosen.isEmpty() && wanted.allows(policy)) { // both may have changed meanwhile
       lostAt = shardTime() + LOST_AFTER_MILLIS;
       proposer.accept(BurstEncoder.evict(chosen));
-    } else if (fill >= 1 && (count == 0 || !cutoff.equals(KeySample.Cutoff.NONE))) {
-      reviewSoon.run();
+    } else if (fill >= 1 && part > 0 && (count == 0 || !cutoff.equals(KeySample.Cutoff.NONE))) {
+      reviewSoon.run(); // a shard without cold keys waits to be woken
     }
   }
 

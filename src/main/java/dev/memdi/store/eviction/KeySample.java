@@ -44,7 +44,7 @@ public record KeySample(EvictionPolicy policy, long keys, long bytes, List<Long>
   public Cutoff among(List<KeySample> all, ToLongFunction<KeySample> weight) {
     List<Point> points = new ArrayList<>();
     for (KeySample sample : all) {
-      double each = Math.max(1.0, weight.applyAsLong(sample)) / sample.worths.size();
+      double each = (double) Math.max(1, weight.applyAsLong(sample)) / sample.worths.size();
       sample.worths.forEach(worth -> points.add(new Point(worth, each)));
     }
     points.sort(Comparator.comparingLong(Point::worth));

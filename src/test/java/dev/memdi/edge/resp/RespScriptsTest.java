@@ -163,7 +163,7 @@ class RespScriptsTest {
     client.call("MSET", "a", "1", "b", "2");
     client.send(
         "EVAL",
-        "redis.call('get', 'a') redis.call('flushall') redis.call('get', 'b') string.rep('x', 1e9)",
+        "redis.call('get', 'a') redis.call('flushall') redis.call('get', 'b') string.rep('x', 1e12)",
         "0");
     client.send("EVAL", ANY, "0", "MGET", "a", "b");
     assertThat(client.read()).endsWith("changed nothing");

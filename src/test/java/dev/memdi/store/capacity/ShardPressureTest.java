@@ -10,11 +10,13 @@ import dev.memdi.api.Quota;
 import dev.memdi.store.capacity.ShardPressure.Admission;
 import dev.memdi.store.eviction.Evictor;
 import dev.memdi.store.eviction.KeyAccesses;
+import dev.memdi.store.eviction.KeySample;
 import dev.memdi.table.MemoryTable;
 import dev.memdi.table.StoredValue;
 import dev.memdi.table.Table;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -88,6 +90,32 @@ class ShardPressureTest {
     use.evictOnlyIf((_, _) -> true);
     IntStream.range(0, 200).forEach(_ -> evictor.review());
     assertThat(proposed).hasSize(1);
+  }
+
+  @Test
+  void samplesOfOtherShardsWakeASlowLeaderOnce() {
+    DataMemory memory = new DataMemory(Long.MAX_VALUE);
+    AtomicInteger woken = new AtomicInteger();
+    var _ = new ShardPressure(0, memory, use, woken::incrementAndGet);
+    use.leads(0, true);
+    use.holds(1, 1, 1);
+    KeySample sample = new KeySample(EvictionPolicy.ALLKEYS_LRU, 1, 1, List.of(0L));
+    IntStream.range(0, 100).forEach(now -> memory.samples().put(1, sample, now));
+    assertThat(woken).hasValue(1);
+  }
+
+  @Test
+  void hotShardEvictsOnlyIfTheColdOneDoesNot() {
+    DataMemory memory = new DataMemory(Long.MAX_VALUE);
+    KeyspaceUse both = new KeyspaceUse(2, new Quota(0, 100, 0));
+    both.holds(0, 10, 10);
+    both.holds(1, 90, 90);
+    ShardPressure hot = new ShardPressure(0, memory, both, () -> {});
+    KeySample own = new KeySample(EvictionPolicy.ALLKEYS_LFU, 10, 10, List.of(9L));
+    assertThat(hot.cutoff(own, 0)).as("the other's sample is missing").isEmpty();
+    memory.samples().put(1, new KeySample(own.policy(), 90, 90, List.of(5L)), 900);
+    assertThat(hot.cutoff(own, 900)).contains(new KeySample.Cutoff(5, 0));
+    assertThat(hot.cutoff(own, 1100)).contains(KeySample.Cutoff.NONE);
   }
 
   @Test
