@@ -575,4 +575,23 @@ class ImportServersTest {
       assertThat(memdi.call("XPENDING", "s", "g")).isEqualTo(redis.call("XPENDING", "s", "g"));
     }
   }
+
+  @Test
+  void commandsOnALargeSortedSetAreReplayed() throws IOException {
+    try (RedisServer server = WatchedRedis.server(directory);
+        RawRespClient redis = server.raw()) {
+      String fill = "for i = 1, 150000 do redis.call('zadd', 'z', i, i) end return 1";
+      assertThat(redis.call("EVAL", fill, "0")).isEqualTo(":1");
+      var _ =
+          succeeded(
+              replace(
+                  url(server.port()),
+                  () -> {
+                    send(redis, "ZUNIONSTORE out 1 z");
+                    send(redis, "ZREMRANGEBYSCORE z 1 140000");
+                  }));
+      assertThat(memdi.call("ZCARD", "out")).isEqualTo(":150000");
+      assertThat(memdi.call("ZCARD", "z")).isEqualTo(":10000");
+    }
+  }
 }
