@@ -61,16 +61,27 @@ final class CollectionExecutor {
   }
 
   Outcome read(Operation.Elements read, long answerBytes) {
+    StoredValue stored = transaction.get(read.key());
+    if (read.type() == CollectionType.HASH
+        && TableReader.scans(read)
+        && hidesTooMany(
+            LiveFields.of(transaction.elements().cells(), stored, transaction.stamp()))) {
+      return TableReader.outcome(new Result.Failed(LiveFields.TOO_MANY));
+    }
     return TableReader.outcome(
         TableReader.elements(
             read,
-            transaction.get(read.key()),
+            stored,
             transaction.elements().cells(),
             transaction.stamp(),
             answerBytes,
             answerBytes,
             transaction.budget(),
             transaction.memory()));
+  }
+
+  private boolean hidesTooMany(OrderedCells live) {
+    return !transaction.bounds().allowsLargeData() && LiveFields.hidesTooMany(live);
   }
 
   Outcome edit(Key key, CollectionType type, ElementEdit edit, long answerBytes) {
@@ -223,7 +234,7 @@ final class CollectionExecutor {
   }
 
   private Outcome take(Target target, ElementQuery.Sample sample, long answerBytes) {
-    if (LiveFields.hidesTooMany(target.live)) {
+    if (hidesTooMany(target.live)) {
       return new Outcome.Refused(LiveFields.TOO_MANY);
     }
     Refusal tooMuch = refuseMemory(2 * CommandMemory.of(sample, target.reader)); // also to undo it

@@ -134,7 +134,9 @@ final class CommandCollection implements CollectionView {
   }
 
   private OrderedCells scannable() {
-    if (LiveFields.hidesTooMany(live)) {
+    if (keys.allowsLargeData()) {
+      keys.spend(LiveFields.hidden(live));
+    } else if (LiveFields.hidesTooMany(live)) {
       throw new CommandException(LiveFields.TOO_MANY);
     }
     return live;

@@ -199,18 +199,16 @@ final class TableReader {
     }
     OrderedCells live = LiveFields.of(cells, stored, fieldTime);
     ElementReader reader = new ElementReader(live, stored.number());
-    Refusal refusal =
-        scans(read) && LiveFields.hidesTooMany(live)
-            ? LiveFields.TOO_MANY
-            : CommandMemory.claim(CommandMemory.of(read.query(), reader), memory, budget);
+    Refusal refusal = CommandMemory.claim(CommandMemory.of(read.query(), reader), memory, budget);
     if (refusal != null) {
       return new Result.Failed(refusal);
     }
+    budget.spend(scans(read) ? LiveFields.hidden(live) : 0);
     budget.spendOn(read.query(), cells, stored);
     return reader.read(read.query(), pageBytes, answerBytes);
   }
 
-  private static boolean scans(Operation.Elements read) {
+  static boolean scans(Operation.Elements read) {
     return switch (read.query()) {
       case ElementQuery.Named _, ElementQuery.Size _, ElementQuery.Memory _ -> false;
       case ElementQuery.All _, ElementQuery.Page _, ElementQuery.Sample _ -> true;

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * usable that way while the log removes a million of them, a few thousand at a time.
  */
 public final class LiveFields implements OrderedCells {
-  /** The most expired fields that a scan or a sample steps over. Replicas must agree on it. */
+  /** The most expired fields that a write steps over under the limits of memdi 0.2. */
   public static final int MOST_SKIPPED = 10_000;
 
   /** The refusal of a scan or a sample while there are more. */
@@ -36,7 +36,12 @@ public final class LiveFields implements OrderedCells {
     return key != null && key.hasDueField(time) ? new LiveFields(cells, key.number(), time) : cells;
   }
 
-  /** Whether a scan or a sample of these cells has to be refused with {@link #TOO_MANY}. */
+  /** The number of fields that a scan of these cells may have to step over. */
+  public static long hidden(OrderedCells cells) {
+    return cells instanceof LiveFields live ? live.deadlines.countDue(live.time) : 0;
+  }
+
+  /** Whether an old log refuses a scan or a sample of these cells with {@link #TOO_MANY}. */
   public static boolean hidesTooMany(OrderedCells cells) {
     return cells instanceof LiveFields live && live.deadlines.hasMoreDue(live.time, MOST_SKIPPED);
   }
@@ -68,8 +73,9 @@ public final class LiveFields implements OrderedCells {
    */
   @Override
   public void select(byte[] prefix, long[] ranks, BPlusTree.Visitor visitor) {
-    List<Bytes> expired = deadlines.due(time, Integer.MAX_VALUE);
+    List<Bytes> expired = deadlines.due(time, MOST_SKIPPED + 1);
     if (!Arrays.equals(prefix, fields)
+        || expired.size() > MOST_SKIPPED
         || (long) ranks.length * expired.size() > cells.count(prefix)) {
       OrderedCells.super.select(prefix, ranks, visitor); // one scan is less work
       return;

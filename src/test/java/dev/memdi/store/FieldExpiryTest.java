@@ -12,6 +12,7 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
+import dev.memdi.api.Step;
 import dev.memdi.api.WriteBounds;
 import dev.memdi.command.registry.DataCommands;
 import dev.memdi.engine.SimEngine;
@@ -221,7 +222,13 @@ class FieldExpiryTest {
     assertThat(read(shard.state, "HGET a f9999", 4)).as("a late read").isEqualTo("null");
     assertThat(read(shard.state, "HLEN a", 6)).isEqualTo("1");
     assertThat(shard.state.touchesDue(all, 6)).isTrue();
-    assertThat(shard.state.read(all, 6)).isEqualTo(new Result.Failed(LiveFields.TOO_MANY));
+    assertThat(read(shard.state, "HGETALL a", 6)).isEqualTo("kept 1");
+    assertThat(read(shard.state, "HRANDFIELD a", 6)).isEqualTo("kept");
+    var inWrite =
+        new Operation.Steps(List.of(), List.of(new Step.Inspect((Operation.Elements) all)));
+    assertThat(shard.apply(inWrite).toString()).as("in an old log").contains("expired fields");
+    var large = new WriteBounds(1 << 20, 1 << 20, 1 << 20, WriteBounds.Room.FREE);
+    assertThat(shard.apply(large, inWrite).toString()).contains("kept");
     int entries = 1;
     for (; shard.state.nextDeadline() != NEVER; entries++) {
       shard.expire(6);

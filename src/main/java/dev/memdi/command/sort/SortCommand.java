@@ -20,6 +20,7 @@ import dev.memdi.command.Words;
 import dev.memdi.command.list.ListView;
 import dev.memdi.command.sortedset.SortedSetView;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
@@ -167,20 +168,23 @@ public final class SortCommand implements DataCommand.ReadsByPattern {
           : read(keys, key, type, start, length);
     }
     keys.spend(size);
-    // Equal elements keep their order, also in a descending sort, which reverses them twice.
     List<Bytes> stored = read(keys, key, type, 0, size);
-    int[] order = order(options.descending ? stored.reversed() : stored, options, in, keys);
+    int[] order = order(stored, options, in, keys);
     List<Bytes> selected = new PackedList<>();
-    int last = order.length - 1;
     for (int at = (int) start; at < start + length; at++) {
-      selected.add(stored.get(options.descending ? last - order[last - at] : order[at]));
+      selected.add(stored.get(order[options.descending ? order.length - 1 - at : at]));
     }
     return selected;
   }
 
-  /** The indexes of the elements in ascending order. */
+  /**
+   * The indexes in ascending order. Equal elements come as stored, in the direction of the sort.
+   */
   private static int[] order(List<Bytes> elements, Options options, Words in, Keys keys) {
     int[] order = Sorting.indexes(elements.size());
+    if (options.descending) {
+      Arrays.setAll(order, at -> order.length - 1 - at);
+    }
     double[] numbers = new double[order.length];
     List<Bytes> texts = options.alpha && options.by != null ? new PackedList<>() : null;
     for (int at = 0; at < order.length; at++) {
