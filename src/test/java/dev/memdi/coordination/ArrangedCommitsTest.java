@@ -524,7 +524,7 @@ class ArrangedCommitsTest {
 
   @Test
   void aRequestThatHoldsTooManyFetchedValuesIsTheOnlyOneToBeRefused() {
-    Bytes value = Bytes.wrap(new byte[100_000]);
+    Bytes value = Bytes.utf8("v".repeat(100_000));
     IntStream.range(0, 100).forEach(n -> write(1, Operation.Set.of(link(n), value)));
     Stepped home = new Stepped(0);
     home.replicas = _ -> null;

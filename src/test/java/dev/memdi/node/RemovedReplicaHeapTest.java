@@ -46,7 +46,7 @@ class RemovedReplicaHeapTest {
   void isFreedAndTheReplicaReturnsInTheSameRunOfTheNode(Durability durability) {
     try (MemdiTestKit cluster = MemdiTestKit.start(3, node -> config(node, durability))) {
       for (int i = 0; i < KEYS; i++) {
-        Bytes value = Bytes.copyOf(new byte[VALUE_BYTES]);
+        Bytes value = Bytes.utf8("v".repeat(VALUE_BYTES));
         cluster.keyValues(0).set(Key.utf8("key-" + i), value).toCompletableFuture().join();
       }
       Memdi node = cluster.node(REMOVED);

@@ -313,7 +313,7 @@ class BackPressureSimulationTest {
         leader,
         appends
             ? new Operation.Append(Key.utf8("k" + appended++), Bytes.wrap(new byte[8]))
-            : Operation.Set.of(Key.utf8("k" + started++ % keys), Bytes.wrap(new byte[VALUE])),
+            : Operation.Set.of(Key.utf8("k" + started++ % keys), Bytes.utf8("v".repeat(VALUE))),
         outcome -> {
           slowestWrite = Math.max(slowestWrite, world.nanos() - begun);
           if (outcome instanceof Outcome.Done) {
