@@ -47,7 +47,7 @@ final class StringWriter {
 
   /** Whether a string of that length is too long to be stored as a whole, if there is a choice. */
   boolean isLong(long length) {
-    return length > WHOLE_PIECES * pieceBytes;
+    return length > (long) WHOLE_PIECES * pieceBytes;
   }
 
   /** Whether a string of that length goes into pieces if it is set as a whole. */
