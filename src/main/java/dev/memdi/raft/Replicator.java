@@ -320,14 +320,7 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
       case Flush m -> batcher.flush();
       case SendDeferred m -> batcher.sendDeferred();
       case Readmit m -> batcher.readmit();
-      case Heartbeat m -> {
-        batcher.reportLargeEntries(driver.noteTransfers());
-        maintenance.heartbeat();
-        batcher.reviewEviction();
-        if (driver.pressure().takeProgressOfHugeFlush()) {
-          busy.send(() -> {}); // to clients, that flush is a part of the long command
-        }
-      }
+      case Heartbeat m -> heartbeat();
       case ShardReplica.ViewChanged m -> {
         batcher.viewChanged(m.view());
         maintenance.viewChanged(m);
@@ -338,11 +331,8 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
       case AskedIfNeeded m -> maintenance.askedIfNeeded(m.node());
       case DescribeCandidate m -> driver.describeCandidate();
       case ConsiderVote m -> maintenance.consider(m);
-      case BeginTerm m -> {
-        if (!plan.isSteppingAside()) {
-          driver.step(new Input.BeginTerm(m.term(), m.transfer()));
-        }
-      }
+      case BeginTerm m when plan.isSteppingAside() -> {}
+      case BeginTerm m -> driver.step(new Input.BeginTerm(m.term(), m.transfer()));
       case BecomeLeader m -> maintenance.becomeLeader(m);
       case SkipTo m -> maintenance.skipTo(m.index());
       case TermSeen m -> driver.step(new Input.TermSeen(m.term()));
@@ -353,11 +343,8 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
         driver.resume();
       }
       case Resume m -> {}
-      case Dismissed m -> {
-        if (maintenance.isRemoved(m)) {
-          actors.discard().run();
-        }
-      }
+      case Dismissed m when maintenance.isRemoved(m) -> actors.discard().run();
+      case Dismissed m -> {}
       case Logged m -> {
         admission.wrote();
         try {
@@ -377,6 +364,15 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
     }
     batcher.resume();
     return this;
+  }
+
+  private void heartbeat() {
+    batcher.reportLargeEntries(driver.noteTransfers());
+    maintenance.heartbeat();
+    batcher.reviewEviction();
+    if (driver.pressure().takeProgressOfHugeFlush()) {
+      busy.send(() -> {}); // to clients, that flush is a part of the long command
+    }
   }
 
   private Behavior<Command> end() {
