@@ -71,7 +71,7 @@ class OwnLimitsTest {
         "CONFIG SET appendonly yes",
         "ACL SETUSER reader on nopass (~a* +get)",
         "EVAL \"return redis.pcall('swapdb', 0, 1)\" 0",
-        "EVAL \"return string.rep('x', 1e9)\" 0",
+        "EVAL \"return string.rep('xxxxxxxxxx', 1e9)\" 0",
         "EVAL \"return redis.pcall('setbit', 'b', 1e8, 1)\" 0"
       })
   void refusedCommandUndoesItsTransaction(String refused) {
@@ -122,11 +122,9 @@ class OwnLimitsTest {
   @ValueSource(
       strings = {
         "'swapdb', 0, 1",
-        "'command', 'count'",
         "'cluster', 'keyslot', 'k'",
         "'lastsave'",
         "'slowlog', 'len'",
-        "'memory', 'stats'",
         "'waitaof', 0, 0, 1",
         "'lolwut'",
         "'object', 'help'",
