@@ -243,7 +243,7 @@ class LargeMessagesIT {
     at(follower, "HSET", client -> expect(client.call("HSET", "h", "a", value), ":1"));
     assertThat(Commands.memdi(node, "backup", file).exitCode()).isZero();
     at(follower, "DEL", client -> expect(client.call("DEL", "http", "h"), ":2"));
-    Commands.Said restored = Commands.memdi(node, "restore", file);
+    Commands.Said restored = Commands.memdi(node, "restore", "--into-existing", file);
     assertThat(restored.exitCode()).as("%s", restored).isZero();
     at(follower, "HGET", client -> expectBulks(client, "HGET h a", "", 1, value));
     at(follower, "GET", client -> expectBulks(client, "GET http", "", 1, value));
