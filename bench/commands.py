@@ -81,7 +81,7 @@ RESTORE {out} 0 {set_dump}; RESTORE {out} 0 {zset_dump}; RESTORE {out} 0 {stream
 TYPE {zset}; EXPIRE {zset_work} 9000; PEXPIRE {zset_work} 9000000; EXPIREAT {zset_work} 4000000000
 PEXPIREAT {zset_work} 4000000000000; PERSIST {zset_work}; TTL {zset}; PTTL {zset}; EXPIRETIME {zset}; PEXPIRETIME {zset}
 MEMORY USAGE {zset}; OBJECT ENCODING {zset}; OBJECT REFCOUNT {zset}
-MSET {pairs}; MGET {members}; EXISTS {members}; TOUCH {members}; WATCH {members}; DEL {members}; MSETNX {pairs}
+MSET {pairs}; MGET {members}; EXISTS {members}; TOUCH {members}; WATCH {watched}; DEL {members}; MSETNX {pairs}
 MSETEX {tenth} {pairs} EX 9000; UNLINK {members}
 
 GET {text}; SET {out} {value}; SETNX {out} {value}; SETEX {out} 9000 {value}; PSETEX {out} 9000000 {value}
@@ -248,6 +248,7 @@ class Data:
                       "members": " ".join("m%d" % (n * 7919 % size) for n in some),
                       "pairs": " ".join("m%d w%d" % (n * 7919 % size, n) for n in some),
                       "scored": " ".join("%d m%d" % (n, n * 7919 % size) for n in some),
+                      "watched": " ".join("m%d" % n for n in range(size // 100)),  # Redis takes quadratic time
                       "ids": " ".join("%d-1" % (1 + 3 * n) for n in some)}
 
     def both(self, action):
