@@ -121,9 +121,8 @@ final class ActiveReplica extends AbstractBehavior<ShardReplica.Command> {
           return answer(about.message());
         }
       }
-      case ShardReplica.ReadChanges read ->
-          store.tell(
-              new Store.ReadChanges(read.prefix(), read.from(), read.values(), read.replyTo()));
+      case ShardReplica.ReadChanges(var prefix, var from, var values, var to) ->
+          store.tell(new Store.ReadChanges(prefix, from, values, to));
       case ShardReplica.AwaitKeys(var keys, var to) -> store.tell(new Store.AwaitKeys(keys, to));
       case ShardReplica.ViewChanged changed -> {
         replica.cluster = changed;
