@@ -69,9 +69,9 @@ final class ReplicaBoard implements StoreListener {
     }
   }
 
-  /** The batch that holds the shard's lock, and when this replica first saw that. */
   /**
-   * {@code progress} is {@link StateMachine#lockProgress}, which last grew at {@code movedNanos}.
+   * The batch that holds the shard's lock, and when this replica first saw that. {@code progress}
+   * is {@link StateMachine#lockProgress}, which last grew at {@code movedNanos}.
    */
   private record Locked(BatchId by, long sinceNanos, long progress, long movedNanos) {}
 

@@ -4,8 +4,10 @@ import dev.memdi.api.Answers;
 import dev.memdi.api.codec.Allowance;
 import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.environment.ReplicaEnvironment;
+import dev.memdi.store.PublishedTable;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.concurrent.Executor;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
@@ -21,10 +23,19 @@ final class BusyReports {
   private final Answers report;
   private final Map<ActorRef<Answers>, long[]> edges = new LinkedHashMap<>(); // last contacts
 
-  BusyReports(ReplicaEnvironment environment, int shard, CoreDriver driver) {
+  /**
+   * @param thread runs tasks on the thread that calls this object
+   */
+  BusyReports(
+      ReplicaEnvironment environment,
+      int shard,
+      CoreDriver driver,
+      PublishedTable table,
+      Executor thread) {
     this.environment = environment;
     this.driver = driver;
     this.report = Answers.busy(shard);
+    table.onBusy(toOwnSession -> thread.execute(() -> send(toOwnSession)));
   }
 
   void askedBy(ActorRef<Answers> edge) {

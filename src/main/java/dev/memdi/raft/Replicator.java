@@ -218,12 +218,6 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
                     start.runId(),
                     flusher(environment, start, thread)));
     this.capturedTo = context.messageAdapter(ShardSnapshot.class, Captured::new);
-    SnapshotTransfer snapshots =
-        actors
-            .workers()
-            .map(workers -> new SnapshotTransfer(shard, environment, workers.transfers(), thread))
-            .orElseGet(
-                () -> new SnapshotTransfer(shard, environment, Runnable::run, Runnable::run));
     this.driver =
         new CoreDriver(
             environment,
@@ -232,7 +226,7 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
             writes,
             reads,
             log,
-            snapshots,
+            snapshots(environment, thread),
             new BackPressure(environment, actors, thread),
             sender -> retention(environment, thread, sender),
             capturedTo,
@@ -240,10 +234,16 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
     this.batcher =
         new RequestBatcher(context, environment, shard, actors, writes, reads, log, driver);
     this.maintenance = new MaintenanceExecutor(environment, refs, initialState, plan, driver);
-    this.busy = new BusyReports(environment, shard, driver);
-    actors.publishedTable().onBusy(toOwnSession -> thread.execute(() -> busy.send(toOwnSession)));
+    this.busy = new BusyReports(environment, shard, driver, actors.publishedTable(), thread);
     actors.reads().open(actors.publishedTable());
     initialState.snapshot().ifPresent(driver::install);
+  }
+
+  private SnapshotTransfer snapshots(ReplicaEnvironment environment, Executor thread) {
+    return actors
+        .workers()
+        .map(workers -> new SnapshotTransfer(shard, environment, workers.transfers(), thread))
+        .orElseGet(() -> new SnapshotTransfer(shard, environment, Runnable::run, Runnable::run));
   }
 
   private EntryRetention retention(
