@@ -222,6 +222,20 @@ class EvictionTest {
     return sum;
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"allkeys-lru", "allkeys-lfu", "volatile-ttl"})
+  void hotKeysStayIfOneShardHasAllColdOnes(String policy) {
+    configure(policy, 1 << 20);
+    send(client, 50, i -> "SET hot%d 1 EX 99999".formatted(i));
+    for (int round = 0; round < 40; round++) {
+      int first = round * 60;
+      send(client, 50, i -> "GET hot" + i);
+      send(client, 60, i -> "SET {shop}%d %s EX 9999".formatted(first + i, VALUE));
+    }
+    assertThat(existing("hot", 50)).isGreaterThan(45);
+    assertThat(keys()).isBetween(700L, 1200L);
+  }
+
   @Test
   void eachNodeReportsTheUseOfAKey() {
     configure("allkeys-lfu", 0);

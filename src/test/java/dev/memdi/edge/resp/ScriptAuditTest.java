@@ -60,7 +60,7 @@ class ScriptAuditTest {
       assertThat(client.call("EVAL", script, "1", "a")).isEqualTo("nil");
       assertThat(actions()).containsExactly("write,default/b,done,lua", "write,default/c,done,lua");
       assertThat(client.call("EVAL", ANY, "1", "b", "GET", "b")).isEqualTo("1");
-      assertThat(client.call("EVAL", "redis.call('flushall') string.rep('x', 1e9)", "0"))
+      assertThat(client.call("EVAL", "redis.call('flushall') string.rep('x', 1e12)", "0"))
           .endsWith("changed nothing");
       assertThat(actions()).isEmpty();
 
