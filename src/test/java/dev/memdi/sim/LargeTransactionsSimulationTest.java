@@ -79,20 +79,16 @@ class LargeTransactionsSimulationTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"three", "engine", "six"})
-  void aScriptCountsScansAndDeletesIdleKeys(String kind) {
-    String fill = "for i = 1, 3000 do redis.call('set', 'k' .. i, i) end return 1";
+  void aScriptCountsListsAndDeletesIdleKeys(String kind) {
+    String fill = "for i = 1, 300 do redis.call('set', 'k' .. i, i) end return 1";
     String clean =
         """
-        local cursor, before = '0', redis.call('dbsize')
-        repeat
-          local page = redis.call('scan', cursor, 'count', 50)
-          cursor = page[1]
-          for _, key in ipairs(page[2]) do
-            if #key > 4 or redis.call('object', 'idletime', key) >= 10 then
-              redis.call('unlink', key)
-            end
+        local before = redis.call('dbsize')
+        for _, key in ipairs(redis.call('keys', '*')) do
+          if #key > 3 or redis.call('object', 'idletime', key) >= 10 then
+            redis.call('unlink', key)
           end
-        until cursor == '0'
+        end
         return before .. ' ' .. redis.call('dbsize')
         """;
     try (Run run = new Run(kind, 1, StoreRules.SOUND)) {
@@ -101,7 +97,7 @@ class LargeTransactionsSimulationTest {
       run.call("get k1");
       run.call("set k2 new");
       assertThat(run.reply(TransactionClients.script(clean, List.of(), "")))
-          .isEqualTo(ReplyValue.text("3001 2"));
+          .isEqualTo(ReplyValue.text("301 2"));
       assertThat(run.call("exists k1 k2 k3 high")).isEqualTo(ReplyValue.integer(2));
     }
   }

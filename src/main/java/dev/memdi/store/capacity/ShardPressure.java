@@ -24,10 +24,10 @@ public final class ShardPressure implements Evictor.Demand {
   /** Eviction counts as stuck if no key of the keyspace was evicted for this time. */
   private static final long STUCK_NANOS = Duration.ofMillis(2500).toNanos();
 
-  private static final long SEND_SAMPLE_MILLIS = 10;
+  private static final long SEND_SAMPLE_MILLIS = 40;
 
   /** A leader with an older sample is woken by that of another shard. */
-  private static final long RENEW_SAMPLE_MILLIS = 20;
+  private static final long RENEW_SAMPLE_MILLIS = 50;
 
   /** Each sample may wake all other shards. So one that has not reacted yet is left alone. */
   private static final long WAKE_AGAIN_MILLIS = 200;
