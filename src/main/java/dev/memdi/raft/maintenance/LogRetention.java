@@ -76,7 +76,7 @@ public final class LogRetention implements EntryRetention {
   /** It doubles with each snapshot that the writes outrun, so that one arrives in the end. */
   @Override
   public long longestHold(RaftCore core) {
-    return core.parameters().quorumNanos() / HOLDS_PER_TIMEOUT << overruns;
+    return (core.parameters().quorumNanos() / HOLDS_PER_TIMEOUT) << overruns;
   }
 
   /** Another shard has the turn. */
