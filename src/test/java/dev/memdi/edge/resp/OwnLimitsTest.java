@@ -84,7 +84,7 @@ class OwnLimitsTest {
 
   @Test
   void transactionOfScriptsWithoutKeysIsUndone() {
-    assertThat(exec("EVAL \"redis.call('incr', 'n')\" 0", "EVAL \"string.rep('x', 1e9)\" 0"))
+    assertThat(exec("EVAL \"redis.call('incr', 'n')\" 0", "EVAL \"string.rep('x', 1e12)\" 0"))
         .startsWith("-EXECABORT ");
     assertThat(client.call("GET", "n")).isEqualTo("nil");
   }
