@@ -60,11 +60,7 @@ class LongCommandIT {
             "memdi.raft.suspect-after.max",
             System.getProperty("suspect.max", "2s"));
     List<String> jvm =
-        List.of(
-            "-Xmx" + (512 + MEMBERS / 1400) + "m",
-            "-XX:-UseSerialGC",
-            "-XX:+UseG1GC",
-            "-XX:TieredStopAtLevel=4");
+        List.of("-Xmx" + (512 + MEMBERS / 1400) + "m", "-XX:-UseSerialGC", "-XX:+UseG1GC");
     for (int i = 0; i < 3; i++) {
       nodes.add(new Node("n" + i, seeds.get(i), seeds, settings, "dev.memdi.Main", jvm, logs));
       nodes.getLast().serveResp();
