@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -33,6 +34,17 @@ class SortingTest {
                 .boxed()
                 .sorted(byNumber.thenComparing(strings::get))
                 .toList());
+  }
+
+  @Test
+  void sortCommandKeepsEqualElementsInTheirOrderInBothDirections() {
+    PlainShard shard = new PlainShard();
+    shard.run("RPUSH l 3 10 2 1");
+    shard.run("MSET w3 a w10 b w1 a");
+
+    assertThat(shard.run("SORT l DESC LIMIT 1 2")).isEqualTo("[3, 2]");
+    assertThat(shard.run("SORT l BY w* ALPHA")).isEqualTo("[2, 3, 1, 10]");
+    assertThat(shard.run("SORT l BY w* ALPHA DESC")).isEqualTo("[10, 3, 1, 2]");
   }
 
   /** Zeros of many lengths, which only the last bytes tell apart. */
