@@ -3,6 +3,7 @@ package dev.memdi.store;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Cause;
 import dev.memdi.api.Key;
+import dev.memdi.api.WriteBounds;
 import dev.memdi.command.StringView;
 import dev.memdi.store.history.StringHistory;
 import dev.memdi.table.BPlusTree;
@@ -50,19 +51,21 @@ final class StringWriter {
     return length > (long) WHOLE_PIECES * pieceBytes;
   }
 
-  /** Whether a string of that length goes into pieces if it is set as a whole. */
-  boolean splits(long length) {
-    return isLong(length) && maySplit();
-  }
-
-  private boolean maySplit() {
-    return transaction.bounds().allowsLargeData() && transaction.elements().canCreate();
+  /**
+   * Whether a string of that length may go into pieces. They take more than one array, so without
+   * room, a whole string stays whole unless it grows.
+   */
+  boolean maySplit(@Nullable StoredValue before, long length) {
+    boolean fitsWhole = before != null && !before.hasElements() && length <= before.length();
+    return transaction.bounds().allowsLargeData()
+        && transaction.elements().canCreate()
+        && (transaction.bounds().room() == WriteBounds.Room.FREE || !fitsWhole);
   }
 
   /** Whether {@link #edit} takes a time that does not depend on the length of the string. */
   boolean editsPieces(@Nullable StoredValue stored, long length) {
     return (stored != null && stored.isInPieces())
-        || (length > pieceBytes / EDITED_SHARE && maySplit());
+        || (length > pieceBytes / EDITED_SHARE && maySplit(stored, length));
   }
 
   /** Stores new pieces. The caller gives them to a key. */

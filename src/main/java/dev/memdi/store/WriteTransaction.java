@@ -273,7 +273,7 @@ final class WriteTransaction {
   /** Returns the previous value. */
   @Nullable StoredValue put(Key key, Bytes value, long deadline, List<Cause> causes) {
     written += value.length();
-    if (strings.splits(value.length())) {
+    if (strings.isLong(value.length()) && strings.maySplit(peek(key), value.length())) {
       return put(key, strings.split(value.array(), value.length()), deadline, causes);
     }
     return put(key, StoredValue.of(key.bytes(), value, index, deadline), causes);
@@ -281,7 +281,7 @@ final class WriteTransaction {
 
   /** Gives a key what another one holds, or the same key another deadline. */
   @Nullable StoredValue put(Key key, StoredValue content, long deadline, List<Cause> causes) {
-    if (!content.hasElements() && strings.splits(content.length())) {
+    if (strings.isLong(content.length()) && strings.maySplit(content, content.length())) {
       return put(key, content.value(), deadline, causes);
     }
     written += content.hasElements() ? 0 : content.length();

@@ -17,9 +17,11 @@ import dev.memdi.api.Result;
 import dev.memdi.api.Step;
 import dev.memdi.api.WriteBounds;
 import java.lang.management.ManagementFactory;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -168,6 +170,22 @@ class StringPiecesTest {
     assertThat(shards.run(full, "setbit", "l", 8_000_000, 1)).isEqualTo(refused);
     assertThat(shards.run(full, "copy", "l", "m")).isEqualTo(refused);
     assertThat(shards.twins.memory.state.bytes()).isEqualTo(bytes);
+  }
+
+  @Test
+  void fullMemoryKeepsAWholeStringWholeSincePiecesWouldTakeMore() {
+    WriteBounds full = LARGE.with(WriteBounds.Room.FULL);
+    shards.run(WriteBounds.WIDEST, "set", "l", ones(100_000));
+    List<Step> steps =
+        List.of(
+            new Step.Retime(Key.utf8("l"), Optional.of(Duration.ofHours(1)), Step.When.ALWAYS),
+            new Step.Copy(Key.utf8("l"), KEY, true, true),
+            step("setbit", "k", 9, 0),
+            step("setrange", "k", 9, "x"),
+            step("set", "k", ones(99_999)));
+    assertThat(StringShards.results(shards.twins.apply(full, StringShards.pipeline(steps))))
+        .noneMatch(Result.Failed.class::isInstance);
+    assertThat(isInPieces()).isFalse();
   }
 
   @Test
