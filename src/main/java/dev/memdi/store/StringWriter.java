@@ -161,15 +161,17 @@ final class StringWriter {
   /** Changes one piece. Its undo keeps only the bytes that were replaced. */
   void patch(byte[] piece, int offset, Bytes bytes) {
     Elements.Patched done = elements.patch(piece, offset, bytes);
-    transaction.hold(PATCH_MEMORY + bytes.length() + Math.max(0, done.growth()));
-    overwritten.add(new StringHistory.Overwritten(piece, offset, done.replaced()));
+    long kept = done.replaced().length() + done.growth();
+    transaction.hold(PATCH_MEMORY + Math.max(0, kept - bytes.length())); // those count as written
+    var old = new StringHistory.Overwritten(piece, offset, bytes.length(), done.replaced());
+    overwritten.add(old);
     Runnable undo =
         () -> {
           overwritten.removeLast();
           if (done.isNew()) {
             elements.remove(piece);
           } else {
-            var _ = elements.patch(piece, offset, done.replaced());
+            var _ = elements.patch(piece, offset, old.bytes());
           }
         };
     transaction.elements().changed(transaction.size(), done.growth(), undo);

@@ -108,6 +108,7 @@ public abstract class Elements {
   /**
    * What a {@link #patch} has done.
    *
+   * @param replaced without the zeros that were not stored
    * @param growth of the weight
    */
   public record Patched(Bytes replaced, long growth, boolean isNew) {}
@@ -117,8 +118,9 @@ public abstract class Elements {
     StoredValue before = cells().get(key);
     StoredValue after = StringPieces.patched(key, before, offset, bytes);
     put(key, after);
+    int stored = before == null ? 0 : Math.clamp(before.length() - offset, 0, bytes.length());
     return new Patched(
-        StringPieces.slice(before, offset, bytes.length()),
+        StringPieces.slice(before, offset, stored),
         BPlusTree.growth(before, after),
         before == null);
   }

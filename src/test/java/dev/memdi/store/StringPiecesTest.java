@@ -189,6 +189,16 @@ class StringPiecesTest {
   }
 
   @Test
+  void aLargeEditNeedsAboutItsOwnSizeOfMemory() {
+    var bounds = new WriteBounds(1 << 20, 1 << 20, 130_000, WriteBounds.Room.FREE);
+    var splice = new Step.Splice(KEY, 0, Bytes.wrap(ones(100_000)));
+    for (int i = 0; i < 2; i++) { // new pieces, and then replaced ones
+      Outcome outcome = shards.twins.apply(bounds, StringShards.pipeline(List.of(splice)));
+      assertThat(StringShards.results(outcome)).containsExactly(new Result.Counted(100_000));
+    }
+  }
+
+  @Test
   void operationsOnWholeValuesSeeOneString() {
     shards.run("setrange", "k", 0, "0".repeat(299) + "7");
     assertThat(isInPieces()).isTrue();

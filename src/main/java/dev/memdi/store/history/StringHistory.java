@@ -28,9 +28,13 @@ public final class StringHistory {
   /** Memory for a replaced part or a string, besides their bytes. */
   private static final int OVERHEAD = 80;
 
-  /** The bytes that a piece had from an offset on. */
+  /** What a piece had in {@code length} bytes from an offset on: {@code stored}, then zeros. */
   @SuppressWarnings("ArrayRecordComponent") // never compared
-  public record Overwritten(byte[] piece, int offset, Bytes bytes) {}
+  public record Overwritten(byte[] piece, int offset, int length, Bytes stored) {
+    public Bytes bytes() {
+      return stored.length() == length ? stored : Bytes.wrap(Arrays.copyOf(stored.array(), length));
+    }
+  }
 
   private record Undo(long revision, long number, int offset, Bytes bytes) {}
 
@@ -82,8 +86,8 @@ public final class StringHistory {
     Trail trail = trails.get(number);
     int offset = StringPieces.offsetOf(old.piece) + old.offset;
     if (trail != null && offset < trail.known.length()) {
-      undos.add(new Undo(revision, number, offset, old.bytes));
-      undoBytes += OVERHEAD + old.bytes.length();
+      undos.add(new Undo(revision, number, offset, old.bytes()));
+      undoBytes += OVERHEAD + old.length;
     }
   }
 
