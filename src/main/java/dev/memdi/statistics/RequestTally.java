@@ -5,7 +5,6 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
 import dev.memdi.statistics.NodeStatistics.Protocol;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,17 +64,18 @@ public final class RequestTally {
     switch (result) {
       case Result.Missing _, Result.Replied(ReplyValue.Null _) -> misses++;
       case Result.Many many -> many.results().forEach(this::read);
-      case Result.Versions versions -> count(versions.versions());
-      case Result.Elements elements -> count(elements.elements());
-      case Result.Replied(ReplyValue.Aggregate aggregate) -> count(aggregate.items());
+      case Result.Versions versions -> count(!versions.versions().isEmpty());
+      case Result.Elements elements -> count(!elements.elements().isEmpty());
+      case Result.Replied(ReplyValue.Aggregate aggregate) -> count(!aggregate.items().isEmpty());
       case Result.Replied(ReplyValue.Bulk _), Result.Replied(ReplyValue.Real _) -> hits++;
       default -> {}
     }
   }
 
-  private void count(List<?> found) {
-    hits += found.isEmpty() ? 0 : 1;
-    misses += found.isEmpty() ? 1 : 0;
+  /** Counts one hit or miss. */
+  public void count(boolean found) {
+    hits += found ? 1 : 0;
+    misses += found ? 0 : 1;
   }
 
   public long elapsedNanos() {

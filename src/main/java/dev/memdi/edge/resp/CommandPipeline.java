@@ -399,7 +399,7 @@ final class CommandPipeline {
     Outcome outcome =
         waiting.isEmpty() && !coordinated ? glance(keyed.steps(), batch, glances) : null;
     if (outcome != null) {
-      record.read(outcome);
+      record.read(keyed.steps().getFirst(), outcome);
       writeReply(keyed.replyTo(new StepAnswers(outcome)), out);
       return;
     }

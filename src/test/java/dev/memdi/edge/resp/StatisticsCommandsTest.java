@@ -79,8 +79,9 @@ class StatisticsCommandsTest {
         "LRANGE l 0 -1",
         "LINDEX b 0");
     run(admin, "MULTI", "GET a", "GET b", "EXEC");
-    assertThat(info("keyspace_hits")).isEqualTo("7");
-    assertThat(info("keyspace_misses")).isEqualTo("7");
+    run(admin, "STRLEN a", "STRLEN b", "GETRANGE a 0 0", "GETRANGE b 0 0");
+    assertThat(info("keyspace_hits")).isEqualTo("9");
+    assertThat(info("keyspace_misses")).isEqualTo("9");
 
     run(admin, "GET a", "CONFIG RESETSTAT", "GET b");
     assertThat(info("keyspace_hits")).isEqualTo("0");

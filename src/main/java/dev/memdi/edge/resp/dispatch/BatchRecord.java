@@ -1,8 +1,14 @@
 package dev.memdi.edge.resp.dispatch;
 
+import dev.memdi.api.Bytes;
+import dev.memdi.api.CommandCall;
 import dev.memdi.api.Outcome;
+import dev.memdi.api.ReplyValue;
+import dev.memdi.api.Result;
 import dev.memdi.api.Step;
+import dev.memdi.command.PartReader;
 import dev.memdi.command.StepAnswers;
+import dev.memdi.command.registry.DataCommands;
 import dev.memdi.edge.resp.client.Client;
 import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Reply;
@@ -27,6 +33,10 @@ import org.jspecify.annotations.Nullable;
  * time. Runs on the connection's thread.
  */
 public final class BatchRecord {
+  /** What a {@link PartReader} replies for a missing key. */
+  private static final List<ReplyValue> NO_STRING =
+      List.of(ReplyValue.integer(0), ReplyValue.bulk(Bytes.EMPTY), ReplyValue.NULL);
+
   /** The errors of commands that were refused before they began. */
   private static final Pattern REJECTION =
       Pattern.compile("(NOAUTH|NOPERM|NOREPLICAS|OOM|MOVED|CROSSSLOT) ");
@@ -97,9 +107,15 @@ public final class BatchRecord {
     commands[at] = command;
   }
 
-  /** Counts the hits and misses of a read. */
-  public void read(Outcome outcome) {
-    tally.read(outcome);
+  /** Counts the hits and misses of a read. An empty part of a string counts as a miss. */
+  public void read(Step step, Outcome outcome) {
+    if (step instanceof Step.Call(CommandCall call, _)
+        && outcome instanceof Outcome.Done(Result.Replied(ReplyValue reply), _)
+        && DataCommands.of(call.words()).action() instanceof PartReader) {
+      tally.count(!NO_STRING.contains(reply));
+    } else {
+      tally.read(outcome);
+    }
   }
 
   /** Counts the hits and misses of a command's steps, and returns its reply. */
@@ -107,7 +123,7 @@ public final class BatchRecord {
     for (int i = 0; i < answers.size(); i++) {
       Step step = keyed.steps().get(i);
       if (CommandBatch.isRead(step instanceof Step.AsOf timed ? timed.step() : step)) {
-        read(answers.outcome(i));
+        read(step, answers.outcome(i));
       }
     }
     return keyed.replyTo(answers);
