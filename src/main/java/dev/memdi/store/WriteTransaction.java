@@ -25,6 +25,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
@@ -525,7 +526,7 @@ final class WriteTransaction {
           stored != null
               && !stored.isCollection()
               && stored.stringLength() == value.length()
-              && value.equals(stringOf(stored));
+              && Objects.equals(value, stringOf(stored));
       case Condition.Seen _ -> false; // refused before: it would need a keyspace without leaders
     };
   }
