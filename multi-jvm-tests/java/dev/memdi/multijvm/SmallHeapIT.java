@@ -1,0 +1,176 @@
+package dev.memdi.multijvm;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.memdi.Ports;
+import dev.memdi.edge.resp.RawRespClient;
+import dev.memdi.testing.Await;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A node with a heap of 256 MiB does large commands or refuses them, and lives on. */
+@Tag("long")
+@Execution(ExecutionMode.SAME_THREAD)
+class SmallHeapIT {
+  private static final int BATCH = 10_000;
+
+  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+  private static Path logs;
+
+  private static Node node;
+  private RawRespClient client;
+
+  @BeforeAll
+  static void createNode() throws Exception {
+    String seed = "127.0.0.1:" + Ports.free();
+    List<String> jvm = List.of("-Xmx256m", "-XX:-UseSerialGC", "-XX:+UseG1GC");
+    Map<String, String> alone = Map.of("memdi.cluster.expect", "1");
+    node = new Node("n", seed, List.of(seed), alone, "dev.memdi.Main", jvm, logs);
+    node.serveResp();
+    node.start();
+  }
+
+  @BeforeEach
+  void connect() throws Exception {
+    if (!node.isAlive()) { // then an earlier test has failed
+      node.start();
+    }
+    Await.until("the node to be ready", () -> Await.unless(node.isReady(), "it is not"));
+    client = new RawRespClient(node.respPort());
+  }
+
+  @AfterEach
+  void lives() throws Exception {
+    client.close();
+    assertThat(node.said()).doesNotContain("OutOfMemoryError");
+    try (RawRespClient last = new RawRespClient(node.respPort())) {
+      assertThat(last.call("FLUSHALL")).isEqualTo("+OK");
+      assertThat(last.call("SET", "other", "v")).isEqualTo("+OK");
+    }
+  }
+
+  @AfterAll
+  static void stop() {
+    node.kill();
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          RPUSH | 1 | LRANGE k 0 -1; SORT k STORE {k}2; SORT k BY nosort GET # GET #; LREM k 0 7; LPOP k 4000000; LTRIM k 5 9
+          SADD  | 1 | SMEMBERS k; SUNIONSTORE {k}2 k; SUNIONSTORE far k; SRANDMEMBER k -1099511627776; SRANDMEMBER k 600000; SPOP k 300000; SPOP k 4000000
+          HSET  | 2 | HGETALL k; HKEYS k; HRANDFIELD k -600000 WITHVALUES; HSCAN k 0 COUNT 5000000
+          ZADD  | 2 | ZRANGE k 0 -1 WITHSCORES; ZUNIONSTORE {k}2 1 k; ZUNIONSTORE far 1 k; ZDIFF 1 k; ZPOPMIN k 300000; ZREMRANGEBYRANK k 1 -2
+          """)
+  void aCollectionGrowsUntilMemoryIsFull(String add, int wordsEach, String commands) {
+    String reply = "";
+    for (int size = 0; !reply.startsWith("-") && size < 20_000_000; size += BATCH) {
+      int from = size;
+      reply = call(add + " k", BATCH * wordsEach, i -> Integer.toString(from + i / wordsEach));
+    }
+    assertThat(reply).startsWith("-OOM");
+
+    for (String line :
+        ("COPY k {k}2; COPY k far; DUMP k; " + commands + "; RENAME k far").split("; ", -1)) {
+      worksOrNamesItsLimit(line, client.call(line.split(" ")));
+    }
+  }
+
+  @Test
+  void largeReadsOfAllShardsTakeTurns() throws Exception {
+    List<Callable<String>> reads = new ArrayList<>();
+    for (int key = 0; key < 12; key++) {
+      for (int size = 0; size < 400_000; size += BATCH) {
+        int from = size;
+        assertThat(call("SADD s" + key, BATCH, i -> Integer.toString(from + i)))
+            .isEqualTo(":" + BATCH);
+      }
+      String[] words = {key % 2 == 0 ? "SMEMBERS" : "SUNION", "s" + key};
+      reads.add(() -> {
+        try (RawRespClient other = new RawRespClient(node.respPort())) {
+          return other.call(words);
+        }
+      });
+    }
+
+    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      for (Future<String> reply : threads.invokeAll(reads)) {
+        worksOrNamesItsLimit("a read", reply.get());
+      }
+    }
+  }
+
+  @Test
+  void largeValuesAndReplies() {
+    assertThat(client.call("SET", "k", "v".repeat(100_000_000))).endsWith("(memdi.limits.value)");
+    assertThat(client.call("SETRANGE", "k", "500000000", "v")).contains("proto-max-bulk-len");
+    assertThat(client.call("SET", "k", "v".repeat(10_000_000))).isEqualTo("+OK");
+    assertThat(call("MGET", 50, _ -> "k")).endsWith("(memdi.limits.message)");
+    assertThat(client.call("LCS", "k", "k")).endsWith("(memdi.limits.command-memory)");
+    assertThat(client.call("MULTI")).isEqualTo("+OK");
+    client.pipeline(Collections.nCopies(50, List.of("GET", "k")));
+    assertThat(client.call("EXEC")).contains("(memdi.limits.message)");
+  }
+
+  @Test
+  void manyKeysAndWords() {
+    assertThat(call("WATCH", 100_000, i -> "w" + i)).isEqualTo("+OK");
+    client.pipeline(List.of(List.of("MULTI"), List.of("SET", "k", "1")));
+    assertThat(client.call("EXEC")).isEqualTo("[+OK]");
+    client.pipeline(IntStream.range(0, 20_000).mapToObj(i -> List.of("WATCH", "w" + i)).toList());
+    client.pipeline(List.of(List.of("MULTI"), List.of("SET", "k", "2")));
+    assertThat(client.call("EXEC")).isEqualTo("[+OK]");
+
+    for (int words : new int[] {200_000, 500_000, 1_000_000}) {
+      for (String start : List.of("MSET", "MGET", "DEL", "SADD s", "RPUSH l", "WATCH")) {
+        worksOrNamesItsLimit(start + " " + words, call(start, words, i -> "w" + i));
+      }
+      assertThat(client.call("UNWATCH")).isEqualTo("+OK");
+      assertThat(client.call("FLUSHALL")).isEqualTo("+OK");
+    }
+  }
+
+  @Test
+  void scriptsWithAMillionCalls() {
+    for (String call :
+        List.of("'get','k'", "'incr','k'", "'set',i,i", "'hset',i,i,i", "'rpush','l',i")) {
+      String script = "for i=1,1000000 do redis.call(" + call + ") end";
+      worksOrNamesItsLimit(script, client.call("EVAL", script, "0"));
+    }
+  }
+
+  private String call(String start, int further, IntFunction<String> word) {
+    List<String> words = new ArrayList<>(List.of(start.split(" ")));
+    IntStream.range(0, further).mapToObj(word).forEach(words::add);
+    return client.call(words.toArray(String[]::new));
+  }
+
+  private static void worksOrNamesItsLimit(String what, String reply) {
+    if (reply.startsWith("-")) {
+      assertThat(reply).as(what).containsAnyOf("-OOM", "(memdi.");
+    }
+  }
+}
