@@ -289,6 +289,9 @@ class LayeredTablePropertyTest {
       return switch (random.nextInt(12)) {
         case 0 -> new WriteBounds(1000, 1000, WriteBounds.Room.FULL);
         case 1 -> new WriteBounds(20, 30);
+        // a refusal names the memory that it has counted
+        case 2, 3, 4, 5 ->
+            new WriteBounds(1000, 1000, 1 + random.nextInt(4000), WriteBounds.Room.FREE);
         default -> WriteBounds.WIDEST;
       };
     }

@@ -102,6 +102,25 @@ final class TestShard {
 
   List<Outcome> entryAt(long index, Burst... bursts) {
     List<Outcome> outcomes = new ArrayList<>();
+    apply(index, bursts, outcomes);
+    return outcomes;
+  }
+
+  /** Like {@link #entryAt}, but an entry with more work than that is interrupted once. */
+  List<Outcome> entryWithin(long work, long index, Burst... bursts) {
+    List<Outcome> outcomes = new ArrayList<>();
+    state.budget().limitTo(work);
+    try {
+      apply(index, bursts, outcomes);
+    } catch (LoopBudget.Exceeded e) {
+      state.budget().end();
+      apply(index, bursts, outcomes);
+    }
+    state.budget().end();
+    return outcomes;
+  }
+
+  private void apply(long index, Burst[] bursts, List<Outcome> outcomes) {
     state.apply(
         index,
         stamp,
@@ -115,7 +134,6 @@ final class TestShard {
           @Override
           public void expired(long untilMillis) {}
         });
-    return outcomes;
   }
 
   /** Applies an entry that takes the indices up to that one. */

@@ -19,7 +19,10 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
-/** One shard in memory and one in a storage engine, which get the same log and must agree. */
+/**
+ * One shard in memory and one in a storage engine, which get the same log and must agree. The
+ * second one is also interrupted, at another point in each entry: see {@link LoopBudget}.
+ */
 final class TwinShards {
   /**
    * @param skipTo the entry takes the indices up to this one, if that is above its own
@@ -77,20 +80,21 @@ final class TwinShards {
     long index = memory.state.appliedIndex() + 1;
     List<Outcome> outcomes = new ArrayList<>();
     Entry entry = new Entry(index, stamp, burst, skipTo, outcomes);
-    outcomes.addAll(apply(entry, memory));
+    outcomes.addAll(apply(entry, memory, Long.MAX_VALUE));
     log.add(entry);
   }
 
   private void catchUp() {
     for (Entry entry : log) {
       if (entry.index > layered.state.appliedIndex()) {
-        assertThat(apply(entry, layered)).as("at %d", entry.index).isEqualTo(entry.outcomes);
+        long work = entry.index % (entry.index % 3 == 0 ? 101 : 17);
+        assertThat(apply(entry, layered, work)).as("at %d", entry.index).isEqualTo(entry.outcomes);
       }
     }
   }
 
-  private static List<Outcome> apply(Entry entry, TestShard shard) {
-    List<Outcome> outcomes = shard.at(entry.stamp).entryAt(entry.index, entry.burst);
+  private static List<Outcome> apply(Entry entry, TestShard shard, long work) {
+    List<Outcome> outcomes = shard.at(entry.stamp).entryWithin(work, entry.index, entry.burst);
     if (entry.skipTo > entry.index) {
       shard.state.skipTo(entry.skipTo);
     }
