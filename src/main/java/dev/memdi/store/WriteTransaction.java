@@ -282,6 +282,9 @@ final class WriteTransaction {
 
   /** Gives a key what another one holds, or the same key another deadline. */
   @Nullable StoredValue put(Key key, StoredValue content, long deadline, List<Cause> causes) {
+    if (!content.hasElements()) {
+      budget.spendOn(content); // a whole string is copied, and it may be long
+    }
     if (strings.isLong(content.length()) && strings.maySplit(content, content.length())) {
       return put(key, content.value(), deadline, causes);
     }

@@ -111,6 +111,8 @@ class LongRunTest {
             new Operation.Get(key("large")),
             new Operation.Elements(key("s"), CollectionType.SET, new ElementQuery.All(false)),
             set("other", "x".repeat(100 * BUDGET)),
+            new Operation.Steps(
+                List.of(), List.of(new Step.Copy(key("large"), key("twin"), false, false))),
             call("LREM l 0 absent"),
             call("LRANGE l 0 20", "LRANGE l 0 20", "LRANGE l 0 20"),
             new Operation.Steps(
