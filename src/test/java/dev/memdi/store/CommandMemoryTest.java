@@ -116,6 +116,17 @@ class CommandMemoryTest {
   }
 
   @Test
+  void earlierLogsKnowOneEncodingOfStrings() {
+    run(MUCH, "SET text 7");
+    List<Bytes> words = Stream.of("OBJECT", "ENCODING", "text").map(Bytes::utf8).toList();
+    Operation.Steps write =
+        new Operation.Steps(List.of(), List.of(DataCommands.step(words, 0, 0, 1)));
+
+    assertThat(shard.apply(bounds(WriteBounds.BY_WORK), write).toString()).contains("bytes=raw");
+    assertThat(shard.apply(bounds(MUCH), write).toString()).contains("bytes=int");
+  }
+
+  @Test
   void withLittleRoomACommandAddsNoMoreThanARequestCould() {
     WriteBounds bounds = new WriteBounds(1000, LITTLE, MUCH, WriteBounds.Room.FREE);
     Operation.Write copy = (Operation.Write) operation("COPY s text REPLACE");

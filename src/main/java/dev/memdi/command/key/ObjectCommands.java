@@ -81,8 +81,8 @@ public final class ObjectCommands {
     StringView string = keys.stringView(in.key(2));
     if (string == null) {
       return ReplyValue.NULL;
-    } else if (string.length() > LONGEST_EMBEDDED) {
-      return encodingOfLarge("string");
+    } else if (string.length() > LONGEST_EMBEDDED || !keys.allowsLargeData()) {
+      return encodingOfLarge("string"); // in the writes of memdi 0.2, every string has it
     }
     Bytes value = Bytes.wrap(string.read(0, string.length()));
     return ReplyValue.text(Numbers.integer(value).isPresent() ? "int" : "embstr");
