@@ -223,7 +223,13 @@ class LayeredElementsTest {
     byte[] part = Elements.start(number, 0);
     byte[] from = random.nextBoolean() ? part : key(number, random.nextInt(40));
     byte[] to = random.nextBoolean() ? Elements.start(number, 1) : key(number, random.nextInt(40));
+    List<String> selected = new ArrayList<>();
+    long[] ranks = random.longs(1 + random.nextInt(4), 0, 30).sorted().toArray();
+    if (ranks[ranks.length - 1] < cells.count(part)) {
+      cells.select(part, ranks, row -> selected.add(text(row)));
+    }
     return List.of(
+        selected,
         scan(cells, from, to, random.nextBoolean(), 1 + random.nextInt(30)),
         cells.rank(part, from),
         cells.totalWeight(Elements.prefix(number)),
