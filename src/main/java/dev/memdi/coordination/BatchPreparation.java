@@ -42,6 +42,7 @@ final class BatchPreparation {
   private final BatchTime time;
   private final MissedRows missed;
   private final long fetchedBytes; // the most for one shard
+  private final boolean asksRanks;
   private final SortedMap<Integer, BatchShard> shards = new TreeMap<>();
   private final Set<Integer> asked = new TreeSet<>(); // shards that may hold a lock or be silent
   private List<WaitingExec> requests;
@@ -70,6 +71,7 @@ final class BatchPreparation {
     this.time = new BatchTime(context);
     this.missed = new MissedRows(context.host());
     this.fetchedBytes = context.limits().fetchedBytes(requests.getFirst().bounds, context.shards());
+    this.asksRanks = requests.getFirst().bounds.allowsLargeData();
   }
 
   BatchId id() {
@@ -185,7 +187,7 @@ final class BatchPreparation {
 
   private BatchShard shard(int number) {
     return shards.computeIfAbsent(
-        number, _ -> new BatchShard(number, context.host(), context.rules(), missed, fetchedBytes));
+        number, _ -> new BatchShard(number, context.host(), context.rules(), missed, fetchedBytes, asksRanks));
   }
 
   private WriteBounds.Room room() {

@@ -36,6 +36,7 @@ final class BatchShard {
   private final CommitRules rules;
   private final FetchedRows.Waiter waiter;
   private final long mostBytes; // of fetched rows
+  private final boolean asksRanks;
   private final Map<Key, Long> locked = new LinkedHashMap<>(); // with their revisions
   private OptionalLong shardTime = OptionalLong.empty(); // of the first lock
   private OptionalLong wholeAt = OptionalLong.empty(); // the index of a lock of all keys
@@ -50,7 +51,9 @@ final class BatchShard {
       CoordinatorHost host,
       CommitRules rules,
       FetchedRows.Waiter waiter,
-      long mostBytes) {
+      long mostBytes,
+      boolean asksRanks) {
+    this.asksRanks = asksRanks;
     this.waiter = waiter;
     this.answers = new ShardAnswers(waiter);
     this.mostBytes = mostBytes;
@@ -109,7 +112,7 @@ final class BatchShard {
       fetched = null;
       return local.get();
     }
-    fetched = fetched == null ? new FetchedRows(waiter, mostBytes) : fetched;
+    fetched = fetched == null ? new FetchedRows(waiter, mostBytes, asksRanks) : fetched;
     return fetched.table();
   }
 

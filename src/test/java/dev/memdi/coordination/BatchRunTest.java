@@ -36,7 +36,7 @@ class BatchRunTest {
             host,
             new ShardMessenger(host),
             new ShardClocks(0));
-    var shard = new BatchShard(0, host, StoreRules.SOUND, _ -> false, 1 << 20);
+    var shard = new BatchShard(0, host, StoreRules.SOUND, _ -> false, 1 << 20, true);
 
     var time = new BatchTime(context);
     now = waitedMillis;

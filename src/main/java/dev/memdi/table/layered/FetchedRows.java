@@ -51,6 +51,7 @@ public final class FetchedRows implements EngineReader {
   private final Deque<Bytes> collections = new ArrayDeque<>(); // keys whose ends may be unknown
   private final Waiter waiter;
   private final long mostBytes;
+  private final boolean asksRanks;
   private long bytes; // of heap
   private boolean overflowed;
   private long hits; // since the last query
@@ -58,8 +59,10 @@ public final class FetchedRows implements EngineReader {
 
   /**
    * @param mostBytes the heap above which the next query drops all rows
+   * @param asksRanks whether all nodes answer {@link FetchedRanks}
    */
-  public FetchedRows(Waiter waiter, long mostBytes) {
+  public FetchedRows(Waiter waiter, long mostBytes, boolean asksRanks) {
+    this.asksRanks = asksRanks;
     this.waiter = waiter;
     this.mostBytes = mostBytes;
   }
@@ -67,7 +70,9 @@ public final class FetchedRows implements EngineReader {
   /** A new table on these rows. Its changes stay in it. */
   public Table table() {
     valueBytes = 0;
-    return new LayeredTable(new LayeredStore(null, this));
+    return new LayeredTable(
+        new LayeredStore(null, this),
+        cells -> asksRanks ? new RankCache(cells, new FetchedRanks(this)) : new RankCache(cells));
   }
 
   public boolean hasMisses() {
@@ -201,6 +206,7 @@ public final class FetchedRows implements EngineReader {
       collections.add(row);
       forget(RowKind.ELEMENT, stored.number());
       forget(RowKind.SIZE, stored.number());
+      forget(FetchedRanks.start(stored.number()), FetchedRanks.start(stored.number() + 1));
     }
   }
 

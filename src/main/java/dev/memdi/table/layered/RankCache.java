@@ -2,11 +2,13 @@ package dev.memdi.table.layered;
 
 import dev.memdi.table.OrderedCells;
 import dev.memdi.table.StoredValue;
+import dev.memdi.table.layered.FetchedRanks.Ranked;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,15 +37,25 @@ final class RankCache {
 
   private static final int MOST_SPLITS_PER_SCAN = 64;
 
+  /** A question to another node costs about as much as fetching this many elements. */
+  private static final int ROWS_PER_QUESTION = 1024;
+
   private final OrderedCells rows;
   private final long mostBytes;
   private final int leastStep;
   private final TreeMap<byte[], Buckets> parts = new TreeMap<>(Arrays::compareUnsigned);
+  private @Nullable FetchedRanks remote;
   private long step; // the number of elements in a bucket that a scan makes
   private long bytes;
 
   RankCache(OrderedCells rows) {
     this(rows, MOST_BYTES, LEAST_STEP);
+  }
+
+  /** For rows that are fetched from another node. */
+  RankCache(OrderedCells rows, FetchedRanks remote) {
+    this(rows);
+    this.remote = remote;
   }
 
   RankCache(OrderedCells rows, long mostBytes, int leastStep) {
@@ -70,6 +82,9 @@ final class RankCache {
       long behind = buckets.counts[i] - 1 - before;
       boolean backward = behind < before;
       long[] left = {Math.min(before, behind)};
+      if (cut(buckets, i, left[0], size, other -> other.near(part, rank))) {
+        continue;
+      }
       long splits = Math.min(left[0] / step, MOST_SPLITS_PER_SCAN);
       if (splits == 0 || !split(buckets, i, backward, step, splits)) {
         List<StoredValue> found = new ArrayList<>(1);
@@ -87,6 +102,9 @@ final class RankCache {
       Buckets buckets = bucketsOf(part, size);
       int i = buckets.indexOf(key);
       KeyRange bucket = buckets.range(i);
+      if (Arrays.equals(key, bucket.from())) {
+        return buckets.sum(0, i);
+      }
       boolean isLarge = buckets.counts[i] > 2 * step;
       if (isLarge && round == 0) {
         long below = count(bucket.from(), key, NEAR);
@@ -94,6 +112,9 @@ final class RankCache {
         if (above < NEAR) {
           return below < NEAR ? buckets.sum(0, i) + below : buckets.sum(0, i + 1) - above;
         }
+      }
+      if (round == 0 && cut(buckets, i, buckets.counts[i] / 2, size, it -> it.of(part, key))) {
+        continue;
       }
       long splits = Math.min(1L << Math.min(round / 2, Integer.SIZE), MOST_SPLITS_PER_SCAN);
       if (!isLarge || !split(buckets, i, round % 2 == 1, step, splits)) {
@@ -110,6 +131,9 @@ final class RankCache {
 
   /** An element is new, and its part has that size now. */
   void added(byte[] part, Size size, byte[] key) {
+    if (remote != null) {
+      remote.changed(new KeyRange(key, OrderedCells.after(key)), 1);
+    }
     long full = STEPS_PER_WRITTEN * step;
     if (size.count() != full && !parts.containsKey(part)) {
       return;
@@ -124,6 +148,9 @@ final class RankCache {
 
   /** The number of elements in a range of a part has grown by that much. */
   void changed(byte[] part, KeyRange range, long growth) {
+    if (remote != null) {
+      remote.changed(range, growth);
+    }
     Buckets buckets = parts.get(part);
     if (buckets != null) {
       int first = buckets.indexOf(range.from());
@@ -139,6 +166,7 @@ final class RankCache {
 
   /** Drops the buckets of the parts that begin in a range. */
   void forget(KeyRange range) {
+    remote = null; // it would miss this change
     var gone = parts.subMap(range.from(), range.to());
     if (gone.isEmpty()) {
       return;
@@ -153,6 +181,34 @@ final class RankCache {
   private Buckets bucketsOf(byte[] part, long size) {
     Buckets known = parts.get(part);
     return known == null ? new Buckets(part, size) : known;
+  }
+
+  /**
+   * Splits a bucket at a key that the other node has ranked, if that is cheaper than a scan of that
+   * many elements. A run that needs many ranks goes over to scans, which fetch a row only once.
+   */
+  private boolean cut(
+      Buckets buckets, int i, long scan, long size, Function<FetchedRanks, @Nullable Ranked> ask) {
+    if (remote == null
+        || scan < ROWS_PER_QUESTION
+        || buckets.starts.size() > size / ROWS_PER_QUESTION) {
+      return false;
+    }
+    Ranked at = ask.apply(remote);
+    if (at == null || at.key().length > mostBytes / 4) {
+      return false;
+    }
+    KeyRange bucket = buckets.range(i);
+    long below = at.rank() - buckets.sum(0, i);
+    // The counts disagree if the collection has changed there. The run is repeated then.
+    if (!KeyRange.isBelow(bucket.from(), at.key())
+        || !KeyRange.isBelow(at.key(), bucket.to())
+        || below < 0
+        || below > buckets.counts[i]) {
+      return false;
+    }
+    divide(buckets, i, List.of(at.key()), new long[] {below, buckets.counts[i] - below});
+    return true;
   }
 
   /**
@@ -186,13 +242,17 @@ final class RankCache {
     long[] counts = new long[starts.size() + 1];
     Arrays.fill(counts, each);
     counts[backward ? 0 : starts.size()] = buckets.counts[i] - each * starts.size();
+    divide(buckets, i, backward ? starts.reversed() : starts, counts);
+    return true;
+  }
+
+  private void divide(Buckets buckets, int i, List<byte[]> starts, long[] counts) {
     bytes -= parts.put(buckets.starts.getFirst(), buckets) == null ? 0 : buckets.bytes;
-    buckets.replace(i, i + 1, backward ? starts.reversed() : starts, counts);
+    buckets.replace(i, i + 1, starts, counts);
     bytes += buckets.bytes;
     if (bytes > mostBytes) {
       shrink();
     }
-    return true;
   }
 
   /** The shortest key above one element that is not above the next. */

@@ -55,7 +55,9 @@ public final class RowPages {
   private void add(byte[] from, byte[] to, boolean backward, long limit) {
     byte[] first = Arrays.copyOfRange(from, 1, from.length);
     byte[] end = to[0] == from[0] ? Arrays.copyOfRange(to, 1, to.length) : null;
-    if (from[0] == RowKind.SIZE.code) {
+    if (from[0] == FetchedRanks.CODE) {
+      addRank(from, to);
+    } else if (from[0] == RowKind.SIZE.code) {
       var _ = addSizes(Elements.numberOf(first));
     } else if (from[0] == RowKind.ELEMENT.code) {
       var _ = addPage(RowKind.ELEMENT, table.elements().cells(), first, end, backward, limit);
@@ -64,6 +66,17 @@ public final class RowPages {
       if (keys.size() == 1 && keys.getFirst().isCollection()) {
         addEnds(keys.getFirst().number());
       }
+    }
+  }
+
+  private void addRank(byte[] row, byte[] after) {
+    byte[] value = FetchedRanks.answer(table.elements().cells(), row);
+    out.putBytes(Bytes.wrap(row));
+    out.putBytes(Bytes.wrap(after));
+    out.putVarint(value == null ? 0 : 1);
+    if (value != null) {
+      out.putBytes(Bytes.wrap(row));
+      out.putBytes(Bytes.wrap(value));
     }
   }
 

@@ -25,7 +25,7 @@ class FetchedRowsTest {
   private static final int MOST_ROUNDS = 500;
 
   private final Table table = new MemoryTable();
-  private FetchedRows rows = new FetchedRows(_ -> false, Long.MAX_VALUE);
+  private FetchedRows rows = new FetchedRows(_ -> false, Long.MAX_VALUE, true);
   private long pageBytes = 1 << 20;
   private int ahead;
   private int rounds;
@@ -116,6 +116,56 @@ class FetchedRowsTest {
     assertThat(waits).isLessThan(100);
   }
 
+  @Test
+  void aRankInTheMiddleFetchesFewRows() {
+    byte[] part = Elements.start(addHash("h", 20_000, "v"), Elements.MAIN);
+    OrderedCells all = table.elements().cells();
+    StoredValue middle = all.at(part, 9_000);
+    byte[] other = all.at(part, 14_000).key().array();
+    waitWithRoomFor(100_000);
+
+    OrderedCells cells = rows.table().elements().cells();
+    assertThat(cells.at(part, 9_000)).isEqualTo(middle);
+    assertThat(cells.rank(part, other)).isEqualTo(14_000);
+    assertThat(rows.hasOverflowed()).isFalse();
+  }
+
+  @ParameterizedTest(name = "seed {0}")
+  @ValueSource(longs = {1, 2, 3})
+  void fetchedRanksCountTheChangesOfTheRun(long seed) {
+    RandomGenerator random = new SplittableRandom(seed);
+    long number = addHash("h", 12_000, "v");
+    fill(number - 1, 50, "v");
+    byte[] part = Elements.start(number, Elements.MAIN);
+    Elements model = new MemoryTable().elements();
+    table.elements().cells().scan(part, null, row -> model.put(row) == null);
+    waitWithRoomFor(Long.MAX_VALUE);
+    Elements fetched = rows.table().elements();
+    fetched.remove(Elements.key(number - 1, Elements.MAIN, Bytes.utf8("f1")));
+
+    for (int i = 0; i < 20; i++) {
+      String name = "f" + random.nextInt(12_000);
+      byte[] key = Elements.key(number, Elements.MAIN, Bytes.utf8(name));
+      byte[] next = Elements.key(number, Elements.MAIN, Bytes.utf8(name + "x"));
+      byte[] from = Elements.key(number, Elements.MAIN, Bytes.utf8(name.substring(0, 2)));
+      for (Elements each : List.of(model, fetched)) {
+        switch (i % 7) {
+          case 0, 2, 4 -> each.remove(key);
+          case 3 -> each.removeRange(from, next);
+          default ->
+              each.put(StoredValue.of(Bytes.wrap(next), Bytes.EMPTY, 0, StoredValue.NO_DEADLINE));
+        }
+      }
+      long rank = random.nextLong(model.cells().count(part));
+      StoredValue expected = model.cells().at(part, rank);
+      if (random.nextBoolean()) {
+        assertThat(fetched.cells().at(part, rank)).isEqualTo(expected);
+      } else {
+        assertThat(fetched.cells().rank(part, expected.key().array())).isEqualTo(rank);
+      }
+    }
+  }
+
   private void waitWithRoomFor(long bytes) {
     rows =
         new FetchedRows(
@@ -123,7 +173,8 @@ class FetchedRowsTest {
               rows.add(RowPages.answer(table, rows.takeQuery(ahead), pageBytes));
               return ++waits > 0;
             },
-            bytes);
+            bytes,
+            true);
   }
 
   @Test
