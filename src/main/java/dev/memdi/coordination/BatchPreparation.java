@@ -187,7 +187,10 @@ final class BatchPreparation {
 
   private BatchShard shard(int number) {
     return shards.computeIfAbsent(
-        number, _ -> new BatchShard(number, context.host(), context.rules(), missed, fetchedBytes, asksRanks));
+        number,
+        _ ->
+            new BatchShard(
+                number, context.host(), context.rules(), missed, fetchedBytes, asksRanks));
   }
 
   private WriteBounds.Room room() {

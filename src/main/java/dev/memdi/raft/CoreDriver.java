@@ -182,7 +182,9 @@ final class CoreDriver {
     boolean any = false;
     if (core.role() instanceof Role.Leader leader) {
       for (NodeId peer : leader.peers().keySet()) {
-        if (bytesUnderWay(peer) > 0) {
+        boolean inTransit = bytesUnderWay(peer) > 0;
+        retention.noteTransfer(peer, inTransit);
+        if (inTransit) {
           any = true;
           step(new Input.InTransit(peer));
         }

@@ -65,6 +65,7 @@ final class LogSpill implements EntryRetention {
     long sentAt;
     long rewoundAt;
     boolean reading;
+    boolean inTransit; // heartbeats overtake a large batch, and it may take long: it is not lost
     boolean probes; // with one batch, since the last ones were not answered
 
     void rewind(long now) {
@@ -167,10 +168,19 @@ final class LogSpill implements EntryRetention {
       }
       if (rejected.previousIndex() <= receiver.match) {
         current.failed |= rejected.sentAt() > receiver.progressAt; // it has lost entries
-      } else if (rejected.previousIndex() <= receiver.sentTo
+      } else if (!receiver.inTransit
+          && rejected.previousIndex() <= receiver.sentTo
           && rejected.sentAt() >= receiver.rewoundAt) {
         receiver.rewind(receiver.sentAt + 1);
       }
+    }
+  }
+
+  @Override
+  public void noteTransfer(NodeId member, boolean inTransit) {
+    Receiver receiver = spill == null ? null : spill.receivers.get(member);
+    if (receiver != null) {
+      receiver.inTransit = inTransit;
     }
   }
 
@@ -352,6 +362,7 @@ final class LogSpill implements EntryRetention {
     }
     receiver.read.clear();
     long inFlight = receiver.unanswered.stream().mapToLong(Sent::bytes).sum();
+    receiver.sentAt = receiver.inTransit ? now : receiver.sentAt;
     long silence = now - Math.max(receiver.sentAt, receiver.progressAt);
     if (inFlight == 0 || silence > core.parameters().overdueNanos(inFlight)) {
       receiver.probes |= inFlight > 0;
