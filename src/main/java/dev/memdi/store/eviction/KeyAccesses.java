@@ -7,32 +7,30 @@ import dev.memdi.api.Result;
 import dev.memdi.command.Keys;
 import dev.memdi.command.registry.DataCommands;
 import dev.memdi.table.OrderedCells;
+import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.LongSupplier;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records how recently or how often each key of a shard was used. Any thread may record an access;
- * a race loses one, which does no harm. Only the store's thread starts and stops it. Without an
- * eviction policy it records only reads, and {@link WriteTimes} has the rest.
+ * Records how recently or how often each key of a shard was used. Any thread may record an access.
+ * Only the store's thread starts and stops it. Without an eviction policy it records only reads,
+ * and {@link WriteTimes} has the rest.
  *
- * <p>It is a hash table whose buckets have the size of a cache line. A key is in one of two
- * buckets, and the table doubles when both are full. At its largest size, it forgets their least
- * used key. A key without an entry counts as unused since the start. An entry has one of these
- * forms:
+ * <p>A key without an entry in its {@link AccessTable} counts as unused since the start. An entry
+ * has one of these forms:
  *
  * <pre>
- *   hash 32 bits | time of the last access in ticks, 32 bits
- *   hash 32 bits | minute of the last access, 13 bits | accesses, 19 bits
+ *   time of the last access in ticks, 32 bits
+ *   minute of the last access, 13 bits | accesses, 19 bits
  * </pre>
  */
 public final class KeyAccesses {
-  private static final int BUCKET = 8;
+  /** Each table grows on its own, so a reader waits only for a small part of the keys. */
+  private static final int TABLES = 16;
+
   private static final int MIX = 0x9E3779B9;
-  private static final int FEWEST_ENTRIES = 256;
   private static final int COUNT_BITS = 19;
   private static final int MOST_COUNT = (1 << COUNT_BITS) - 1;
   private static final int MINUTES = (1 << (Integer.SIZE - COUNT_BITS)) - 1;
@@ -57,18 +55,20 @@ public final class KeyAccesses {
   }
 
   /** The entries, which are recorded from the shard time {@code since} on. */
-  private static final class Entries {
+  private static final class Entries implements AccessTable.Rules {
     final Measure measure;
     final long since;
-    final int most;
     final WriteTimes writes = new WriteTimes();
-    final AtomicBoolean grows = new AtomicBoolean();
-    volatile AtomicLongArray all = new AtomicLongArray(FEWEST_ENTRIES);
+    private final AccessTable[] tables = new AccessTable[TABLES];
 
     Entries(Measure measure, long since, long mostBytes) {
       this.measure = measure;
       this.since = since;
-      this.most = Math.clamp(mostBytes / Long.BYTES, FEWEST_ENTRIES, 1 << 28) / BUCKET * BUCKET;
+      Arrays.setAll(tables, _ -> new AccessTable(this, mostBytes / TABLES));
+    }
+
+    AccessTable table(int hash) {
+      return tables[(hash >>> 1) % TABLES];
     }
 
     boolean lfu() {
@@ -80,63 +80,31 @@ public final class KeyAccesses {
       return (int) (measure == Measure.READS ? time / 100 : time / 10);
     }
 
-    void add(long entry, long now) {
-      AtomicLongArray in = all;
-      int at = place(in, hashOf(entry), now);
-      if (in.getOpaque(at) != 0 && in.length() < most && grows.compareAndSet(false, true)) {
-        in = grown(all, now);
-        all = in;
-        grows.set(false);
-        at = place(in, hashOf(entry), now);
-      }
-      in.setOpaque(at, entry);
-    }
-
-    private AtomicLongArray grown(AtomicLongArray old, long now) {
-      AtomicLongArray grown = new AtomicLongArray(Math.min(most, 2 * old.length()));
-      for (int at = 0; at < old.length(); at++) {
-        long entry = old.getOpaque(at);
-        if (entry != 0) {
-          grown.setPlain(place(grown, hashOf(entry), now), entry);
-        }
-      }
-      return grown;
-    }
-
-    /** A free place in the emptier of the two buckets; else that of their least used key. */
-    private int place(AtomicLongArray in, int hash, long now) {
-      int one = bucket(in, hash);
-      int other = bucket(in, hash * MIX);
-      int least = one;
-      long leastWorth = Long.MAX_VALUE;
-      for (int i = 0; i < 2 * BUCKET && leastWorth > Long.MIN_VALUE; i++) {
-        int at = (i % 2 == 0 ? one : other) + i / 2;
-        long entry = in.getOpaque(at);
-        long worth = entry == 0 ? Long.MIN_VALUE : worth(entry, now);
-        least = worth < leastWorth ? at : least;
-        leastWorth = Math.min(worth, leastWorth);
-      }
-      return least;
-    }
-
     /** The key's entry, or one for an access at the start. */
-    long of(Key key, long now) {
-      AtomicLongArray in = all;
-      int at = find(in, hash(key));
-      if (at >= 0) {
-        return in.getOpaque(at);
-      }
+    int of(Key key, long now) {
       // far enough from a wrap-around
       long start = Math.max(since, now - (lfu() ? NEW * 60_000L : (1L << 30) * measure.tickMillis));
-      return entry(1, lfu() ? (minute(start) << COUNT_BITS) | NEW : tick(start));
+      int hash = hash(key);
+      return table(hash).get(hash, first(start));
     }
 
-    long worth(long entry, long now) {
+    @Override
+    public int first(long now) {
+      return lfu() ? counted(NEW, now) : tick(now);
+    }
+
+    @Override
+    public int next(int entry, long now) {
+      return lfu() ? counted(Math.min(MOST_COUNT, count(entry, now) + 1), now) : tick(now);
+    }
+
+    @Override
+    public long worth(int entry, long now) {
       return lfu() ? frequency(count(entry, now)) : -idleMillis(entry, now);
     }
 
-    long idleMillis(long entry, long now) {
-      return Math.max(0, tick(now) - (int) entry) * (long) measure.tickMillis;
+    long idleMillis(int entry, long now) {
+      return Math.max(0, tick(now) - entry) * (long) measure.tickMillis;
     }
   }
 
@@ -219,19 +187,9 @@ public final class KeyAccesses {
       return;
     }
     int hash = hash(key);
-    AtomicLongArray all = known.all;
-    int at = find(all, hash);
-    long old = at < 0 ? 0 : all.getOpaque(at);
-    int use = known.tick(now);
-    if (known.lfu()) {
-      int count = at < 0 ? NEW : Math.min(MOST_COUNT, count(old, now) + 1);
-      use = (minute(now) << COUNT_BITS) | count;
-    }
-    long entry = entry(hash, use);
-    if (at >= 0 && entry != old) { // readers of a hot key share its cache line
-      all.setOpaque(at, entry);
-    } else if (at < 0 && (keys == null || keys.get(key.bytes().array()) != null)) {
-      known.add(entry, now);
+    AccessTable table = known.table(hash);
+    if (!table.update(hash, now) && (keys == null || keys.get(key.bytes().array()) != null)) {
+      table.touch(hash, now);
     }
   }
 
@@ -241,10 +199,10 @@ public final class KeyAccesses {
     if (known != null && known.measure == (frequency ? Measure.FREQUENCY : Measure.RECENCY)) {
       int use =
           frequency
-              ? (minute(now) << COUNT_BITS) | countOf((int) amount)
+              ? counted(countOf((int) amount), now)
               : known.tick(now - 1000 * Math.min(amount, MOST_GIVEN_IDLE_SECONDS));
-      forget(key);
-      known.add(entry(hash(key), use), now);
+      int hash = hash(key);
+      known.table(hash).put(hash, use, now);
     }
   }
 
@@ -252,11 +210,8 @@ public final class KeyAccesses {
   public void forget(Key key) {
     Entries known = entries;
     if (known != null) {
-      AtomicLongArray all = known.all;
-      int at = find(all, hash(key));
-      if (at >= 0) {
-        all.setOpaque(at, 0);
-      }
+      int hash = hash(key);
+      known.table(hash).remove(hash);
     }
   }
 
@@ -272,7 +227,7 @@ public final class KeyAccesses {
     if (known == null || known.lfu() != frequency) {
       return Keys.NOT_RECORDED;
     }
-    long entry = known.of(key, now);
+    int entry = known.of(key, now);
     if (frequency) {
       return frequency(count(entry, now));
     }
@@ -280,34 +235,14 @@ public final class KeyAccesses {
     return Math.max(0, now - used) / 1000;
   }
 
-  /** The place of the entry with that hash, or -1. */
-  private static int find(AtomicLongArray all, int hash) {
-    int one = bucket(all, hash);
-    int other = bucket(all, hash * MIX);
-    for (int i = 0; i < BUCKET; i++) { // the two cache lines are loaded at the same time
-      long first = all.getOpaque(one + i);
-      long second = all.getOpaque(other + i);
-      if (hashOf(first) == hash) {
-        return one + i;
-      } else if (hashOf(second) == hash) {
-        return other + i;
-      }
-    }
-    return -1;
-  }
-
-  private static int bucket(AtomicLongArray all, int hash) {
-    return (int) ((Integer.toUnsignedLong(hash) * (all.length() / BUCKET)) >>> 32) * BUCKET;
-  }
-
-  private static long entry(int hash, int use) {
-    return ((long) hash << 32) | Integer.toUnsignedLong(use);
+  private static int counted(int count, long now) {
+    return (minute(now) << COUNT_BITS) | count;
   }
 
   /** The accesses, after the frequency has lost 1 for each minute that has begun since the last. */
-  private static int count(long entry, long now) {
-    int count = (int) entry & MOST_COUNT;
-    int idle = (minute(now) - ((int) entry >>> COUNT_BITS)) & MINUTES;
+  private static int count(int entry, long now) {
+    int count = entry & MOST_COUNT;
+    int idle = (minute(now) - (entry >>> COUNT_BITS)) & MINUTES;
     if (idle == 0 || idle == MINUTES) { // a write's stamp may be earlier than the last read
       return count;
     }
@@ -336,9 +271,5 @@ public final class KeyAccesses {
     CRC32C crc = new CRC32C();
     crc.update(key.bytes().array());
     return ((int) crc.getValue() * MIX) | 1;
-  }
-
-  private static int hashOf(long entry) {
-    return (int) (entry >>> 32);
   }
 }

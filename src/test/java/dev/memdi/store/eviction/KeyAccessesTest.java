@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.memdi.api.EvictionPolicy;
 import dev.memdi.api.Key;
 import java.time.Duration;
+import java.util.List;
 import java.util.stream.IntStream;
 import org.assertj.core.data.Percentage;
 import org.junit.jupiter.api.Test;
@@ -31,13 +32,33 @@ class KeyAccessesTest {
   }
 
   @Test
-  void noReadIsForgottenWhileTheTableGrows() {
-    IntStream.range(0, 10_000).forEach(i -> accesses.touch(Key.utf8("k" + i), 50_000));
-    assertThat(
-            IntStream.range(0, 10_000)
-                .mapToLong(i -> accesses.use(Key.utf8("k" + i), 1, false, 60_000))
-                .distinct())
-        .containsExactly(10L);
+  void noReadIsForgottenWhileOtherThreadsAddAndRemoveKeys() {
+    for (long now : new long[] {40_000, 50_000}) {
+      IntStream.range(0, 20_000)
+          .parallel()
+          .forEach(i -> {
+            accesses.touch(Key.utf8("gone" + i), now);
+            accesses.touch(Key.utf8("k" + i), now);
+            accesses.forget(Key.utf8("gone" + i));
+          });
+      assertThat(idleTimes("k", 20_000, now + 10_000)).containsOnly(10L);
+      assertThat(idleTimes("gone", 20_000, now + 1_000)).containsOnly(now / 1000);
+    }
+  }
+
+  @Test
+  void aFullTableForgetsTheOldestReads() {
+    IntStream.range(0, 100_000).forEach(i -> accesses.touch(Key.utf8("old" + i), 40_000));
+    IntStream.range(0, 1_000).forEach(i -> accesses.touch(Key.utf8("new" + i), 50_000));
+    assertThat(idleTimes("new", 1_000, 60_000)).containsOnly(10L);
+    assertThat(idleTimes("old", 100_000, 60_000)).containsOnly(20L, 59L);
+  }
+
+  private List<Long> idleTimes(String prefix, int keys, long now) {
+    return IntStream.range(0, keys)
+        .mapToObj(i -> accesses.use(Key.utf8(prefix + i), 1, false, now))
+        .distinct()
+        .toList();
   }
 
   @Test
