@@ -20,6 +20,7 @@ import dev.memdi.store.transaction.PendingRevisions;
 import dev.memdi.store.transaction.ScriptClock;
 import dev.memdi.store.transaction.ShardEffects;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -47,6 +48,12 @@ public final class BatchExecutor {
 
   /** On an event loop, commands get one unit of work for this many steps of Lua. */
   private static final int STEPS_PER_UNIT = 8;
+
+  /** After this many changes, a script's overwrites no longer keep the values that they replace. */
+  private static final int FEW_CHANGES = 16;
+
+  /** Bounds the keys that it remembers for that. */
+  private static final int MOST_MERGED_KEYS = 1 << 16;
 
   /** A key that never exists. Its removal gives a flush a place among the changes, for an undo. */
   private static final Key FLUSH_MARK = Database.key(Database.SCRIPTS, Bytes.utf8("flush{06S}"));
@@ -191,6 +198,7 @@ public final class BatchExecutor {
     private final long heldBefore = isTransaction ? 0 : BatchExecutor.this.held();
     private long micros; // 0 until the script asks
     private final Set<Key> read = new LinkedHashSet<>();
+    private final Map<Key, Integer> latestChanges = new HashMap<>();
     private long room; // for the names of further keys that are read
 
     KeysOfScript(int changesBefore, Step.Script script) {
@@ -227,7 +235,20 @@ public final class BatchExecutor {
     public Outcome run(Step step) {
       noteReads(step);
       boolean needsRoom = executor.transaction().size() == changesBefore;
-      return checked(executor.steps().stepOfScript(step, needsRoom));
+      return run(step, needsRoom);
+    }
+
+    /** Only its last step or the whole script can be undone, so the values between are garbage. */
+    private Outcome run(Step step, boolean needsRoom) {
+      int before = executor.transaction().size();
+      Outcome outcome = checked(executor.steps().stepOfScript(step, needsRoom));
+      if (before - changesBefore >= FEW_CHANGES && executor.transaction().size() > before) {
+        if (latestChanges.size() > MOST_MERGED_KEYS) {
+          latestChanges.clear();
+        }
+        executor.transaction().mergeOverwrites(before, latestChanges);
+      }
+      return outcome;
     }
 
     @Override
@@ -241,7 +262,7 @@ public final class BatchExecutor {
 
     @Override
     public Outcome runEvenIfFull(Step step) {
-      return checked(executor.steps().stepOfScript(step, false));
+      return run(step, false);
     }
 
     @Override
@@ -257,6 +278,7 @@ public final class BatchExecutor {
     @Override
     public void flush(List<Bytes> prefixes) {
       WriteTransaction transaction = executor.transaction();
+      latestChanges.clear();
       int position = transaction.size();
       transaction.remove(FLUSH_MARK, Causes.DELETE);
       for (Bytes prefix : prefixes) {

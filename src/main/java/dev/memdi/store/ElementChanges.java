@@ -197,6 +197,10 @@ final class ElementChanges {
     return growth;
   }
 
+  boolean changedSince(int since) {
+    return !changes.isEmpty() && changes.getLast().after >= since;
+  }
+
   void undoDownTo(int size) {
     while (!changes.isEmpty() && changes.getLast().after >= size) {
       changes.removeLast().undo.run();

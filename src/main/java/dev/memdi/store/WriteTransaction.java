@@ -36,6 +36,9 @@ import org.jspecify.annotations.Nullable;
 final class WriteTransaction {
   private static final Assurance QUORUM = new Assurance.Acknowledged(Ack.QUORUM);
 
+  /** What remains of a merged change: its cause, for notifications, in a few lists. */
+  private static final int CAUSE_BYTES = 16;
+
   private final WritableTable table;
   private final @Nullable MergedTable merged; // the same table, if it has several shards
   private final History history;
@@ -372,6 +375,46 @@ final class WriteTransaction {
     return changes.size();
   }
 
+  /**
+   * Merges the changes from that number on into earlier ones of the same strings, which hold the
+   * values to undo to. Afterwards nothing may be undone to a point between the two.
+   *
+   * @param latest the number of the last change of some keys, which this keeps up to date
+   */
+  void mergeOverwrites(int since, Map<Key, Integer> latest) {
+    boolean mayMerge = !elements.changedSince(since); // their records name positions
+    List<Change> fresh = List.copyOf(changes.subList(since, changes.size()));
+    changes.subList(since, changes.size()).clear();
+    for (Change change : fresh) {
+      Integer at = latest.get(change.key);
+      if (at == null || !mayMerge || hasElements(change.before) || hasElements(change.after)) {
+        latest.put(change.key, changes.size());
+        changes.add(change);
+        continue;
+      }
+      Change earlier = changes.get(at);
+      changes.set(
+          at,
+          new Change(
+              change.key, earlier.before, change.after, joined(earlier.causes, change.causes)));
+      written = Math.max(0, written - (change.before == null ? 0 : change.before.length()));
+      heldByKeys -= CommandMemory.CHANGED_KEY + change.key.bytes().length() - CAUSE_BYTES;
+    }
+  }
+
+  private static boolean hasElements(@Nullable StoredValue stored) {
+    return stored != null && stored.hasElements();
+  }
+
+  /** An {@link ArrayList} is the result of an earlier call, and grows in place. */
+  private static List<Cause> joined(List<Cause> first, List<Cause> more) {
+    List<Cause> all = first instanceof ArrayList<Cause> own ? own : new ArrayList<>(first);
+    for (int i = 0; i < more.size(); i++) { // addAll would copy them first
+      all.add(more.get(i));
+    }
+    return all;
+  }
+
   void undoDownTo(int size) {
     elements.undoDownTo(size);
     while (changes.size() > size) {
@@ -445,10 +488,7 @@ final class WriteTransaction {
 
     void add(Change change) {
       last = change;
-      causes = causes instanceof ArrayList<Cause> own ? own : new ArrayList<>(causes);
-      for (int i = 0; i < change.causes.size(); i++) { // addAll would copy them first
-        causes.add(change.causes.get(i));
-      }
+      causes = joined(causes, change.causes);
     }
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
+import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
 import dev.memdi.api.WriteBounds;
@@ -62,6 +63,29 @@ class ScriptWorkTest implements MergedTable.Shards {
           .as(kept)
           .contains("1048576 bytes of memory", "memdi.limits.command-memory");
     }
+  }
+
+  @Test
+  void overwritesKeepNoOldValuesButAllCausesAndCanBeUndone() {
+    bounds = new WriteBounds(1 << 10, 1 << 20, 1 << 20, WriteBounds.Room.FREE);
+    BatchExecutor executor = executor(LuaLimits.DEFAULT.steps());
+    String loop =
+        """
+        local s = ('x'):rep(1000)
+        for i = 1, 5000 do
+          redis.call('incr', 'n') redis.call('set', 's', s) redis.pcall('incr', 's')
+          if i % 2 == 1 then redis.call('del', 's') end
+          if i % 1000 == 0 then redis.call('rpush', 'l', i) end
+        end
+        """;
+    String state =
+        "return redis.call('get', 'n') .. redis.call('llen', 'l') .. redis.call('strlen', 's')";
+    assertThat(run(executor, loop, 1)).singleElement().isInstanceOf(Result.Replied.class);
+    assertThat(run(executor, loop + "redis.call('lolwut')", 1).toString()).contains("lolwut");
+
+    assertThat(run(executor, state, 1))
+        .containsExactly(new Result.Replied(ReplyValue.text("5000" + "5" + "1000")));
+    assertThat(executor.writes().get(0).getFirst().causes()).hasSize(5000);
   }
 
   @Test
