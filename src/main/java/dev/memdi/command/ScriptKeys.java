@@ -74,6 +74,9 @@ public interface ScriptKeys {
     return OptionalLong.empty();
   }
 
+  /** Has an action run when the batch has run, and is about to be committed. That may fail. */
+  void beforeCommit(Runnable action);
+
   /** Has an action run off the event loops if this run is committed. */
   void afterCommit(Runnable action);
 

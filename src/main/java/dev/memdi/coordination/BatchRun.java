@@ -341,6 +341,10 @@ final class BatchRun implements MergedTable.Shards {
     return executor.counts();
   }
 
+  List<Runnable> beforeCommit() {
+    return executor.beforeCommit();
+  }
+
   List<Runnable> afterCommit() {
     return executor.afterCommit();
   }

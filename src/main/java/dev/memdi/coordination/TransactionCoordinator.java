@@ -474,6 +474,7 @@ final class TransactionCoordinator {
         messenger.later(CoordinatorLimits.PAUSE, this::abort);
         return;
       }
+      run.beforeCommit().forEach(Runnable::run);
       List<Runnable> afterCommit = run.afterCommit();
       List<Runnable> counts = run.counts();
       List<BatchAnswer> unlogged = run.unloggedAnswers();

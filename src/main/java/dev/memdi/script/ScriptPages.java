@@ -61,12 +61,12 @@ final class ScriptPages implements KeyPages {
 
   @Override
   public Cursors cursors() {
-    return run.scripts.host.cursors();
+    return run.cursors();
   }
 
   @Override
   public void awaitCursor() {
-    run.keys.afterCommit(run.scripts.host::awaitPeers);
+    run.awaitCursors();
   }
 
   @Override

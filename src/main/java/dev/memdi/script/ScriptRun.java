@@ -10,8 +10,10 @@ import dev.memdi.command.CommandException;
 import dev.memdi.command.OwnRefusals;
 import dev.memdi.command.ScriptKeys;
 import dev.memdi.command.StepAnswers;
+import dev.memdi.command.scan.Cursors;
 import dev.memdi.lua.LuaState;
 import dev.memdi.lua.LuaTable;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -26,6 +28,7 @@ import org.slf4j.LoggerFactory;
 final class ScriptRun {
   private static final Logger LOG = LoggerFactory.getLogger(ScriptRun.class);
   private static final int STEPS_PER_COMMAND = 200;
+  private static final int HEAP_OF_CURSOR = 80;
   private static final int MOST_LINES = 100;
   private static final int LONGEST_LINE = 1024;
 
@@ -49,6 +52,8 @@ final class ScriptRun {
 
   private boolean allowsOom;
   private boolean hasFlushed;
+  private boolean awaitsCursors;
+  private @Nullable Cursors cursors; // most runs scan nothing
   private int lines;
   private long held; // by its commands, as far as it was charged
 
@@ -138,6 +143,27 @@ final class ScriptRun {
       held = keys.held();
     }
     return result;
+  }
+
+  /**
+   * This node knows a new cursor at once, since the next script of the batch may continue there.
+   * The other nodes learn of it once, and only from a run that is to be committed.
+   */
+  Cursors cursors() {
+    if (cursors == null) {
+      Cursors ofNode = scripts.host.cursors();
+      Set<Long> changed = new LinkedHashSet<>();
+      keys.beforeCommit(() -> changed.forEach(ofNode::report));
+      cursors = ofNode.unreported(number -> keys.hold(changed.add(number) ? HEAP_OF_CURSOR : 0));
+    }
+    return cursors;
+  }
+
+  void awaitCursors() {
+    if (!awaitsCursors) {
+      awaitsCursors = true;
+      keys.afterCommit(scripts.host::awaitPeers);
+    }
   }
 
   /** This node logs a flush too: the report is lost if the asked node gets no answer in time. */

@@ -64,6 +64,7 @@ public final class BatchExecutor {
   private final History history = new History(History.UNWATCHED, 0, StoreRules.SOUND);
   private final WriteExecutor executor;
   private final ScriptClock clock;
+  private final List<Runnable> beforeCommit = new ArrayList<>();
   private final List<Runnable> afterCommit = new ArrayList<>();
   private final List<Runnable> counts = new ArrayList<>();
   private long requests;
@@ -140,6 +141,11 @@ public final class BatchExecutor {
             .computeIfAbsent(shard, _ -> new ArrayList<>())
             .add(ShardEffects.KeyWrite.hidden(time)));
     return writes;
+  }
+
+  /** What scripts want done first, also those that were undone. */
+  public List<Runnable> beforeCommit() {
+    return beforeCommit;
   }
 
   /** What scripts want done once the batch is committed. */
@@ -324,6 +330,11 @@ public final class BatchExecutor {
     @Override
     public OptionalLong stepsOnLoop() {
       return stepsOnLoop;
+    }
+
+    @Override
+    public void beforeCommit(Runnable action) {
+      beforeCommit.add(action);
     }
 
     @Override

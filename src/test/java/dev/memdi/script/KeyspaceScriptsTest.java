@@ -46,6 +46,11 @@ class KeyspaceScriptsTest implements ScriptKeys {
   }
 
   @Override
+  public void beforeCommit(Runnable action) {
+    action.run();
+  }
+
+  @Override
   public void afterCommit(Runnable action) {}
 
   @Override

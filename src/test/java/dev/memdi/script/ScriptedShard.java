@@ -35,6 +35,7 @@ final class ScriptedShard implements ScriptKeys, ScriptHost {
   static final int REPLY_BYTES = 4 << 20;
   private static final WriteBounds BOUNDS = new WriteBounds(1 << 20, 32 << 20);
 
+  final List<Runnable> beforeCommit = new ArrayList<>();
   final List<Runnable> afterCommit = new ArrayList<>();
   final List<String> published = new ArrayList<>();
   final LuaScripts scripts;
@@ -179,6 +180,11 @@ final class ScriptedShard implements ScriptKeys, ScriptHost {
 
   @Override
   public void countSteps(long steps) {}
+
+  @Override
+  public void beforeCommit(Runnable action) {
+    beforeCommit.add(action);
+  }
 
   @Override
   public void afterCommit(Runnable action) {

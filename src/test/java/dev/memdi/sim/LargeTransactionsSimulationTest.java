@@ -102,6 +102,31 @@ class LargeTransactionsSimulationTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"engine", "six"})
+  void aScriptThatPausesScansWithCursors(String kind) {
+    String scan =
+        """
+        local cursor, count = 0, 0
+        for i = 1, 30 do redis.call('set', 'k' .. i, i) end
+        for _, words in ipairs({{'scan'}, {'zscan', 'high'}}) do
+          repeat
+            local call = {unpack(words)}
+            for _, word in ipairs({cursor, 'count', #words == 1 and 7 or 500}) do
+              call[#call + 1] = word
+            end
+            local page = redis.call(unpack(call))
+            cursor, count = page[1], count + #page[2]
+          until cursor == '0'
+        end
+        return count
+        """;
+    try (Run run = new Run(kind, 1, StoreRules.SOUND)) {
+      assertThat(run.reply(TransactionClients.script(scan, List.of(), "")))
+          .isEqualTo(ReplyValue.integer(31 + 2 * MEMBERS));
+    }
+  }
+
   @ParameterizedTest(name = "{0}, the leader of shard {1}")
   @CsvSource({"three, 0", "engine, 2", "six, 0", "six, 1"})
   void aKillInTheMiddleLeavesAllOrNothing(String kind, int shard) {

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +39,7 @@ public final class Cursors {
   /** A cursor, and the cache that it is in. */
   public record Entry(Cache cache, long number, Bytes name) {}
 
+  private final Object lock;
   private final Latest ofKeys;
   private final Latest ofElements;
   private final Latest used;
@@ -45,9 +47,35 @@ public final class Cursors {
 
   /** Creates three caches of {@code bytes} each. */
   public Cursors(long bytes) {
+    this.lock = new Object();
     this.ofKeys = new Latest(bytes);
     this.ofElements = new Latest(bytes);
     this.used = new Latest(bytes);
+  }
+
+  private Cursors(Cursors of, LongConsumer changed) {
+    this.lock = of.lock;
+    this.ofKeys = of.ofKeys;
+    this.ofElements = of.ofElements;
+    this.used = of.used;
+    this.listener = entry -> changed.accept(entry.number);
+  }
+
+  /** The same cursors. Their changes reach the listener only by {@link #report}. */
+  public Cursors unreported(LongConsumer changed) {
+    return new Cursors(this, changed);
+  }
+
+  /** Reports a cursor as it is now, unless it is forgotten. */
+  public void report(long number) {
+    synchronized (lock) {
+      for (Cache cache : Cache.values()) {
+        Bytes name = latest(cache).names.get(number);
+        if (name != null) {
+          listener.accept(new Entry(cache, number, name));
+        }
+      }
+    }
   }
 
   /**
@@ -62,38 +90,46 @@ public final class Cursors {
     return add(Cache.ELEMENTS, name, seed);
   }
 
-  private synchronized String add(Cache cache, Bytes name, long seed) {
-    CRC32C hash = new CRC32C();
-    hash.update(name.array());
-    SplittableRandom random = new SplittableRandom(seed + hash.getValue());
-    long number;
-    Bytes known;
-    do {
-      number = random.nextLong(1, LARGEST);
-      known = find(number);
-    } while (known != null && !known.equals(name));
-    change(new Entry(cache, number, name));
-    return Long.toString(number);
+  private String add(Cache cache, Bytes name, long seed) {
+    synchronized (lock) {
+      CRC32C hash = new CRC32C();
+      hash.update(name.array());
+      SplittableRandom random = new SplittableRandom(seed + hash.getValue());
+      long number;
+      Bytes known;
+      do {
+        number = random.nextLong(1, LARGEST);
+        known = find(number);
+      } while (known != null && !known.equals(name));
+      change(new Entry(cache, number, name));
+      return Long.toString(number);
+    }
   }
 
   /** Reports each cursor that this node returns or uses, in the order of the changes. */
-  public synchronized void listen(Consumer<Entry> chosen) {
-    listener = chosen;
+  public void listen(Consumer<Entry> chosen) {
+    synchronized (lock) {
+      listener = chosen;
+    }
   }
 
   /** Takes a change of another node. */
-  public synchronized void copy(Entry entry) {
-    forget(entry.number);
-    latest(entry.cache).put(entry.number, entry.name);
+  public void copy(Entry entry) {
+    synchronized (lock) {
+      forget(entry.number);
+      latest(entry.cache).put(entry.number, entry.name);
+    }
   }
 
   /** All cursors, the oldest of each cache first. */
-  public synchronized List<Entry> entries() {
-    List<Entry> all = new ArrayList<>();
-    for (Cache cache : Cache.values()) {
-      latest(cache).names.forEach((number, name) -> all.add(new Entry(cache, number, name)));
+  public List<Entry> entries() {
+    synchronized (lock) {
+      List<Entry> all = new ArrayList<>();
+      for (Cache cache : Cache.values()) {
+        latest(cache).names.forEach((number, name) -> all.add(new Entry(cache, number, name)));
+      }
+      return all;
     }
-    return all;
   }
 
   private void change(Entry entry) {
@@ -129,12 +165,14 @@ public final class Cursors {
     return name;
   }
 
-  private synchronized Optional<Bytes> use(long number) {
-    Bytes name = find(number);
-    if (name != null) {
-      change(new Entry(Cache.USED, number, name));
+  private Optional<Bytes> use(long number) {
+    synchronized (lock) {
+      Bytes name = find(number);
+      if (name != null) {
+        change(new Entry(Cache.USED, number, name));
+      }
+      return Optional.ofNullable(name);
     }
-    return Optional.ofNullable(name);
   }
 
   private @Nullable Bytes find(long number) {
