@@ -87,6 +87,9 @@ final class LayeredElements extends Elements {
     if (before == null) {
       gaps.added(key);
       ranks.added(partOf(key), size, key);
+      if (size.count() == 1) {
+        rows.noteNewPart(partOf(key));
+      }
     }
     return before;
   }

@@ -135,6 +135,18 @@ class LayeredElementsTest {
   }
 
   @Test
+  void aNewCollectionIsFilledWithoutReadsUntilItIsFlushed() {
+    flush();
+    int[] calls = {0};
+    engine.setFaults((_, _) -> calls[0]++);
+    IntStream.range(0, 500).forEach(i -> table.elements().put(element(1, i, 1)));
+    assertThat(calls[0]).isLessThan(5);
+
+    flush();
+    assertThat(table.elements().put(element(1, 7, 2))).isNotNull();
+  }
+
+  @Test
   void aLargeRangeTakesNoHeapAndComesBack() {
     fill(0, MANY);
     long bytes = table.bytes();
