@@ -170,7 +170,7 @@ class SmallHeapIT {
 
   private static void worksOrNamesItsLimit(String what, String reply) {
     if (reply.startsWith("-")) {
-      assertThat(reply).as(what).containsAnyOf("-OOM", "(memdi.");
+      assertThat(reply).as(what).containsAnyOf("-OOM", "memdi.limits.");
     }
   }
 }
