@@ -139,7 +139,10 @@ final class BatchRun implements MergedTable.Shards {
             request.allowance);
     long size = SizeEstimate.of(outcome);
     // A read may run again, so no log needs to keep its answer.
-    boolean logs = size <= context.limits().batchBytes() || !request.isPlainRead();
+    boolean logs =
+        size <= context.limits().batchBytes()
+            || !request.onlyReads()
+            || (request.exec.needsRevisions() && PendingRevisions.areIn(outcome));
     if (onLoop && (unusable.isPresent() || outcome instanceof Outcome.Refused)) {
       spoiled = true;
       return;

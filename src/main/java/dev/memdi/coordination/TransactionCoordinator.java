@@ -13,6 +13,7 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
+import dev.memdi.api.SizeEstimate;
 import dev.memdi.api.codec.BurstDecoder;
 import dev.memdi.api.codec.LoggedCommand;
 import dev.memdi.command.Scripts;
@@ -264,11 +265,14 @@ final class TransactionCoordinator {
   }
 
   /**
-   * The home keeps a decision until the next one, which may never come. So an empty one follows.
+   * The home keeps a decision until the next one, which may never come, or have no room for the
+   * amended answers. So an empty one follows.
    */
   private void forgetIfLarge(CommitDecision decision, Runnable then) {
-    if (decision.effects().values().stream().mapToLong(Bytes::length).sum()
-        <= 2 * context.limits().batchBytes()) {
+    long bytes =
+        decision.effects().values().stream().mapToLong(Bytes::length).sum()
+            + amended.stream().mapToLong(answer -> SizeEstimate.of(answer.outcome())).sum();
+    if (bytes <= 2 * context.limits().batchBytes()) {
       then.run();
       return;
     }

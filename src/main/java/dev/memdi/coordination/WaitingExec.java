@@ -70,11 +70,6 @@ final class WaitingExec {
         && exec.steps().steps().stream().allMatch(CommandBatch::isRead);
   }
 
-  /** Whether a second run would do no harm, and its answer needs no revisions. */
-  boolean isPlainRead() {
-    return !exec.needsRevisions() && onlyReads();
-  }
-
   BatchAnswer answer(Outcome outcome, boolean provisional) {
     return new BatchAnswer(
         id.incarnation,

@@ -269,12 +269,13 @@ class ArrangedCommitsTest {
     assertThat(shards.get(0).decisionBytes()).isZero();
   }
 
-  @Test
-  void aLargeAnswerToAReadStaysOutOfTheLog() {
+  @ParameterizedTest(name = "with revisions: {0}")
+  @ValueSource(booleans = {false, true})
+  void aLargeAnswerToAReadStaysOutOfTheLog(boolean needsRevisions) {
     addMembers(A, 2_000, "-".repeat(60));
     long before = shards.get(0).logBytes();
     Stepped home = new Stepped(0);
-    home.add(1, exec(call("zunion 2 " + A + " " + B)));
+    home.add(1, new Operation.Exec(exec(call("zunion 2 " + A + " " + B)).steps(), needsRevisions));
     home.run();
 
     assertThat(home.answers)
@@ -282,6 +283,38 @@ class ArrangedCommitsTest {
         .extracting(SizeEstimate::of, LONG)
         .isGreaterThan(120_000);
     assertThat(shards.get(0).logBytes() - before).isLessThan(1_000);
+  }
+
+  /** Each of the answers fits in a message, but two of them do not. */
+  @Test
+  void aLargeAnswerWithRevisionsTakesNoRoomFromTheNextBatch() {
+    shards.forEach(shard -> shard.memory = 64 << 20);
+    write(0, Operation.Set.of(A, Bytes.wrap(new byte[600_000])));
+    Operation.Steps steps =
+        exec(new Step.Look(A), new Step.Make(Operation.Set.of(B, Bytes.EMPTY))).steps();
+    Stepped home = new Stepped(0);
+    home.passTime = _ -> {};
+    for (int session = 1; session <= 2; session++) {
+      home.add(session, new Operation.Exec(steps, true));
+      home.run();
+    }
+
+    assertThat(home.answers).hasSize(2).hasOnlyElementsOfType(Outcome.Done.class);
+  }
+
+  @Test
+  void aLargeReadTellsTheTrueRevisionOfAWriteInItsBatch() {
+    shards.forEach(shard -> shard.memory = 64 << 20);
+    write(0, Operation.Set.of(A, Bytes.wrap(new byte[100_000])));
+    Stepped home = new Stepped(0);
+    home.add(1, exec(new Step.Make(Operation.Set.of(B, Bytes.EMPTY))));
+    home.add(2, new Operation.Exec(each(Step.Look::new).steps(), true));
+    home.run();
+
+    var both = (Result.Many) ((Outcome.Done) home.answers.getLast()).result();
+    List<Outcome> read = new ArrayList<>();
+    shards.get(1).read(new Operation.Get(B), 0, read::add);
+    assertThat(both.results().getLast()).isEqualTo(((Outcome.Done) read.getFirst()).result());
   }
 
   @Test

@@ -24,6 +24,11 @@ public final class PendingRevisions {
 
   private PendingRevisions() {}
 
+  /** Whether an outcome has a placeholder. */
+  public static boolean areIn(Outcome outcome) {
+    return !map(outcome, _ -> 0).equals(outcome);
+  }
+
   /** Replaces each placeholder in the outcome of these steps by one that tells its shard. */
   public static Outcome byShard(Outcome outcome, Operation.Steps steps, ToIntFunction<Key> shards) {
     if (!(outcome instanceof Outcome.Done(Result.Many(List<Result> results), var assurance))) {
