@@ -47,6 +47,7 @@ final class MergedElements extends Elements implements OrderedCells {
   private final Elements created = changed.elements();
   private final List<Origin> ofShards = new ArrayList<>();
   private final Map<Long, List<ElementWrite.RemoveRange>> ranges = new HashMap<>();
+  private final List<byte[]> notedAfterRange = new ArrayList<>(); // in order
   private final PatchedBytes patches = new PatchedBytes();
   private long bytes; // of these ranges, and of the values for these names
 
@@ -135,12 +136,17 @@ final class MergedElements extends Elements implements OrderedCells {
     var all = ranges.computeIfAbsent(numberOf(from), _ -> new ArrayList<>());
     all.add(new ElementWrite.RemoveRange(place(from), place(to)));
     bytes += from.length + to.length;
+    int noted = notedAfterRange.size();
     return new Removed(
         removed.count(),
         removed.weight(),
         () -> {
           removed.undo().run();
           all.removeLast(); // the later changes were undone before
+          // Their elements may be in no copy now, and the effects would take them for removed.
+          while (notedAfterRange.size() > noted) {
+            created.remove(notedAfterRange.removeLast());
+          }
         });
   }
 
@@ -207,7 +213,12 @@ final class MergedElements extends Elements implements OrderedCells {
   /** An element counts once, with its last value. */
   private void note(byte[] key, @Nullable StoredValue before, @Nullable StoredValue after) {
     var name = StoredValue.of(Bytes.wrap(key), Bytes.EMPTY, 0, StoredValue.NO_DEADLINE);
-    bytes += length(after) - (created.put(key, name) == null ? 0 : length(before));
+    boolean isFirst = created.put(key, name) == null;
+    bytes += length(after) - (isFirst ? 0 : length(before));
+    if (isFirst && !ranges.isEmpty()) {
+      notedAfterRange.add(key);
+      bytes += key.length;
+    }
   }
 
   private static long length(@Nullable StoredValue stored) {

@@ -3,12 +3,17 @@ package dev.memdi.store.transaction;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.CollectionType;
 import dev.memdi.api.Database;
 import dev.memdi.api.Key;
 import dev.memdi.store.StoreRules;
+import dev.memdi.table.Elements;
 import dev.memdi.table.MemoryTable;
 import dev.memdi.table.StoredValue;
 import dev.memdi.table.Table;
+import dev.memdi.table.layered.FetchedRows;
+import dev.memdi.table.layered.RowPages;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
@@ -88,6 +93,44 @@ class MergedTableTest implements MergedTable.Shards {
     table.undoFlushes(1, 0);
     assertThat(table.count(Bytes.EMPTY)).isEqualTo(100);
     assertThat(table.names(Bytes.EMPTY, Optional.empty(), 1000)).hasSize(100);
+  }
+
+  /** The middle of a large range is never fetched, and nothing is fetched after the run. */
+  @Test
+  void anElementWhoseRemovalWithARangeIsUndoneHasNoEffect() {
+    Table leader = new MemoryTable();
+    for (int i = 1000; i < 4000; i++) {
+      leader.elements().put(element(1, i));
+    }
+    List<FetchedRows> running = new ArrayList<>();
+    FetchedRows.Waiter waiter =
+        _ -> {
+          running.forEach(rows -> rows.add(RowPages.answer(leader, rows.takeQuery(0), 1 << 20)));
+          return !running.isEmpty();
+        };
+    running.add(new FetchedRows(waiter, 1 << 20, true));
+    MergedElements elements = new MergedElements();
+    long number = elements.add(running.getFirst().table().elements(), 1);
+
+    Elements.Removed range =
+        elements.removeRange(
+            element(number, 1001).key().array(), element(number, 3999).key().array());
+    assertThat(elements.put(element(number, 2500))).isNull();
+    elements.remove(element(number, 2500).key().array());
+    range.undo().run();
+    elements.put(element(number, 5000));
+    running.clear();
+
+    var set =
+        StoredValue.collection(Bytes.EMPTY, CollectionType.SET, number, 1, StoredValue.NO_DEADLINE);
+    assertThat(elements.writeOf(set, List.of(), false).elements())
+        .singleElement()
+        .isInstanceOf(ShardEffects.ElementWrite.Put.class);
+  }
+
+  private static StoredValue element(long number, int name) {
+    byte[] key = Elements.key(number, Elements.MAIN, Bytes.utf8("e" + name));
+    return StoredValue.of(Bytes.wrap(key), Bytes.EMPTY, 0, StoredValue.NO_DEADLINE);
   }
 
   private static List<Key> under(Bytes prefix, NavigableSet<Key> model) {
