@@ -18,6 +18,7 @@ final class FragmentReceiver {
 
   private static final class Arrival {
     final Fragment.Header first;
+    int length; // 0 while the sender encodes it
     byte @Nullable [] message;
     int received;
     int silentTicks;
@@ -32,7 +33,6 @@ final class FragmentReceiver {
   private final FragmentHost host;
   private final long heap;
   private final Map<Source, Arrival> arrivals = new LinkedHashMap<>();
-  private long held;
 
   FragmentReceiver(FragmentHost host, long heap) {
     this.host = host;
@@ -85,6 +85,7 @@ final class FragmentReceiver {
     if (length == 0 || arrival.message != null || arrival.ended) {
       return arrival;
     }
+    arrival.length = length;
     if (length > heap / 3) { // it is there twice while it is decoded
       LOG.warn(
           "dropped a message of {} bytes from {}, since the heap is too small: raise -Xmx, or lower"
@@ -92,11 +93,30 @@ final class FragmentReceiver {
           length,
           header.from().path().address());
       end(arrival);
-    } else if (held == 0 || length <= heap / 64 || held + length <= heap / 8) {
+    } else if (hasRoom(arrival)) {
       arrival.message = new byte[length];
-      held += length;
     }
     return arrival;
+  }
+
+  /**
+   * Small and large messages each have an eighth of the heap, so that neither kind holds up the
+   * other. Within a kind, they take turns.
+   */
+  private boolean hasRoom(Arrival arrival) {
+    long held = 0;
+    boolean isEarlier = true;
+    for (Arrival other : arrivals.values()) {
+      isEarlier &= other != arrival;
+      if (!other.ended && isSmall(other) == isSmall(arrival)) {
+        held += isEarlier || other.message != null ? other.length : 0;
+      }
+    }
+    return held == 0 || held + arrival.length <= heap / 8;
+  }
+
+  private boolean isSmall(Arrival arrival) {
+    return arrival.length <= heap / 64;
   }
 
   private void answer(Arrival arrival, int lossIn) {
@@ -121,7 +141,6 @@ final class FragmentReceiver {
   private void end(Arrival arrival) {
     if (!arrival.ended) {
       arrival.ended = true;
-      held -= arrival.message == null ? 0 : arrival.message.length;
       arrival.message = null;
       host.count(arrival.first.to(), -1);
     }

@@ -2,7 +2,6 @@ package dev.memdi.cluster.transport;
 
 import com.typesafe.config.Config;
 import dev.memdi.api.codec.FrameSerializer;
-import java.io.NotSerializableException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.time.Duration;
@@ -162,7 +161,7 @@ public final class LargeMessageReceiver {
               .tell(
                   serialization.deserializeByteBuffer(
                       bytes, header.serializer(), header.manifest()));
-        } catch (NotSerializableException | RuntimeException e) {
+        } catch (Exception e) { // also undeclared ones, or the sender would wait for ever
           LOG.warn("a message for {} can't be read and is dropped", header.to().path(), e);
         }
         self.tell(new Run(then));

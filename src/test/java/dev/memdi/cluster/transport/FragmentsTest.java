@@ -119,6 +119,33 @@ class FragmentsTest {
   }
 
   @Test
+  void largeMessageDoesNotWaitForLaterOnes() {
+    for (int i = 0; i < 20; i++) {
+      send(one, 100);
+      send(other, 300);
+    }
+    send(TestInbox.create("third").getRef(), 2000);
+    runToTheEnd(20);
+    assertThat(delivered).hasSize(41);
+    assertThat(delivered.stream().map(message -> message.length).filter(length -> length > 100))
+        .startsWith(300, 2000);
+  }
+
+  @Test
+  void smallMessagesWaitForMemoryToo() {
+    for (int i = 0; i < 30; i++) {
+      send(TestInbox.create("actor-" + i).getRef(), 100);
+    }
+    carry(network.size());
+    assertThat(network)
+        .filteredOn(it -> it instanceof Fragment.Receipt receipt && receipt.received() == 10)
+        .as("the messages that have begun, of which the first has ended")
+        .hasSize(1 + HEAP / 8 / 100);
+    runToTheEnd(1000);
+    assertThat(delivered).hasSize(30);
+  }
+
+  @Test
   void messageThatTheHeapCannotHoldIsDropped() {
     send(one, HEAP / 2);
     byte[] next = send(one, 100);
