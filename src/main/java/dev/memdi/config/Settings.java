@@ -40,7 +40,7 @@ public record Settings(
   /** The dispatcher of actors that flush to a storage engine, which may stall them. */
   public static final String ENGINE_FLUSHES = "memdi-engine-dispatchers.flushes";
 
-  /** The dispatcher of actors that copy a whole table from or to a storage engine. */
+  /** The dispatcher of actors that copy a whole table, in the heap or in a storage engine. */
   public static final String ENGINE_TRANSFERS = "memdi-engine-dispatchers.transfers";
 
   private static final Pattern NUMBER_BUT_ZERO = Pattern.compile("[0.]*[1-9][0-9.]*");

@@ -86,12 +86,8 @@ final class ActiveReplica extends AbstractBehavior<ShardReplica.Command> {
                 () -> replica.actor.getSelf().tell(new ShardReplica.Established()),
                 () -> replica.actor.getSelf().tell(new ShardReplica.Discard(created.self())),
                 why -> replica.actor.getSelf().tell(new ShardReplica.LogFailed(why)),
-                environment
-                    .stores()
-                    .map(_ ->
-                        new ReplicaActors.Workers(
-                            worker("flushes", Settings.ENGINE_FLUSHES),
-                            worker("transfers", Settings.ENGINE_TRANSFERS))))));
+                environment.stores().map(_ -> worker("flushes", Settings.ENGINE_FLUSHES)),
+                worker("transfers", Settings.ENGINE_TRANSFERS))));
     replicator.tell(replica.cluster);
     if (replica.steppingAside) {
       replicator.tell(new ShardReplica.StepAside());
@@ -102,7 +98,7 @@ final class ActiveReplica extends AbstractBehavior<ShardReplica.Command> {
   }
 
   private Executor worker(String name, String dispatcher) {
-    return replica.spawnForTable(BlockingWorker.create(), name + "-" + replica.starts, dispatcher)
+    return replica.spawnOn(BlockingWorker.create(), name + "-" + replica.starts, dispatcher)
         ::tell;
   }
 

@@ -17,7 +17,8 @@ import org.apache.pekko.actor.typed.ActorRef;
  * @param established called when the replica is a voter by a committed change
  * @param discard restarts the replica without its data
  * @param logFailed restarts the replica with the data on disk
- * @param workers empty if the table is in memory
+ * @param flushes waits for a storage engine; empty if the table is in memory
+ * @param transfers reads and writes the chunks of snapshots. A long flush must not hold it up
  */
 record ReplicaActors(
     Optional<ActorRef<DurableLog.Command<LogEvent>>> log,
@@ -30,8 +31,5 @@ record ReplicaActors(
     Runnable established,
     Runnable discard,
     Consumer<Throwable> logFailed,
-    Optional<Workers> workers) {
-
-  /** The actors that wait for a storage engine. A long flush must not hold up a transfer. */
-  record Workers(Executor flushes, Executor transfers) {}
-}
+    Optional<Executor> flushes,
+    Executor transfers) {}

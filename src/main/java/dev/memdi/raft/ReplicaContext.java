@@ -304,9 +304,12 @@ final class ReplicaContext {
    * Spawns an actor that reads or writes the table, off the event loops if that is in an engine.
    */
   <T> ActorRef<T> spawnForTable(Behavior<T> behavior, String name, String dispatcher) {
-    if (environment.stores().isEmpty()) {
-      return spawn(behavior, name);
-    }
+    return environment.stores().isEmpty()
+        ? spawn(behavior, name)
+        : spawnOn(behavior, name, dispatcher);
+  }
+
+  <T> ActorRef<T> spawnOn(Behavior<T> behavior, String name, String dispatcher) {
     ActorRef<T> child = actor.spawn(behavior, name, DispatcherSelector.fromConfig(dispatcher));
     actor.watch(child);
     return child;

@@ -226,7 +226,7 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
             writes,
             reads,
             log,
-            snapshots(environment, thread),
+            new SnapshotTransfer(shard, environment, actors.transfers(), thread),
             new BackPressure(environment, actors, thread),
             sender -> retention(environment, thread, sender),
             capturedTo,
@@ -237,13 +237,6 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
     this.busy = new BusyReports(environment, shard, driver, actors.publishedTable(), thread);
     actors.reads().open(actors.publishedTable());
     initialState.snapshot().ifPresent(driver::install);
-  }
-
-  private SnapshotTransfer snapshots(ReplicaEnvironment environment, Executor thread) {
-    return actors
-        .workers()
-        .map(workers -> new SnapshotTransfer(shard, environment, workers.transfers(), thread))
-        .orElseGet(() -> new SnapshotTransfer(shard, environment, Runnable::run, Runnable::run));
   }
 
   private EntryRetention retention(
@@ -259,7 +252,7 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
         shard,
         environment,
         () -> new SpillStore(environment.stores().get(), serializer),
-        actors.workers().orElseThrow().transfers(),
+        actors.transfers(),
         thread,
         sender);
   }
@@ -273,7 +266,7 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
             new Flusher(
                 actors.publishedTable(),
                 actors.store(),
-                actors.workers().orElseThrow().flushes(),
+                actors.flushes().orElseThrow(),
                 thread,
                 stores.rules(),
                 environment.memory()::isDiskFullHere,

@@ -21,8 +21,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the snapshot that is sent and the snapshot that arrives. With a storage engine, a worker
- * reads and writes their chunks. To the core, that looks like a slower network: it learns of a
+ * Holds the snapshot that is sent and the snapshot that arrives. A worker reads and writes their
+ * chunks, since these may be huge or in a storage engine. To the core, that looks like a slower network: it learns of a
  * chunk only after that is written.
  */
 final class SnapshotTransfer {

@@ -81,7 +81,8 @@ final class LoneReplicator {
                 () -> {},
                 () -> all.getRef().tell("discard"),
                 why -> all.getRef().tell(why),
-                Optional.empty())));
+                Optional.empty(),
+                Runnable::run)));
   }
 
   /** The recipient of answers. */
