@@ -23,6 +23,9 @@ public final class BusyShard {
   /** A large request or answer may also be on a network as slow as 100 kB/s. */
   private static final long NANOS_PER_BYTE = 10_000;
 
+  /** A message to a dead node is in transit too, for a while after each attempt. */
+  private static final int MOST_LOST_IN_TRANSIT = 3;
+
   /** The callback of an operation that also gets the reports while it waits. */
   public record Observer(Consumer<Outcome> whenDone, Runnable whenBusy)
       implements Consumer<Outcome> {
@@ -33,11 +36,20 @@ public final class BusyShard {
   }
 
   private boolean reported;
-  private long reportedAt;
+  private long reportedAt; // by the shard, or by the transport
+  private boolean heard;
+  private long heardAt; // from the shard
 
   BusyShard() {}
 
   void reported(long now, Collection<PendingOperation> waiting) {
+    heard = true;
+    heardAt = now;
+    inTransit(now, waiting);
+  }
+
+  /** A large request or answer is on its way, which counts as a report. */
+  void inTransit(long now, Collection<PendingOperation> waiting) {
     reported = true;
     reportedAt = now;
     waiting.forEach(PendingOperation::shardIsBusy);
@@ -48,9 +60,12 @@ public final class BusyShard {
   }
 
   /** Whether a request waits on, although its timeout has passed. */
-  boolean extendsTimeout(Request request, long now) {
-    return request.patience() != Request.Patience.NONE
-        && wasReportedWithin(Math.max(VALID_NANOS, request.timeout().toNanos()), now);
+  boolean extendsTimeout(PendingOperation pending, long now) {
+    long nanos = Math.max(VALID_NANOS, pending.request.timeout().toNanos());
+    return pending.request.patience() != Request.Patience.NONE
+        && (pending.unresolved <= MOST_LOST_IN_TRANSIT
+            ? wasReportedWithin(nanos, now)
+            : heard && now - heardAt < nanos);
   }
 
   /** Whether an unanswered operation probably just waits, so that a copy would be of no use. */

@@ -366,6 +366,11 @@ final class PendingRequests {
     }
   }
 
+  /** A large request or answer is on its way. */
+  void inTransit(long now) {
+    busyShard.inTransit(now, all());
+  }
+
   private QueueProgress progressOf(PendingOperation pending) {
     return pending.request.operation() instanceof Operation.Write ? ofWrites : ofReads;
   }
@@ -381,7 +386,7 @@ final class PendingRequests {
 
   /** Whether an operation's timeout has passed, and it does not just wait for its turn. */
   private boolean isOverdue(PendingOperation pending, long now) {
-    if (now - pending.deadline < 0 || busyShard.extendsTimeout(pending.request, now)) {
+    if (now - pending.deadline < 0 || busyShard.extendsTimeout(pending, now)) {
       return false;
     }
     long timeout = pending.request.timeout().toNanos();

@@ -557,7 +557,7 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
             .leader()
             .filter(leader -> sender.bytesUnderWay(refs.replicator(leader)) > 0)
             .isPresent()) {
-      pending.answered(Answers.busy(shard), now); // a large request or answer is on its way
+      pending.inTransit(now);
     }
     pending.expire(now);
     var _ = backlog.admit();

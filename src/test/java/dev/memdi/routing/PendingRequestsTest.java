@@ -135,6 +135,28 @@ class PendingRequestsTest {
     assertThat(pending.writeBursts(60_000 * MILLI)).noneMatch(WriteBursts.WriteBurst::isLarge);
   }
 
+  /** The transport gives a message to a dead node up after five seconds. */
+  @Test
+  void writeThatIsLostInTransitAgainAndAgainTimesOut() {
+    seeCluster(ClusterView.Node.LATEST);
+    Operation.Set set =
+        new Operation.Set(Key.utf8("k"), Bytes.EMPTY, Expiry.NEVER, Condition.ALWAYS);
+    Request request =
+        new Request(set, Ack.QUORUM, Consistency.LINEARIZABLE, Duration.ofSeconds(5))
+            .with(Request.Patience.unless(false));
+    List<Outcome> outcomes = new ArrayList<>();
+    assertThat(pending.add(request, 0, outcomes::add)).isEmpty();
+    for (int attempt = 0; attempt < 4; attempt++) {
+      assertThat(outcomes).isEmpty();
+      long sentAt = attempt * 8000 * MILLI;
+      pending.sendAllAgain();
+      assertThat(pending.writeBursts(sentAt)).hasSize(1);
+      pending.inTransit(sentAt + 5000 * MILLI);
+      pending.expire(sentAt + 8000 * MILLI);
+    }
+    assertThat(outcomes).singleElement().isInstanceOf(Outcome.Unknown.class);
+  }
+
   @Test
   void oversizedWriteIsRefusedWhileANodeIsEarlier() {
     seeCluster(Feature.LARGE_DATA.level() - 1);
