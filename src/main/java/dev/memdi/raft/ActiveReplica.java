@@ -98,8 +98,7 @@ final class ActiveReplica extends AbstractBehavior<ShardReplica.Command> {
   }
 
   private Executor worker(String name, String dispatcher) {
-    return replica.spawnOn(BlockingWorker.create(), name + "-" + replica.starts, dispatcher)
-        ::tell;
+    return replica.spawnOn(BlockingWorker.create(), name + "-" + replica.starts, dispatcher)::tell;
   }
 
   @Override

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Holds the snapshot that is sent and the snapshot that arrives. A worker reads and writes their
- * chunks, since these may be huge or in a storage engine. To the core, that looks like a slower network: it learns of a
- * chunk only after that is written.
+ * chunks, since these may be huge or in a storage engine. To the core, that looks like a slower
+ * network: it learns of a chunk only after that is written.
  */
 final class SnapshotTransfer {
   /** Further chunks are dropped, and the leader sends them again. */

@@ -143,7 +143,7 @@ class PendingRequestsTest {
         new Operation.Set(Key.utf8("k"), Bytes.EMPTY, Expiry.NEVER, Condition.ALWAYS);
     Request request =
         new Request(set, Ack.QUORUM, Consistency.LINEARIZABLE, Duration.ofSeconds(5))
-            .with(Request.Patience.unless(false));
+            .with(Request.Patience.LONG_COMMANDS);
     List<Outcome> outcomes = new ArrayList<>();
     assertThat(pending.add(request, 0, outcomes::add)).isEmpty();
     for (int attempt = 0; attempt < 4; attempt++) {

@@ -80,6 +80,7 @@ import jdk.net.ExtendedSocketOptions;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -189,7 +190,8 @@ public final class RespEdge {
             NodeCursors.of(system),
             new SessionNumbers(
                 new SecureRandom(), AdmissionStatus.of(system).seals(), clock.nanos()),
-            new ConcurrentHashMap<>());
+            new ConcurrentHashMap<>(),
+            system.dispatchers().lookup(DispatcherSelector.blocking()));
     UnguardedNode node =
         new UnguardedNode(routers, administration, channels, access, backend.live()::limits);
     RespEdge edge = new RespEdge(backend, node, threads, Tls.of(system).clients());

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -121,6 +122,21 @@ public final class PushedAnswers {
     if (announced.compareAndSet(false, true) || encoded.length() > ClientMemory.SMALL) {
       whenReady.run();
     }
+  }
+
+  /** Like {@link #end}, but a worker encodes the answer. Its estimated size counts meanwhile. */
+  public void endOn(Executor worker, long reserved, long size, NodeAnswer answer) {
+    countEstimate(size);
+    worker.execute(() -> {
+      end(reserved, true, answer);
+      countEstimate(-size);
+    });
+  }
+
+  private void countEstimate(long more) {
+    held.addAndGet(more);
+    unsent.addAndGet(more);
+    whenReady.run();
   }
 
   /** Follows large answers at once and small ones slowly. A lost update does no harm. */

@@ -27,6 +27,8 @@ import java.util.concurrent.Executor;
 /**
  * The services and settings that all commands share. The store, the cluster and the channels are
  * not among them: a command reaches those through the {@code GuardedNode} of its client.
+ *
+ * @param worker runs what takes too long for an event loop
  */
 public record RespBackend(
     NodeId self,
@@ -52,7 +54,8 @@ public record RespBackend(
     NodeParameters parameters,
     Cursors cursors,
     SessionNumbers sessions,
-    ConcurrentMap<Executor, SetRuns> setRuns) {
+    ConcurrentMap<Executor, SetRuns> setRuns,
+    Executor worker) {
   public List<User> users() {
     return access.users();
   }
@@ -85,7 +88,8 @@ public record RespBackend(
         parameters,
         cursors,
         sessions,
-        setRuns);
+        setRuns,
+        worker);
   }
 
   /** The current settings. */

@@ -42,6 +42,22 @@ class PacedRequestsTest {
   }
 
   @Test
+  void answerCountsWhileAWorkerEncodesIt() {
+    Queue<Runnable> worker = new ArrayDeque<>();
+    add(1);
+    ClientAnswer answer = new ClientAnswer(1, false, new Outcome.Unknown("x"));
+    answers.endOn(worker::add, started.remove(), 5 * MEGABYTE, answer);
+    assertThat(answers.unsent()).isEqualTo(5 * MEGABYTE);
+    assertThat(answers.hasRoom()).isFalse();
+    assertThat(answers.take()).isNull();
+
+    worker.remove().run();
+    assertThat(answers.take()).isNotNull();
+    assertThat(answers.unsent()).isZero();
+    assertThat(answers.held()).isZero();
+  }
+
+  @Test
   void manySmallReadsAreUnderWayAtATime() {
     add(READS);
     for (int i = 0; i < 200; i++) {

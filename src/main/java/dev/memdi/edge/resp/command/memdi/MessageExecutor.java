@@ -6,6 +6,7 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
+import dev.memdi.api.SizeEstimate;
 import dev.memdi.client.protocol.ChangesAnswer;
 import dev.memdi.client.protocol.ChangesQuestion;
 import dev.memdi.client.protocol.ChangesRequest;
@@ -40,6 +41,9 @@ record MessageExecutor(Client client, RespBackend backend, long messageBytes, Re
 
   /** The memory of a poll for changes until it has an answer. */
   private static final int OPEN_POLL = 512;
+
+  /** A larger answer takes too long to encode on an event loop. */
+  private static final int MOST_ON_LOOP = 4 << 20;
 
   void execute(ClientMessage message) {
     answers().owe();
@@ -104,7 +108,12 @@ record MessageExecutor(Client client, RespBackend backend, long messageBytes, Re
                 tally.answered(operation, outcome);
                 NodeAnswer answer =
                     new ClientAnswer(message.sequence(), isMoved(message, router), outcome);
-                answers().end(reserved, mayBeLarge, answer);
+                long size = mayBeLarge ? SizeEstimate.of(outcome) : 0;
+                if (size > MOST_ON_LOOP) {
+                  answers().endOn(backend.worker(), reserved, size, answer);
+                } else {
+                  answers().end(reserved, mayBeLarge, answer);
+                }
               });
         });
   }
