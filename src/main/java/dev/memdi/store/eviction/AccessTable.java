@@ -48,6 +48,12 @@ final class AccessTable {
     }
   }
 
+  /** Loads the cache line in which an entry most likely is. */
+  void prefetch(int hash) {
+    AtomicLongArray in = all;
+    var _ = in.getOpaque(home(in, hash));
+  }
+
   synchronized void touch(int hash, long now) {
     if (!update(hash, now)) {
       put(hash, rules.first(now), now);

@@ -30,6 +30,9 @@ public final class KeyAccesses {
   /** Each table grows on its own, so a reader waits only for a small part of the keys. */
   private static final int TABLES = 16;
 
+  /** Few threads share a buffer, and a removal drains all of them. */
+  private static final int BUFFERS = 4;
+
   private static final int MIX = 0x9E3779B9;
   private static final int COUNT_BITS = 19;
   private static final int MOST_COUNT = (1 << COUNT_BITS) - 1;
@@ -60,11 +63,30 @@ public final class KeyAccesses {
     final long since;
     final WriteTimes writes = new WriteTimes();
     private final AccessTable[] tables = new AccessTable[TABLES];
+    private final ReadBuffer[] buffers; // only without eviction, which asks often
 
     Entries(Measure measure, long since, long mostBytes) {
       this.measure = measure;
       this.since = since;
       Arrays.setAll(tables, _ -> new AccessTable(this, mostBytes / TABLES));
+      this.buffers = new ReadBuffer[measure == Measure.READS ? BUFFERS : 0];
+      Arrays.setAll(buffers, _ -> new ReadBuffer(this::table));
+    }
+
+    void touch(int hash, long now) {
+      if (buffers.length > 0) {
+        buffers[(int) (Thread.currentThread().threadId() % BUFFERS)].add(hash, now);
+      } else if (!table(hash).update(hash, now)) {
+        table(hash).touch(hash, now);
+      }
+    }
+
+    /** The table with all reads so far. */
+    AccessTable drained(int hash) {
+      for (ReadBuffer buffer : buffers) {
+        buffer.drain();
+      }
+      return table(hash);
     }
 
     AccessTable table(int hash) {
@@ -85,7 +107,7 @@ public final class KeyAccesses {
       // far enough from a wrap-around
       long start = Math.max(since, now - (lfu() ? NEW * 60_000L : (1L << 30) * measure.tickMillis));
       int hash = hash(key);
-      return table(hash).get(hash, first(start));
+      return drained(hash).get(hash, first(start));
     }
 
     @Override
@@ -95,7 +117,11 @@ public final class KeyAccesses {
 
     @Override
     public int next(int entry, long now) {
-      return lfu() ? counted(Math.min(MOST_COUNT, count(entry, now) + 1), now) : tick(now);
+      if (lfu()) {
+        return counted(Math.min(MOST_COUNT, count(entry, now) + 1), now);
+      }
+      // a read may come late from its buffer
+      return measure == Measure.READS && tick(now) - entry < 0 ? entry : tick(now);
     }
 
     @Override
@@ -187,9 +213,9 @@ public final class KeyAccesses {
       return;
     }
     int hash = hash(key);
-    AccessTable table = known.table(hash);
-    if (!table.update(hash, now) && (keys == null || keys.get(key.bytes().array()) != null)) {
-      table.touch(hash, now);
+    if (keys == null
+        || (!known.table(hash).update(hash, now) && keys.get(key.bytes().array()) != null)) {
+      known.touch(hash, now);
     }
   }
 
@@ -211,7 +237,7 @@ public final class KeyAccesses {
     Entries known = entries;
     if (known != null) {
       int hash = hash(key);
-      known.table(hash).remove(hash);
+      known.drained(hash).remove(hash);
     }
   }
 

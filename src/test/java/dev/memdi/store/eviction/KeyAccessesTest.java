@@ -26,6 +26,7 @@ class KeyAccessesTest {
     accesses.wrote(6, 20_000);
     assertThat(accesses.use(KEY, 5, false, 30_000)).isEqualTo(20);
     accesses.touch(KEY, 31_000);
+    accesses.touch(KEY, 25_000); // late, from another thread
     assertThat(accesses.use(KEY, 5, false, 35_000)).isEqualTo(4);
     accesses.wrote(7, 40_000);
     assertThat(accesses.use(KEY, 7, false, 42_000)).isEqualTo(2);
