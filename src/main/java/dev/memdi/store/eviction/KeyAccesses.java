@@ -30,9 +30,6 @@ public final class KeyAccesses {
   /** Each table grows on its own, so a reader waits only for a small part of the keys. */
   private static final int TABLES = 16;
 
-  /** Few threads share a buffer, and a removal drains all of them. */
-  private static final int BUFFERS = 4;
-
   private static final int MIX = 0x9E3779B9;
   private static final int COUNT_BITS = 19;
   private static final int MOST_COUNT = (1 << COUNT_BITS) - 1;
@@ -69,13 +66,13 @@ public final class KeyAccesses {
       this.measure = measure;
       this.since = since;
       Arrays.setAll(tables, _ -> new AccessTable(this, mostBytes / TABLES));
-      this.buffers = new ReadBuffer[measure == Measure.READS ? BUFFERS : 0];
-      Arrays.setAll(buffers, _ -> new ReadBuffer(this::table));
+      this.buffers = new ReadBuffer[measure == Measure.READS ? TABLES : 0];
+      Arrays.setAll(buffers, at -> new ReadBuffer(tables[at]));
     }
 
     void touch(int hash, long now) {
       if (buffers.length > 0) {
-        buffers[(int) (Thread.currentThread().threadId() % BUFFERS)].add(hash, now);
+        buffers[part(hash)].add(hash, tick(now), now);
       } else if (!table(hash).update(hash, now)) {
         table(hash).touch(hash, now);
       }
@@ -83,14 +80,18 @@ public final class KeyAccesses {
 
     /** The table with all reads so far. */
     AccessTable drained(int hash) {
-      for (ReadBuffer buffer : buffers) {
-        buffer.drain();
+      if (buffers.length > 0) {
+        buffers[part(hash)].drain();
       }
       return table(hash);
     }
 
     AccessTable table(int hash) {
-      return tables[(hash >>> 1) % TABLES];
+      return tables[part(hash)];
+    }
+
+    private static int part(int hash) {
+      return (hash >>> 1) % TABLES;
     }
 
     boolean lfu() {
