@@ -125,7 +125,16 @@ class GrowingRevisionsTest {
 
   private void acceptLoss(Scenario scenario) {
     try (Run run = new Run(scenario, Duration.ZERO, "memdi.cluster.on-majority-loss = continue")) {
-      long lost = run.write(5);
+      long lost = loseLastWrite(run);
+      run.write(5);
+      assertThat(run.changes(lost + 1).gap()).isTrue();
+    }
+  }
+
+  /** Returns the lost revision. A power failure may spare a write, so it can take several. */
+  private static long loseLastWrite(Run run) {
+    for (int failures = 0; failures < 10; failures++) {
+      long last = run.write(5);
       for (SimNode node : run.world.nodes()) {
         node.kill();
         node.clock().skew(BEHIND);
@@ -133,10 +142,11 @@ class GrowingRevisionsTest {
       run.world.nodes().forEach(run.cluster::start);
       run.awaitWhole();
       Outcome read = run.submit(run.router(), new Operation.Get(LOCK), Ack.QUORUM);
-      assertThat(read.toString()).as("the last write is lost").doesNotContain("" + lost);
-      run.write(5);
-      assertThat(run.changes(lost + 1).gap()).isTrue();
+      if (!read.toString().contains("" + last)) {
+        return last;
+      }
     }
+    throw new AssertionError("no power failure has lost the last write");
   }
 
   @Test
