@@ -28,7 +28,8 @@ final class NodeSocket {
   /** A node hashes a password slowly, and after the other attempts from the same address. */
   private static final int PASSWORD_TIMEOUT_MILLIS = (int) Duration.ofSeconds(10).toMillis();
 
-  private static final int SOCKET_BUFFERS = 1 << 20;
+  /** More than the buffers of both systems take from a node that reads nothing. */
+  private static final int SOCKET_BUFFERS = 16 << 20;
 
   private static final String GENERATED_SECRET = "mdi_";
   private static final byte[] END = {'\r', '\n'};
