@@ -220,7 +220,8 @@ class CornerCasesTest {
   @Test
   void scanGoesOnAfterManyScansOfSet() {
     IntStream.range(0, 3).forEach(i -> client.call("SET", "k" + i, "v"));
-    client.call(("SADD s " + String.join(" ", numbers(129))).split(" "));
+    // a set of only integers would come in one page
+    client.call(("SADD s word " + String.join(" ", numbers(129))).split(" "));
     String cursor = client.call("SCAN", "0", "COUNT", "1").replaceAll("^\\[(\\d+),.*", "$1");
     for (int batch = 0; batch < 21; batch++) {
       IntStream.range(0, 500).forEach(_ -> client.send("SSCAN", "s", "0", "MATCH", "none"));

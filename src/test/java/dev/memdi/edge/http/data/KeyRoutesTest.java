@@ -175,12 +175,17 @@ class KeyRoutesTest extends HttpEdgeFixture {
     Request read = router.lastRequest();
     assertThat(read.consistency()).isEqualTo(Consistency.LOCAL);
     assertThat(read.timeout()).as("capped").isEqualTo(Duration.ofMinutes(1));
+    assertThat(read.patience()).isEqualTo(Request.Patience.NONE);
 
     get("/kv/a").is(200);
     Request standard = router.lastRequest();
     assertThat(standard)
         .isEqualTo(
             new Request(
-                standard.operation(), Ack.QUORUM, Consistency.LINEARIZABLE, Duration.ofSeconds(5)));
+                    standard.operation(),
+                    Ack.QUORUM,
+                    Consistency.LINEARIZABLE,
+                    Duration.ofSeconds(5))
+                .with(Request.Patience.LONG_COMMANDS));
   }
 }
