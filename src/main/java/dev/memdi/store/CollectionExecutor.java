@@ -77,7 +77,7 @@ final class CollectionExecutor {
             answerBytes,
             answerBytes,
             transaction.budget(),
-            transaction.memory()));
+            transaction.allowedMemory()));
   }
 
   private boolean hidesTooMany(OrderedCells live) {
@@ -202,7 +202,7 @@ final class CollectionExecutor {
 
   private @Nullable Refusal refuseMemory(long further) {
     return CommandMemory.claim(
-        transaction.held() + further, transaction.memory(), transaction.budget());
+        transaction.held() + further, transaction.allowedMemory(), transaction.budget());
   }
 
   private static Outcome put(Target target, List<Element> elements, boolean replace) {

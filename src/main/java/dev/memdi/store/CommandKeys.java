@@ -97,7 +97,7 @@ final class CommandKeys implements Keys {
         steps,
         transaction,
         transaction.budget(),
-        transaction.memory());
+        transaction.allowedMemory());
     transaction.noteCommands();
   }
 
@@ -388,7 +388,7 @@ final class CommandKeys implements Keys {
 
   /** The bytes that the command can still read. */
   long bytesLeft() {
-    return Math.min(workLeft * BYTES_PER_UNIT, memory);
+    return Math.min(workLeft * BYTES_PER_UNIT, transaction == null ? memory : transaction.memory());
   }
 
   @Override

@@ -2,6 +2,7 @@ package dev.memdi.store;
 
 import dev.memdi.api.ElementQuery;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.WriteBounds;
 import dev.memdi.table.ElementReader;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +31,25 @@ final class CommandMemory {
   private static final long LARGE = 4 << 20;
   private static final int LARGE_PART = 16;
 
+  // A write needs a turn above this part of its limit, and this multiple of its size in the log.
+  private static final int PART_WITHOUT_TURN = 64;
+  private static final int PER_LOGGED_BYTE = 64;
+  private static final int PART_FOR_TURN = 16;
+
   private CommandMemory() {}
+
+  /**
+   * The allowance that lets a write use all its memory. By default, a node can reserve that much
+   * for only one write at a time. So a leader sees what each has added before it judges the next.
+   */
+  static long turn(WriteBounds bounds) {
+    return Math.min(bounds.memory() / PART_FOR_TURN, bounds.operation());
+  }
+
+  /** The memory for a write without a turn. One that brings its data is not sent twice. */
+  static long withoutTurn(WriteBounds bounds, int loggedBytes) {
+    return bounds.memory() / PART_WITHOUT_TURN + (long) PER_LOGGED_BYTE * loggedBytes;
+  }
 
   /** The product, or a size above all limits. */
   static long of(long count, long bytesEach) {

@@ -129,7 +129,9 @@ public final class StateMachine implements WaitedKeys.Source {
     for (int i = 0; i < bursts.size(); i++) {
       BurstDecoder commands = new BurstDecoder(bursts.get(i));
       while (commands.hasNext()) {
+        int bytes = commands.remainingBytes();
         LoggedCommand command = commands.next();
+        executor.transaction().setLoggedBytes(bytes - commands.remainingBytes());
         if (index >= resumesAt) {
           applyWithinBudget(command, index, i, outcomes);
         }

@@ -62,13 +62,15 @@ final class StepExecutor {
    * refused halfway, the caller undoes its changes.
    *
    * @param whole false for the log entries of earlier releases, which went on after an own refusal
-   * @param allowance for the answers of the steps, apart from small ones
+   * @param allowance for the answers of the steps, apart from small ones; also see {@link
+   *     CommandMemory#turn}
    */
   Outcome execute(Operation.Steps write, boolean whole, long allowance) {
     Outcome.@Nullable Refused failed = transaction.firstFailure(write.checks());
     if (failed != null && rules.holdsStepsToChecks()) {
       return failed;
     }
+    transaction.limitUnlessTurn(allowance);
     List<Result> results = new ArrayList<>(write.steps().size());
     long answered = 0;
     long large = 0; // a part of these
@@ -86,6 +88,14 @@ final class StepExecutor {
             case Outcome.Refused refused -> new Result.Failed(refused.refusal());
             case Outcome.Unknown unknown -> throw new IllegalStateException(unknown.why());
           };
+      if (result instanceof Result.Failed(Refusal.TooLarge(String what, long needed, _))
+          && what.equals(Refusal.TooLarge.MEMORY)) {
+        if (needed <= transaction.memory()) { // it has only lacked a turn
+          long turn = CommandMemory.turn(transaction.bounds());
+          return new Outcome.Refused(Allowance.refusal(turn, allowance));
+        }
+        result = new Result.Failed(new Refusal.TooLarge(what, needed, transaction.memory()));
+      }
       long size = SizeEstimate.of(result);
       long most = transaction.bounds().operation();
       if (answered + size > most && !SizeEstimate.isSmall(result)) {

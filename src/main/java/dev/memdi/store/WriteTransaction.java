@@ -61,6 +61,8 @@ final class WriteTransaction {
   private boolean usesCommands;
   private long work;
   private long heldByKeys; // see CommandMemory
+  private int loggedBytes; // the size of the write in the log
+  private long withoutTurn = Long.MAX_VALUE; // a bound on its memory, until it has a turn
 
   private record Change(
       Key key, @Nullable StoredValue before, @Nullable StoredValue after, List<Cause> causes) {
@@ -94,6 +96,7 @@ final class WriteTransaction {
     ttlsFrom = atStamp;
     written = 0;
     heldByKeys = 0;
+    withoutTurn = Long.MAX_VALUE;
     replaced = null;
     elements.begin(atIndex);
   }
@@ -186,6 +189,22 @@ final class WriteTransaction {
   /** The memory that this write may use. */
   long memory() {
     return bounds.allowsLargeData() ? bounds.memory() : Long.MAX_VALUE;
+  }
+
+  /** The part of {@link #memory} that this attempt may use. */
+  long allowedMemory() {
+    return Math.min(memory(), withoutTurn);
+  }
+
+  void setLoggedBytes(int bytes) {
+    loggedBytes = bytes;
+  }
+
+  /** See {@link CommandMemory#turn}. A coordinator needs none: it has one batch at a time. */
+  void limitUnlessTurn(long allowance) {
+    if (merged == null && bounds.allowsLargeData() && allowance < CommandMemory.turn(bounds)) {
+      withoutTurn = CommandMemory.withoutTurn(bounds, loggedBytes);
+    }
   }
 
   /** The memory that the changes of this write take. Those that were undone still count. */
@@ -497,7 +516,7 @@ final class WriteTransaction {
    * gets appended values in one, too.
    */
   Outcome bounded(Outcome outcome) {
-    Refusal tooMuch = CommandMemory.claim(held(), memory(), budget);
+    Refusal tooMuch = CommandMemory.claim(held(), allowedMemory(), budget);
     if (tooMuch != null) {
       return new Outcome.Refused(tooMuch);
     }

@@ -8,6 +8,7 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.WriteBounds;
+import dev.memdi.api.codec.Allowance;
 import dev.memdi.api.codec.BurstEncoder;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.registry.DataCommands;
@@ -141,6 +142,33 @@ class CommandMemoryTest {
         .doesNotContain("TooLarge");
     assertThat(shard.entry(TestShard.bounded(bounds, 102, copy)).toString())
         .doesNotContain("TooLarge");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"COPY z to", "ZUNIONSTORE to 1 z", "SORT l STORE to", "SPOP s 900"})
+  void aShortWriteThatNeedsMuchMemoryAsksForATurn(String line) {
+    long bytes = shard.state.bytes();
+
+    Refusal.TooLarge excess = Allowance.excess(paced(1, 16 << 10, line));
+
+    assertThat(excess).isNotNull();
+    assertThat(shard.state.bytes()).isEqualTo(bytes);
+    assertThat(paced(2, 2 * excess.size(), line)).isInstanceOf(Outcome.Done.class);
+  }
+
+  @Test
+  void aWriteNeedsNoTurnForItsOwnDataOrForItsRefusal() {
+    assertThat(paced(1, 16 << 10, "ZADD new" + numbers(2000))).isInstanceOf(Outcome.Done.class);
+    assertThat(paced(2, 16 << 10, "SETRANGE text 9 x")).isInstanceOf(Outcome.Done.class);
+    run(MUCH, "RPUSH l " + "x".repeat(3 << 20));
+    assertThat(paced(3, 16 << 10, "COPY l to").toString()).contains("limit=" + (2 << 20));
+  }
+
+  private Outcome paced(long sequence, long allowance, String line) {
+    BurstEncoder encoder = new BurstEncoder(TestShard.EDGE + 1, bounds(2 << 20));
+    encoder.markWhole();
+    encoder.add(sequence, (Operation.Write) operation(line), allowance);
+    return DataCommands.outcome(shard.entry(encoder.build(sequence)).getFirst());
   }
 
   @Test

@@ -117,6 +117,11 @@ public final class BurstDecoder implements Iterator<LoggedCommand> {
     return Bytes.wrap(start);
   }
 
+  /** The size of the commands that were not read yet. */
+  public int remainingBytes() {
+    return in.remaining();
+  }
+
   @Override
   public boolean hasNext() {
     return left > 0;
