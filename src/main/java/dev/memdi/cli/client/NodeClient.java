@@ -37,6 +37,7 @@ public final class NodeClient {
   private final NodeSignIn user;
   private final ClusterCa ca;
   private boolean allDatabases;
+  private int readMillis = READ_MILLIS;
   private int current; // the node that was reached last
 
   /**
@@ -119,6 +120,16 @@ public final class NodeClient {
   /** Sends a request with a text, and returns the answer. */
   public String send(String method, String target, String body) throws IOException {
     return answer(open(method, target, Map.of(), TerminalText.encode(body)));
+  }
+
+  /** Posts a text, and waits for the answer as long as the connection lasts. */
+  public String postAndWait(String target, String text) throws IOException {
+    readMillis = 0;
+    try {
+      return send("POST", target, text);
+    } finally {
+      readMillis = READ_MILLIS;
+    }
   }
 
   /** Posts bytes, and returns those of the answer. */
@@ -221,7 +232,7 @@ public final class NodeClient {
         (HttpURLConnection) node.resolve(target).toURL().openConnection();
     connection.setRequestMethod(method);
     connection.setConnectTimeout(CONNECT_MILLIS);
-    connection.setReadTimeout(READ_MILLIS);
+    connection.setReadTimeout(readMillis);
     if (length.isPresent()) {
       connection.setDoOutput(true);
       connection.setFixedLengthStreamingMode(length.getAsInt());

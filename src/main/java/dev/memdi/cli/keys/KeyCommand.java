@@ -139,7 +139,10 @@ abstract class KeyCommand extends ClusterCommand {
     ObjectNode body = JsonNodeFactory.instance.objectNode();
     ArrayNode all = body.putArray("words");
     words.forEach(word -> KeyText.put(all.addObject(), "value", word));
-    return node.send("POST", target("/command", parameters), body.toString());
+    String target = target("/command", parameters);
+    return parameters.getOrDefault("timeout", "").isEmpty()
+        ? node.postAndWait(target, body.toString()) // a long command has no limit on its time
+        : node.send("POST", target, body.toString());
   }
 
   /** Prints the value that a key got. */

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +39,7 @@ final class ChannelEvents extends ChannelDuplexHandler {
   private final Runnable writable;
   private final Runnable inputClosed;
   private final Runnable closed;
+  private final BooleanSupplier working;
   private final ChannelFlow.Times times;
   private @Nullable Channel channel;
   private @Nullable ScheduledFuture<?> timer;
@@ -50,17 +52,20 @@ final class ChannelEvents extends ChannelDuplexHandler {
    *
    * @param inputClosed runs when the client has closed its side; it may still read
    * @param closed runs when both sides are closed
+   * @param working whether the client waits for the server, as for a long command
    */
   ChannelEvents(
       Consumer<ByteString> read,
       Runnable writable,
       Runnable inputClosed,
       Runnable closed,
+      BooleanSupplier working,
       ChannelFlow.Times times) {
     this.read = read;
     this.writable = writable;
     this.inputClosed = inputClosed;
     this.closed = closed;
+    this.working = working;
     this.times = times;
   }
 
@@ -79,7 +84,9 @@ final class ChannelEvents extends ChannelDuplexHandler {
   }
 
   private void checkIdle() {
-    if (++idleChecks > CHECKS) {
+    if (working.getAsBoolean()) {
+      idleChecks = 0;
+    } else if (++idleChecks > CHECKS) {
       close();
     }
   }

@@ -5,6 +5,7 @@ import io.netty.channel.Channel;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.apache.pekko.stream.Attributes;
 import org.apache.pekko.stream.FlowShape;
@@ -31,6 +32,7 @@ final class ChannelFlow extends GraphStage<FlowShape<ByteString, ByteString>> {
   private final FlowShape<ByteString, ByteString> shape = FlowShape.of(in, out);
   private final Channel channel;
   private final Times times;
+  private final BooleanSupplier working;
   private final Supplier<ByteString> finalBytes;
 
   /**
@@ -44,11 +46,14 @@ final class ChannelFlow extends GraphStage<FlowShape<ByteString, ByteString>> {
 
   /**
    * @param channel does not read by itself yet
+   * @param working whether the client waits for the server, so that its silence is not idleness
    * @param finalBytes supplies the bytes to write after the stream has completed
    */
-  ChannelFlow(Channel channel, Times times, Supplier<ByteString> finalBytes) {
+  ChannelFlow(
+      Channel channel, Times times, BooleanSupplier working, Supplier<ByteString> finalBytes) {
     this.channel = channel;
     this.times = times;
+    this.working = working;
     this.finalBytes = finalBytes;
   }
 
@@ -80,6 +85,7 @@ final class ChannelFlow extends GraphStage<FlowShape<ByteString, ByteString>> {
             () -> turn.invoke(this::take),
             () -> turn.invoke(this::onInputClosed),
             () -> turn.invoke(this::onClosed),
+            working,
             times);
     private boolean ended;
     private boolean inputClosed;

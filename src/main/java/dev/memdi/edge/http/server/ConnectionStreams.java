@@ -83,7 +83,7 @@ public final class ConnectionStreams {
   public RequestPipeline serve(Channel channel) {
     channel.pipeline().addLast(PacedOutput.of(channel, "HTTP", memory));
     RequestPipeline pipeline = new RequestPipeline(answers.apply(channel), closing, pipelining);
-    Flow.fromGraph(new ChannelFlow(channel, times, pipeline::finalBytes))
+    Flow.fromGraph(new ChannelFlow(channel, times, pipeline::isWorking, pipeline::finalBytes))
         .statefulMap(
             () -> new RequestLine(pipeline::isIdle, longestTarget),
             (line, bytes) -> Pair.create(line, line.next(bytes)),

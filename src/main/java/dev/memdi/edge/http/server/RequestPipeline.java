@@ -45,6 +45,7 @@ public final class RequestPipeline extends GraphStage<FlowShape<HttpRequest, Htt
   private final BooleanSupplier closing;
   private final int most;
   private @Nullable Logic logic;
+  private volatile @Nullable CompletableFuture<HttpResponse> nextAnswer;
 
   /**
    * Creates the pipeline of one connection.
@@ -86,6 +87,12 @@ public final class RequestPipeline extends GraphStage<FlowShape<HttpRequest, Htt
   /** Whether no request is open, so that the next bytes begin one. */
   boolean isIdle() {
     return Objects.requireNonNull(logic).open.isEmpty();
+  }
+
+  /** Whether the client waits for a response that is not ready. Any thread may ask. */
+  boolean isWorking() {
+    CompletableFuture<HttpResponse> answer = nextAnswer;
+    return answer != null && !answer.isDone();
   }
 
   /** The bytes to send after the last response; empty if that one had {@code Connection: close}. */
@@ -170,6 +177,7 @@ public final class RequestPipeline extends GraphStage<FlowShape<HttpRequest, Htt
       if (isAvailable(out) && !open.isEmpty() && open.element().isDone()) {
         answer(open.remove());
       }
+      nextAnswer = open.peek();
       if (open.isEmpty() && isClosed(in)) {
         completeStage();
       } else if (open.isEmpty() && settled && !last) {

@@ -15,6 +15,7 @@ class ChannelEventsTest {
   private static final long IDLE_SECONDS = 60;
 
   private final EmbeddedChannel channel = new EmbeddedChannel();
+  private boolean working;
 
   @BeforeEach
   void open() {
@@ -27,6 +28,7 @@ class ChannelEventsTest {
                 () -> {},
                 () -> {},
                 () -> {},
+                () -> working,
                 new ChannelFlow.Times(
                     Duration.ofSeconds(IDLE_SECONDS), Duration.ofSeconds(IDLE_SECONDS))));
   }
@@ -64,6 +66,14 @@ class ChannelEventsTest {
       channel.writeOutbound(Unpooled.copiedBuffer(new byte[1]));
     }
     assertThat(channel.isOpen()).isTrue();
+  }
+
+  @Test
+  void aConnectionIsNotIdleWhileItsRequestRuns() {
+    working = true;
+    passInSteps(10 * IDLE_SECONDS);
+    working = false;
+    silenceEndsAConnection();
   }
 
   @Test

@@ -93,7 +93,10 @@ class ChannelFlowTest {
                     running.complete(
                         Flow.fromGraph(
                                 new ChannelFlow(
-                                    channel, times, () -> ByteString.fromString(finalBytes)))
+                                    channel,
+                                    times,
+                                    () -> false,
+                                    () -> ByteString.fromString(finalBytes)))
                             .joinMat(flow, Keep.right())
                             .withAttributes(ActorAttributes.dispatcher(Settings.DATA_PATH))
                             .run(SystemMaterializer.get(system).materializer()));
