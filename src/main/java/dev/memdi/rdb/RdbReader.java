@@ -148,7 +148,10 @@ public final class RdbReader {
     List<Bytes> libraries = new ArrayList<>();
     while (in.left() > 0) {
       if (in.next() != Codes.LIBRARY || libraries.size() == most) {
-        throw new BadData("the payload must have only libraries, and at most " + most);
+        throw new BadData(
+            "the payload must have only libraries, and at most "
+                + most
+                + " (memdi.limits.message)");
       }
       libraries.add(in.string());
     }

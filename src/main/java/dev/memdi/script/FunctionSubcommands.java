@@ -132,12 +132,12 @@ record FunctionSubcommands(LuaScripts lua, FunctionTexts texts, ScriptKeys keys)
     return ReplyValue.OK;
   }
 
-  private static List<Bytes> textsOf(Bytes dump) {
+  private List<Bytes> textsOf(Bytes dump) {
     if (!RdbReader.isIntact(dump)) {
       throw new CommandException("ERR DUMP payload version or checksum are wrong");
     }
     try {
-      return RdbReader.libraries(dump, FunctionTexts.MOST_LIBRARIES);
+      return RdbReader.libraries(dump, FunctionTexts.mostLibraries(keys));
     } catch (IOException bad) {
       throw CommandException.badData(String.valueOf(bad.getMessage()));
     }

@@ -5,6 +5,7 @@ import dev.memdi.api.Database;
 import dev.memdi.api.Element;
 import dev.memdi.api.ElementEdit;
 import dev.memdi.api.Key;
+import dev.memdi.api.WriteBounds;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.OwnRefusals;
 import dev.memdi.command.ScriptKeys;
@@ -21,8 +22,10 @@ import java.util.Set;
  * first call there. Each change of a library deletes all copies in the same transaction.
  */
 final class FunctionTexts {
-  /** Bounds the time of commands that run the text of each. */
-  static final int MOST_LIBRARIES = 256;
+  /** The fixed limit of memdi 0.2, which a keyspace may always reach. */
+  private static final int FEWEST_LIBRARIES = 256;
+
+  private static final int BYTES_OF_LIBRARY = 128 << 10;
 
   private static final String COPIED = "copied-functions";
   private static final char FUNCTION = 'f'; // the SHA of its library's text
@@ -35,6 +38,12 @@ final class FunctionTexts {
   FunctionTexts(LuaScripts lua, int shards) {
     this.lua = lua;
     this.copies = Database.hiddenInEachShard(COPIED, shards);
+  }
+
+  /** Bounds the memory of commands that compile the text of each library. */
+  static int mostLibraries(ScriptKeys keys) {
+    long message = keys.bounds().map(WriteBounds::operation).orElse(0L);
+    return Math.clamp(message / BYTES_OF_LIBRARY, FEWEST_LIBRARIES, Integer.MAX_VALUE);
   }
 
   /** The library of a function, from the home if it has a copy. */
@@ -74,9 +83,11 @@ final class FunctionTexts {
         throw new CommandException("ERR Function " + entry.name() + " already exists");
       }
     }
-    if (old.isEmpty() && hash.all(LIBRARY).size() >= MOST_LIBRARIES) {
+    if (old.isEmpty() && hash.all(LIBRARY).size() >= mostLibraries(keys)) {
       throw new CommandException(
-          "ERR a keyspace may have " + MOST_LIBRARIES + OwnRefusals.TOO_MANY_LIBRARIES);
+          "ERR memdi.limits.message lets a keyspace have "
+              + mostLibraries(keys)
+              + OwnRefusals.TOO_MANY_LIBRARIES);
     }
     List<Element> fields = fields(library);
     hash.put(fields); // only the first write of a run needs room

@@ -10,6 +10,7 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
+import dev.memdi.api.WriteBounds;
 import dev.memdi.command.CommandContext;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.ScriptKeys;
@@ -31,6 +32,7 @@ class KeyspaceScriptsTest implements ScriptKeys {
   private final ScriptedShard data = new ScriptedShard();
   private final List<Step> steps = new ArrayList<>(); // of the last command
   private Step.Script.Allowed allowed = Step.Script.Allowed.ALL;
+  private Optional<WriteBounds> bounds = Optional.empty();
   private long now = 1_700_000_000_000L;
   private KeyspaceScripts scripts = new KeyspaceScripts(data.scripts, SHARDS);
 
@@ -76,6 +78,11 @@ class KeyspaceScriptsTest implements ScriptKeys {
   @Override
   public long work() {
     return data.work();
+  }
+
+  @Override
+  public Optional<WriteBounds> bounds() {
+    return bounds;
   }
 
   private String send(String... line) {
@@ -128,6 +135,17 @@ class KeyspaceScriptsTest implements ScriptKeys {
       assertThat(send("FCALL", "F", "1", key)).isEqualTo("y");
       assertOnlyReadsShardOf(key);
     }
+  }
+
+  @Test
+  void theNumberOfLibrariesFollowsTheLimitOfAMessage() {
+    for (int i = 0; i < 256; i++) {
+      assertThat(send("FUNCTION", "LOAD", library("l" + i, "f" + i, "y"))).isEqualTo("l" + i);
+    }
+    String[] oneMore = {"FUNCTION", "LOAD", library("l", "f", "y")};
+    assertThat(send(oneMore)).contains("memdi.limits.message", " 256 libraries");
+    bounds = Optional.of(new WriteBounds(1 << 20, 64 << 20, 64 << 20, WriteBounds.Room.FREE));
+    assertThat(send(oneMore)).isEqualTo("l");
   }
 
   @Test

@@ -7,6 +7,7 @@ import dev.memdi.testing.SharesClusters;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -37,6 +38,19 @@ class ClientsOfAllNodesTest {
 
   private static String idOf(RawRespClient client) {
     return client.call("CLIENT", "ID").substring(1);
+  }
+
+  @Test
+  void aListOverTheLimitIsRefusedAndNotCutShort() {
+    List<RawRespClient> named =
+        Stream.generate(() -> RespNode.sharedThree().raw(0)).limit(5).toList();
+    try {
+      named.forEach(client -> client.call("CLIENT", "SETNAME", "n".repeat(1 << 20)));
+      assertThat(a.call("CLIENT", "LIST")).startsWith("-ERR").contains("memdi.limits.message");
+    } finally {
+      named.forEach(client -> client.call("CLIENT", "SETNAME", "")); // the nodes are shared
+      named.forEach(RawRespClient::close);
+    }
   }
 
   @Test

@@ -129,6 +129,20 @@ class TrackingTest {
   }
 
   @Test
+  void manyPrefixesAreTrackedUnlessTheyOverlap() {
+    List<String> words = new ArrayList<>(List.of("CLIENT", "TRACKING", "ON", "BCAST"));
+    for (int i = 0; i < 1100; i++) {
+      words.addAll(List.of("PREFIX", "p" + i + ":"));
+    }
+    assertThat(reader.call(words.toArray(String[]::new))).isEqualTo("+OK");
+    String more = "CLIENT TRACKING ON BCAST PREFIX ";
+    assertThat(call(reader, more + "p7:a")).contains("an existing prefix 'p7:'");
+    assertThat(call(reader, more + "p1099")).contains("an existing prefix 'p1099:'");
+    assertThat(call(reader, more + "ab PREFIX b PREFIX a"))
+        .contains("'ab' overlaps with another provided prefix 'a'");
+  }
+
+  @Test
   void noLoopHidesOwnWritesButNoOthers() {
     track("BCAST PREFIX {t} NOLOOP");
     for (String own : List.of("SET {t}a 1 EX 100", "HSET {t}h f 1", "RPUSH {t}l 1", "INCR {t}n")) {

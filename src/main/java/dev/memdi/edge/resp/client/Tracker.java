@@ -109,8 +109,8 @@ public final class Tracker {
     return broken;
   }
 
-  public Set<Bytes> prefixes() {
-    return Collections.unmodifiableSet(prefixes);
+  public NavigableSet<Bytes> prefixes() {
+    return Collections.unmodifiableNavigableSet(prefixes);
   }
 
   public boolean isCaching() {

@@ -1,6 +1,7 @@
 package dev.memdi.edge.resp.command.server;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.feature.Feature;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.Numbers;
 import dev.memdi.command.Words;
@@ -24,8 +25,8 @@ import java.util.stream.Stream;
 
 /** {@code CLIENT LIST} and {@code CLIENT INFO}. */
 final class ClientList {
-  /** The lines of one node must fit one message between nodes. That is about 80,000 clients. */
-  private static final int MOST_BYTES = 28 << 20;
+  /** What fits a message to a node that can't join fragments. Such a node ends its lines here. */
+  private static final int MOST_BYTES_IN_ONE_PIECE = 28 << 20;
 
   private ClientList() {}
 
@@ -39,29 +40,48 @@ final class ClientList {
 
   static Plan list(Call call) {
     var _ = filter(call.words());
+    long limit = limit(call);
     return ClusterClients.plan(
-        call,
-        ClusterClients.Question.LIST,
-        answers ->
-            Reply.verbatim(
-                answers.stream()
-                    .flatMap(lines -> lines.utf8().lines())
-                    .map(line -> Map.entry(idOf(line), line))
-                    .sorted(Map.Entry.comparingByKey())
-                    .map(entry -> entry.getValue() + "\n")
-                    .collect(Collectors.joining())));
+        call, ClusterClients.Question.LIST, answers -> joined(answers, limit));
+  }
+
+  /** The size from which the list is refused. */
+  static long limit(Call call) {
+    long message = call.backend().live().limits().message();
+    return call.client().router().has(Feature.LARGE_DATA)
+        ? message
+        : Math.min(message, MOST_BYTES_IN_ONE_PIECE);
+  }
+
+  private static Reply joined(List<Bytes> answers, long limit) {
+    if (answers.stream().mapToLong(Bytes::length).sum() >= limit) {
+      return Reply.error(
+          "ERR the list of clients is over the limit of %d bytes (memdi.limits.message): use TYPE or ID"
+              .formatted(limit));
+    }
+    return Reply.verbatim(
+        answers.stream()
+            .flatMap(lines -> lines.utf8().lines())
+            .map(line -> Map.entry(idOf(line), line))
+            .sorted(Map.Entry.comparingByKey())
+            .map(entry -> entry.getValue() + "\n")
+            .collect(Collectors.joining()));
   }
 
   private static long idOf(String line) {
     return Long.parseLong(line, "id=".length(), line.indexOf(' '), 10);
   }
 
-  /** The lines of this node's clients for a valid command. */
-  static Bytes lines(List<Bytes> words, RespBackend backend) {
+  /**
+   * The lines of this node's clients for a valid command. If they reach the {@link #limit}, they
+   * end, and the asked node refuses.
+   */
+  static Bytes lines(List<Bytes> words, long asked, RespBackend backend) {
     Predicate<Client> shown = filter(words);
+    long limit = asked == 0 ? MOST_BYTES_IN_ONE_PIECE : asked; // memdi 0.2 names none
     StringBuilder lines = new StringBuilder();
     for (Client client : backend.clients().open()) {
-      if (lines.length() < MOST_BYTES && shown.test(client)) {
+      if (lines.length() < limit && shown.test(client)) {
         lines.append(line(client, backend));
       }
     }

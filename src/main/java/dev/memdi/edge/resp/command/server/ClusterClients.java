@@ -49,7 +49,7 @@ public final class ClusterClients {
             (_, note) -> {
               ByteReader in = new ByteReader(note.body());
               List<Bytes> words = in.takeList("words", in::takeBytes);
-              return answer(QUESTIONS.get(note.kind()), words, 0, backend);
+              return answer(QUESTIONS.get(note.kind()), words, 0, note.number(), backend);
             });
   }
 
@@ -91,7 +91,8 @@ public final class ClusterClients {
   }
 
   private static void ask(Call call, Question question, Consumer<List<Bytes>> whenDone) {
-    Bytes own = answer(question, call.words(), call.client().id(), call.backend());
+    long limit = question == Question.LIST ? ClientList.limit(call) : 0;
+    Bytes own = answer(question, call.words(), call.client().id(), limit, call.backend());
     Consumer<Collection<Bytes>> withOwn =
         others ->
             whenDone.accept(
@@ -102,7 +103,11 @@ public final class ClusterClients {
     call.words().forEach(words::putBytes);
     PeerNote note =
         new PeerNote(
-            PeerNote.Topic.CLIENTS, QUESTIONS.indexOf(question), 0, Bytes.EMPTY, words.toBytes());
+            PeerNote.Topic.CLIENTS,
+            QUESTIONS.indexOf(question),
+            limit,
+            Bytes.EMPTY,
+            words.toBytes());
     Clients clients = call.backend().clients();
     if (call.redirects()) {
       withOwn.accept(List.of());
@@ -115,11 +120,11 @@ public final class ClusterClients {
 
   /** {@code asker} is the ID of the client that has sent the words; 0 at the other nodes. */
   private static Bytes answer(
-      Question question, List<Bytes> words, long asker, RespBackend backend) {
+      Question question, List<Bytes> words, long asker, long limit, RespBackend backend) {
     ByteWriter out = new ByteWriter();
     switch (question) {
       case LIST -> {
-        return ClientList.lines(words, backend);
+        return ClientList.lines(words, limit, backend);
       }
       case KILL -> out.putVarint(ClientKill.kill(words, asker, backend.clients()));
       case UNBLOCK -> out.putVarint(ClientCommands.unblock(words, backend.clients()));

@@ -14,18 +14,21 @@ import dev.memdi.edge.resp.dispatch.Call;
 import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Reply;
 import java.util.ArrayList;
-import java.util.Collection;
+import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** The subcommands of {@code CLIENT} for client-side caches. */
 public final class TrackingCommands {
-  private static final int MOST_PREFIXES = 1024;
+  private static final long BYTES_OF_PREFIX = 128;
   private static final String NO_TARGET = "The client ID you want redirect to does not exist";
   private static final String SWITCH =
       "You can't switch %s before disabling tracking for this client, and then re-enabling it with"
@@ -111,21 +114,29 @@ public final class TrackingCommands {
     refuseIf(
         old != null && ((in && old.has(Option.OPTOUT)) || (out && old.has(Option.OPTIN))),
         SWITCH.formatted("OPTIN/OPTOUT mode"));
-    Set<Bytes> existing = old == null ? Set.of() : old.prefixes();
-    int longest = call.backend().settings().limits().key();
+    NavigableSet<Bytes> existing = old == null ? new TreeSet<>() : old.prefixes();
+    long limit = call.backend().live().limits().message();
+    long bytes =
+        Stream.concat(existing.stream(), prefixes.stream())
+            .mapToLong(prefix -> BYTES_OF_PREFIX + prefix.length())
+            .sum();
     refuseIf(
-        existing.size() + prefixes.size() > MOST_PREFIXES
-            || prefixes.stream().anyMatch(prefix -> prefix.length() > longest),
-        "a client can have %d prefixes of at most %d bytes".formatted(MOST_PREFIXES, longest));
-    for (int i = 0; i < prefixes.size(); i++) {
-      checkOverlap(prefixes.get(i), existing, "an existing");
-      checkOverlap(prefixes.get(i), prefixes.subList(i + 1, prefixes.size()), "another provided");
+        bytes > limit,
+        "the client's prefixes of %d bytes are over the limit of %d (memdi.limits.message)"
+            .formatted(bytes, limit));
+    NavigableSet<Bytes> later = new TreeSet<>();
+    for (Bytes prefix : prefixes.reversed()) {
+      checkOverlap(prefix, existing, "an existing");
+      checkOverlap(prefix, later, "another provided");
+      later.add(prefix);
     }
   }
 
-  private static void checkOverlap(Bytes prefix, Collection<Bytes> others, String kind) {
-    for (Bytes other : others) {
-      if (prefix.startsWith(other) || other.startsWith(prefix)) {
+  /** The others do not overlap, except for the empty one. So only it and the neighbours matter. */
+  private static void checkOverlap(Bytes prefix, NavigableSet<Bytes> others, String kind) {
+    for (Bytes other :
+        Arrays.asList(others.floor(Bytes.EMPTY), others.floor(prefix), others.ceiling(prefix))) {
+      if (other != null && (prefix.startsWith(other) || other.startsWith(prefix))) {
         throw new CommandException(
             "ERR Prefix '%s' overlaps with %s prefix '%s'. Prefixes for a single client must not overlap."
                 .formatted(prefix.utf8(), kind, other.utf8()));
