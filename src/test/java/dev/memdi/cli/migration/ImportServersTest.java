@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.memdi.Ports;
+import dev.memdi.access.FixedAccess;
 import dev.memdi.cli.admin.Ended;
+import dev.memdi.cli.admin.HttpOf;
 import dev.memdi.cli.admin.KeyspaceCommand;
 import dev.memdi.cli.terminal.ProgressPrinter;
 import dev.memdi.edge.resp.RawRespClient;
@@ -480,19 +482,26 @@ class ImportServersTest {
   }
 
   @Test
-  void keysAboveTheLimitsAreListedBeforeAnyChange() throws IOException {
+  void keysAboveTheLimitsAreListedBeforeAnyChange() throws Exception {
     try (RedisServer server = WatchedRedis.server(directory)) {
       String url = url(server.port());
       assertThat(succeeded(cluster.run(new ImportCommand(), "--check", url)))
           .doesNotContain("switch");
       send(server.port(), "SETBIT seen 200000000 1; SET %s v".formatted("k".repeat(70_000)));
+      String limited =
+          HttpOf.url(cluster.kit.node(0), FixedAccess.OPEN, "memdi.limits.value = 16MiB");
+      assertThat(failed(replace(url, "--at", limited)))
+          .contains("'seen' in database 0 has a value of 25000001", "a name of 70000");
       String nobody = "http://127.0.0.1:" + Ports.free();
-      for (Ended ended :
-          List.of(replace(url), cluster.run(new ImportCommand(), "--check", "--at", nobody, url))) {
-        assertThat(failed(ended))
-            .contains("'seen' in database 0 has a value of 25000001", "a name of 70000");
-      }
+      assertThat(failed(cluster.run(new ImportCommand(), "--check", "--at", nobody, url)))
+          .as("without a node, a value may be as large as any heap allows")
+          .contains("a name of 70000")
+          .doesNotContain("'seen'");
       assertThat(keys()).containsExactly("0/mine");
+
+      send(server.port(), "DEL " + "k".repeat(70_000));
+      var _ = succeeded(replace(url));
+      assertThat(memdi.call("BITPOS", "seen", "1")).isEqualTo(":200000000");
     }
   }
 
