@@ -15,10 +15,8 @@ import dev.memdi.command.KeySpec;
 import dev.memdi.command.Keys;
 import dev.memdi.command.Words;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.IntBinaryOperator;
 
 /** Commands on the bits of strings, such as {@code SETBIT}. */
 public final class BitmapCommands {
@@ -112,31 +110,15 @@ public final class BitmapCommands {
 
   private static ReplyValue combine(Words in, Keys keys) {
     String name = in.option(1);
-    IntBinaryOperator operator =
-        switch (name) {
-          case "AND" -> (a, b) -> a & b;
-          case "OR" -> (a, b) -> a | b;
-          case "XOR" -> (a, b) -> a ^ b;
-          case "NOT" -> (_, b) -> ~b;
-          default -> throw CommandException.syntax();
-        };
-    if (name.equals("NOT") && in.size() != 4) {
-      throw new CommandException("ERR BITOP NOT must be called with a single source key.");
+    if (!BitOperations.exists(name, keys.allowsLargeData())) {
+      throw CommandException.syntax();
     }
+    BitOperations.checkSources(name, in.size() - 3);
     List<byte[]> sources = new ArrayList<>();
     for (int at = 3; at < in.size(); at++) {
       sources.add(Objects.requireNonNullElse(keys.string(in.key(at)), Bytes.EMPTY).array());
     }
-    byte[] result = new byte[sources.stream().mapToInt(source -> source.length).max().orElse(0)];
-    if (name.equals("AND")) { // the zeros behind the shortest source decide the rest
-      int shortest = sources.stream().mapToInt(source -> source.length).min().orElse(0);
-      Arrays.fill(result, 0, shortest, (byte) -1);
-    }
-    for (byte[] source : sources) {
-      for (int i = 0; i < source.length; i++) {
-        result[i] = (byte) operator.applyAsInt(result[i], source[i]);
-      }
-    }
+    byte[] result = BitOperations.combine(name, sources);
     if (result.length == 0) {
       keys.delete(in.key(2));
     } else {
