@@ -131,10 +131,16 @@ final class JournalRecovery {
     if (blank) {
       // The process stopped while creating it: a segment gets records only after its header is
       // synced.
-      disk.delete(source.name());
+      deleteUnused(source);
     } else {
       hole(number, new Damage(source.name(), 0, "neither copy of the header is intact"));
     }
+  }
+
+  /** If it is the last, the next segment gets its name: see {@link SegmentFiles#begin}. */
+  private void deleteUnused(Source source) throws IOException {
+    disk.delete(source.name());
+    lastNumber--;
   }
 
   /** Whether there is nothing after the header. */
@@ -163,7 +169,7 @@ final class JournalRecovery {
             "the first records of " + source.name() + " were never synced to disk: deleting it");
       }
       source.close();
-      disk.delete(source.name());
+      deleteUnused(source);
       return;
     }
     var index = new SegmentIndex();

@@ -52,6 +52,8 @@ final class SegmentFiles {
 
   /**
    * Creates a segment with room for {@code bytes} bytes of records, and syncs its header and name.
+   * After a failure, the next attempt has the same name. The deletion of an unused file may not
+   * last, and recovery takes such a file for damage unless it is the last.
    */
   void begin(long bytes, Consumer<ActiveSegment> begun, Failed failed) {
     var header = header();
@@ -61,6 +63,7 @@ final class SegmentFiles {
     try {
       file = disk.create(name, capacity);
     } catch (IOException e) {
+      step(_ -> {}, () -> disk.delete(name));
       failed.go(e);
       return;
     }
@@ -81,6 +84,7 @@ final class SegmentFiles {
                       disk.forceNames(),
                       clean,
                       () -> {
+                        lastNumber = header.number();
                         var index = new SegmentIndex();
                         long start = SegmentHeader.BYTES;
                         var segment = new Segment(header, new Source.Plain(file), index, start);
@@ -91,16 +95,16 @@ final class SegmentFiles {
   }
 
   private SegmentHeader header() {
-    lastNumber++;
+    long number = lastNumber + 1;
     // Distinct even if the random numbers repeat, as they do when a journal is opened again.
-    return new SegmentHeader(lastNumber, salts.getAsLong() + lastNumber * SPREAD);
+    return new SegmentHeader(number, salts.getAsLong() + number * SPREAD);
   }
 
   private void discard(DiskFile file) {
     try (file) {
       disk.delete(file.name());
     } catch (IOException e) {
-      // It holds no record: the next start deletes it.
+      // It holds no record: the next attempt or start deletes it.
     }
   }
 

@@ -124,6 +124,24 @@ class SegmentedLogTest {
   }
 
   @Test
+  void anUnusedSegmentThatWasNotDeletedIsNoDamage() throws IOException {
+    for (int operations = 0; operations < 20; operations++) {
+      FragileDisk failing = new FragileDisk();
+      var first = new LogDriver(failing, SEGMENT);
+      first.write("a", 1, "one").get();
+      failing.operationsLeft = operations;
+      var _ = first.write("large", 1, "x".repeat((int) SEGMENT));
+      failing.operationsLeft = Integer.MAX_VALUE;
+      var _ = first.write("refused or not", 1, "x");
+      first.write("b", 1, "b").get();
+
+      var again = new LogDriver(failing.restart(), SEGMENT);
+      assertThat(again.read("a")).as("after %d operations", operations).containsExactly("1-1:one");
+      assertThat(again.read("b")).containsExactly("1-1:b");
+    }
+  }
+
+  @Test
   void lostUnforcedEventsAreNotOverwritten() throws IOException {
     log.write("a", 1, "one").get();
     log.queue(true, LogDriver.events("a", 2, 2, "two")).isSettled();
