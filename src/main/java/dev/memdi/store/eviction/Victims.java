@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses keys to evict, as the least used of a sample. A table in the heap is sampled at random. A
@@ -34,6 +35,7 @@ final class Victims {
   private final KeyAccesses accesses;
   private final RandomGenerator random;
   private byte[] next = FIRST;
+  private byte @Nullable [] sampledFrom; // of the last KeySample, until keys are chosen
 
   Victims(Table table, KeyAccesses accesses, RandomGenerator random) {
     this.table = table;
@@ -42,6 +44,7 @@ final class Victims {
   }
 
   KeySample sample(EvictionPolicy policy, long now) {
+    sampledFrom = next;
     long keys =
         policy.isVolatile()
             ? table.ttls().toList().stream().mapToLong(Long::longValue).sum()
@@ -80,6 +83,10 @@ final class Victims {
 
   /** At most {@code count} keys that are worth {@code most} or less, with their revisions. */
   Map<Key, Long> choose(EvictionPolicy policy, int count, long most, long now) {
+    if (sampledFrom != null) { // the keys behind that sample may all be worth more
+      next = sampledFrom;
+      sampledFrom = null;
+    }
     List<Candidate> candidates = candidates(policy, count, now);
     candidates.removeIf(candidate -> candidate.worth > most);
     // A new leader knows no accesses yet, and so evicts what was written first.
