@@ -130,7 +130,8 @@ public final class Memdi implements Extension {
                 parts.inOrder(),
                 parts.reads(),
                 settings.limits().message(),
-                board.limits())
+                board.limits(),
+                parts.channels().peers())
             .and(parts.created())
             .beside(parts.leaderless())
             .andInternal(board::keyspaceOf);

@@ -2,6 +2,7 @@ package dev.memdi.routing;
 
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Keyspaces;
+import dev.memdi.cluster.peer.Peers;
 import dev.memdi.raft.DirectReads;
 import java.util.AbstractList;
 import java.util.List;
@@ -72,7 +73,7 @@ public record Routers(
       List<ActorRef<ShardSession.Command>> sessions,
       List<DirectReads> reads,
       long answerBytes) {
-    return of(keyspaces, sessions, reads, answerBytes, ClusterLimits.none());
+    return of(keyspaces, sessions, reads, answerBytes, ClusterLimits.none(), Peers.none());
   }
 
   /** Creates the routers of keyspaces; the lists have an entry for each shard of the cluster. */
@@ -81,7 +82,8 @@ public record Routers(
       List<ActorRef<ShardSession.Command>> sessions,
       List<DirectReads> reads,
       long answerBytes,
-      ClusterLimits limits) {
+      ClusterLimits limits,
+      Peers peers) {
     return new Routers(
         keyspaces.inOrder().stream()
             .<Router>map(keyspace ->
@@ -90,7 +92,8 @@ public record Routers(
                     sessions.subList(keyspace.first(), keyspace.end()),
                     reads.subList(keyspace.first(), keyspace.end()),
                     answerBytes,
-                    limits))
+                    limits,
+                    peers))
             .toList());
   }
 

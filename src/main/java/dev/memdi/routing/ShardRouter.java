@@ -19,6 +19,7 @@ import dev.memdi.api.Revision;
 import dev.memdi.api.SetRun;
 import dev.memdi.api.WriteBounds.Room;
 import dev.memdi.api.feature.Feature;
+import dev.memdi.cluster.peer.Peers;
 import dev.memdi.command.OwnRefusals;
 import dev.memdi.command.Popped;
 import dev.memdi.command.registry.KeyUses;
@@ -43,19 +44,22 @@ public final class ShardRouter implements Router {
   private final long answerBytes;
   private final ClusterLimits limits;
   private final ExecRouting coordinators;
+  private final ScriptKills kills;
 
   private ShardRouter(
       Keyspace keyspace,
       List<ActorRef<ShardSession.Command>> sessions,
       List<DirectReads> reads,
       long answerBytes,
-      ClusterLimits limits) {
+      ClusterLimits limits,
+      Peers peers) {
     this.sessions = List.copyOf(sessions);
     this.reads = List.copyOf(reads);
     this.keyspace = keyspace;
     this.answerBytes = answerBytes;
     this.limits = limits;
     this.coordinators = new ExecRouting(sessions.size(), this::send);
+    this.kills = new ScriptKills(peers, keyspace.name());
   }
 
   /**
@@ -70,8 +74,9 @@ public final class ShardRouter implements Router {
       List<ActorRef<ShardSession.Command>> sessions,
       List<DirectReads> reads,
       long answerBytes,
-      ClusterLimits limits) {
-    return new ShardRouter(keyspace, sessions, reads, answerBytes, limits);
+      ClusterLimits limits,
+      Peers peers) {
+    return new ShardRouter(keyspace, sessions, reads, answerBytes, limits, peers);
   }
 
   /** A router of a keyspace with one shard. */
@@ -81,7 +86,12 @@ public final class ShardRouter implements Router {
       DirectReads reads,
       long answerBytes) {
     return new ShardRouter(
-        keyspace, List.of(session), List.of(reads), answerBytes, ClusterLimits.none());
+        keyspace,
+        List.of(session),
+        List.of(reads),
+        answerBytes,
+        ClusterLimits.none(),
+        Peers.none());
   }
 
   @Override
@@ -89,7 +99,9 @@ public final class ShardRouter implements Router {
     Operation operation = request.operation();
     Optional<Refusal> refusal = FeatureCheck.ofKeyspace(keyspace, request);
     if (refusal.isEmpty() && coordinators.isNeededFor(operation) && hasCoordinators()) {
-      if (DoubleRead.takes(operation, shards())) {
+      if (ScriptKills.isKill(operation)) {
+        kills.kill(whenDone);
+      } else if (DoubleRead.takes(operation, shards())) {
         new DoubleRead(coordinators, reads, request, whenDone).start();
       } else {
         coordinators.submit(request, answer(request, whenDone));

@@ -94,7 +94,7 @@ public final class KeyspaceScripts implements Scripts {
       case FUNCTION_STATS -> done(function.stats());
       case FUNCTION_DUMP -> done(function.dump());
       case FUNCTION_RESTORE -> done(function.restore(in));
-      // The scripts before it have ended. Only the Redis protocol's kill does not wait for them.
+      // It is in a transaction, so the scripts before it have ended. The router takes other kills.
       case SCRIPT_KILL, FUNCTION_KILL -> throw new CommandException(ScriptCommand.NOT_BUSY);
     };
   }

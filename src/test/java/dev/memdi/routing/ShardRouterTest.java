@@ -14,6 +14,7 @@ import dev.memdi.api.OnMajorityLoss;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Request;
 import dev.memdi.api.WriteBounds.Room;
+import dev.memdi.cluster.peer.Peers;
 import dev.memdi.command.PlainShard;
 import dev.memdi.raft.DirectReads;
 import java.time.Duration;
@@ -68,7 +69,8 @@ class ShardRouterTest {
             sessions.stream().map(TestInbox::getRef).toList(),
             reads,
             Long.MAX_VALUE,
-            limitsWithoutCoordinators());
+            limitsWithoutCoordinators(),
+            Peers.none());
   }
 
   @Test

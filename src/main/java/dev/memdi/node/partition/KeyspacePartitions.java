@@ -7,6 +7,7 @@ import dev.memdi.api.Keyspace;
 import dev.memdi.api.LeaderlessKeyspace;
 import dev.memdi.api.Revision;
 import dev.memdi.api.Status;
+import dev.memdi.cluster.peer.Peers;
 import dev.memdi.cluster.transport.ActorLocator;
 import dev.memdi.cluster.transport.MessageSender;
 import dev.memdi.config.NodeSettings;
@@ -338,6 +339,7 @@ public final class KeyspacePartitions {
         sessions,
         sessions.stream().map(_ -> new DirectReads(parts.clock())).toList(),
         parts.settings().limits().sessionPendingBytes(),
-        parts.limits());
+        parts.limits(),
+        Peers.none());
   }
 }

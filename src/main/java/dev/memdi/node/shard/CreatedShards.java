@@ -4,6 +4,7 @@ import dev.memdi.api.Keyspace;
 import dev.memdi.api.LeaderlessKeyspace;
 import dev.memdi.catalog.entry.CreatedKeyspace;
 import dev.memdi.catalog.entry.CreatedKeyspaces;
+import dev.memdi.cluster.peer.Peers;
 import dev.memdi.config.ClusterSettings;
 import dev.memdi.coordination.CoordinatorActor;
 import dev.memdi.node.partition.KeyspacePartitions;
@@ -243,7 +244,7 @@ public final class CreatedShards {
 
   /** Reuses the router of a dropped keyspace with the same name, since clients may have kept it. */
   private void serve(RunningKeyspace present) {
-    Router shards = present.router(parts);
+    Router shards = present.router(parts, spawner.peers());
     String name = shards.keyspace().name();
     CreatedRouter router = routers.get(name);
     if (router == null || !router.serve(shards)) {
@@ -345,7 +346,7 @@ public final class CreatedShards {
     }
 
     /** A new router to its shards or partitions. */
-    Router router(NodeParts parts) {
+    Router router(NodeParts parts, Peers peers) {
       return partitions
           .map(present -> present.router(created.leaderless().orElseThrow()))
           .orElseGet(() ->
@@ -354,7 +355,8 @@ public final class CreatedShards {
                   shards.stream().map(ShardSpawner.ShardActors::session).toList(),
                   shards.stream().map(ShardSpawner.ShardActors::reads).toList(),
                   parts.settings().limits().message(),
-                  parts.limits()));
+                  parts.limits(),
+                  peers));
     }
   }
 }

@@ -4,6 +4,7 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Keyspace;
 import dev.memdi.catalog.entry.CreatedKeyspace;
 import dev.memdi.cluster.peer.PeerNote;
+import dev.memdi.cluster.peer.Peers;
 import dev.memdi.cluster.transport.MessageSender;
 import dev.memdi.config.Limits;
 import dev.memdi.config.NodeSettings;
@@ -69,6 +70,7 @@ public final class ShardSpawner {
   private final MovePace pace;
   private final RevisionClock revisions;
   private final LuaScripts lua;
+  private final Peers peers;
 
   public ShardSpawner(
       ActorContext<?> context, NodeParts parts, MessageSender sender, Channels channels) {
@@ -94,12 +96,11 @@ public final class ShardSpawner {
                 parts.limits(),
                 NodeCursors.of(context.getSystem()),
                 new AtomicLong()));
-    channels
-        .peers()
-        .serve(
-            PeerNote.Topic.SCRIPTS,
-            (_, note) -> lua.longScripts().kill(note.name().utf8()) ? note.name() : Bytes.EMPTY);
-    SharedKeySamples.share(parts.memory().samples(), channels.peers(), parts.clock());
+    this.peers = channels.peers();
+    peers.serve(
+        PeerNote.Topic.SCRIPTS,
+        (_, note) -> lua.longScripts().kill(note.name().utf8()) ? note.name() : Bytes.EMPTY);
+    SharedKeySamples.share(parts.memory().samples(), peers, parts.clock());
     this.revisions = new RevisionClock(parts.clock());
     this.pace =
         new MovePace(
@@ -158,6 +159,10 @@ public final class ShardSpawner {
       spawned.add(new ShardActors(shard, replica, session.actor(), session.reads(), coordinator));
     }
     return spawned;
+  }
+
+  Peers peers() {
+    return peers;
   }
 
   /** Makes a keyspace evict by the settings for its present name. */

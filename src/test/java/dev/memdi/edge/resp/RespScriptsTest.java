@@ -235,6 +235,22 @@ class RespScriptsTest {
   }
 
   @Test
+  void theJavaApiKillsAScriptAndTheAuditLogHasEachKill() {
+    client.send("EVAL", "while true do end", "0");
+    KeyValues api = nodes.cluster().node(1).keyValues();
+    Await.that(
+        "it is killed",
+        () -> api.call("SCRIPT", "KILL").handle((_, e) -> e == null).toCompletableFuture().join());
+    assertThat(client.read()).startsWith("-ERR Script killed");
+
+    GuardedRespNode node = new GuardedRespNode(nodes.cluster().node(0));
+    try (RawRespClient writer = node.user("writer", "read,write")) {
+      assertThat(writer.call("FUNCTION", "KILL")).startsWith("-NOTBUSY");
+      assertThat(node.access().records()).anyMatch(it -> it.action().equals("function|kill"));
+    }
+  }
+
+  @Test
   void scriptThatIsTooLongForAnEventLoopRunsOnce() {
     String script = "local n = redis.call('incr', KEYS[1]) for i = 1, ARGV[1] do end return n";
     for (int count = 1; count <= 60; count++) { // the loop is avoided for a while after a long one

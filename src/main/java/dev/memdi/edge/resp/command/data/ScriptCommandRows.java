@@ -1,12 +1,8 @@
 package dev.memdi.edge.resp.command.data;
 
 import dev.memdi.access.Need;
-import dev.memdi.api.Bytes;
 import dev.memdi.api.Step;
 import dev.memdi.api.feature.Feature;
-import dev.memdi.cluster.peer.PeerNote;
-import dev.memdi.cluster.peer.Peers;
-import dev.memdi.command.CommandException;
 import dev.memdi.command.registry.ScriptCommand;
 import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.dispatch.Call;
@@ -63,29 +59,8 @@ public final class ScriptCommandRows {
     }
     call.require(Feature.TRANSACTIONS);
     Step.Script script = command.step(call.words(), call);
-    if (command == ScriptCommand.SCRIPT_KILL || command == ScriptCommand.FUNCTION_KILL) {
-      CommandException.throwIf(call.client().router().refuse(List.of(script)));
-      return kill(call);
-    }
     boolean lacksReplicas = call.backend().minReplicas().refusesWrites(call.client().router());
     return Plan.one(
         lacksReplicas ? script.lackingReplicas() : script, answers -> answers.replied(0));
-  }
-
-  /** Asks the nodes themselves, since a request to a coordinator would wait for its script. */
-  private static Plan kill(Call call) {
-    Peers peers = call.backend().clients().peers();
-    var note =
-        new PeerNote(PeerNote.Topic.SCRIPTS, 0, 0, Bytes.utf8(call.router().keyspace().name()));
-    return new Plan.Later(whenDone -> {
-      boolean killedHere = !peers.askSelf(note).isEmpty();
-      peers.ask(
-          note,
-          others ->
-              whenDone.accept(
-                  killedHere || others.values().stream().anyMatch(answer -> !answer.isEmpty())
-                      ? Reply.OK
-                      : Reply.error(ScriptCommand.NOT_BUSY)));
-    });
   }
 }
