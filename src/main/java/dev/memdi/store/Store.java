@@ -7,15 +7,9 @@ import dev.memdi.api.Changes;
 import dev.memdi.api.Clock;
 import dev.memdi.api.Key;
 import dev.memdi.api.NumberedRead;
-import dev.memdi.api.Outcome;
-import dev.memdi.api.codec.BurstContent;
-import dev.memdi.api.codec.LoggedCommand;
 import dev.memdi.command.Popped;
 import dev.memdi.engine.EngineException;
 import dev.memdi.store.eviction.Evictor;
-import dev.memdi.store.transaction.BatchAnswer;
-import dev.memdi.store.transaction.BatchId;
-import dev.memdi.store.transaction.CommitMessage;
 import dev.memdi.store.transaction.HeldWrites;
 import dev.memdi.store.transaction.ShardLock;
 import dev.memdi.store.waiting.WaitedKeys;
@@ -26,7 +20,6 @@ import dev.memdi.table.layered.LayeredTable;
 import dev.memdi.table.layered.ReplicaStores;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -40,7 +33,6 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The actor around a shard's {@link StateMachine}. Applies committed entries in order, answers
@@ -159,7 +151,7 @@ public final class Store extends AbstractBehavior<Store.Command> {
   private final PublishedTable publishedTable;
   private final TimerScheduler<Command> timers;
   private final StateMachine state;
-  private final AnswerBatcher replies;
+  private final EntryAnswers answers;
   private final ReadExecutor reads;
   private final LockProgress lockProgress;
   private final PendingWatches watches;
@@ -168,9 +160,7 @@ public final class Store extends AbstractBehavior<Store.Command> {
   private final Evictor evictor;
   private final Consumer<Burst> proposer;
   private final Optional<LocalSession> session;
-  private final List<Answers.Answer> forSession = new ArrayList<>();
   private final HeldWrites heldWrites = new HeldWrites();
-  private final Outcomes outcomes = new Outcomes();
   private final LongRuns longRuns;
   private List<CommittedEntry> entries = List.of(); // of the current Apply
   private int nextEntry;
@@ -238,11 +228,11 @@ public final class Store extends AbstractBehavior<Store.Command> {
     this.publishedTable = publishedTable;
     this.state = new StateMachine(shard, bounds.historyBytes(), rules, table);
     state.limitReads(bounds.commandMemory());
-    this.replies = new AnswerBatcher(shard, bounds.pieceBytes(), delivery);
-
+    AnswerBatcher replies = new AnswerBatcher(shard, bounds.pieceBytes(), delivery);
     this.watches = new PendingWatches(shard, bounds, delivery);
     this.waited = new WaitedKeys(shard, state, rules.pollsSeeEarlierChanges());
     this.expiry = new ExpiryScheduler(state, clock, rules, proposer, timers);
+    this.answers = new EntryAnswers(shard, state, replies, session, heldWrites, expiry);
     this.evictor =
         new Evictor(
             table,
@@ -428,11 +418,7 @@ public final class Store extends AbstractBehavior<Store.Command> {
     if (rules.showsEveryChange()) {
       publishedTable.changed(state, bounds); // before any answer is sent
     }
-    replies.send();
-    if (!forSession.isEmpty()) {
-      session.orElseThrow().answers().accept(new Answers(shard, forSession));
-      forSession.clear();
-    }
+    answers.send();
     if (state.appliedIndex() > before) {
       listener.applied(before + 1, state.appliedIndex(), state);
       wakeWatches();
@@ -445,84 +431,12 @@ public final class Store extends AbstractBehavior<Store.Command> {
   }
 
   private void applyEntry(CommittedEntry entry) {
-    outcomes.entry = entry;
-    outcomes.checked = -1;
-    if (state.apply(entry.firstIndex(), entry.stampMillis(), entry.bursts(), outcomes)
+    answers.begin(entry);
+    if (state.apply(entry.firstIndex(), entry.stampMillis(), entry.bursts(), answers)
         && entry.skipped() > 0) {
       state.skipTo(entry.lastIndex());
     }
-    outcomes.entry = null;
-    if (outcomes.heldBy.isPresent() && !outcomes.heldBy.equals(lockedBy())) {
-      outcomes.heldBy = Optional.empty();
-      heldWrites.propose(proposer); // before the coordinator learns that it may go on
-    }
-  }
-
-  private Optional<BatchId> lockedBy() {
-    return state.transactions().lock().map(ShardLock::id);
-  }
-
-  /** Passes the outcomes of the current entry to its requesters. */
-  private final class Outcomes implements StateMachine.OutcomeListener {
-    @Nullable CommittedEntry entry;
-    int checked; // the burst that was last compared with the local session
-    boolean local;
-    Optional<BatchId> heldBy = Optional.empty(); // the lock that the first held write has met
-
-    @Override
-    public void answered(int burst, long sequence, Outcome outcome) {
-      if (isLocal(burst)) {
-        forSession.add(new Answers.Answer(sequence, outcome));
-      } else {
-        requester(burst).ifPresent(requester -> replies.add(requester, sequence, outcome));
-      }
-    }
-
-    @Override
-    public void committed(CommitMessage.Commit commit) {
-      if (session.isPresent() && commit.edge() == session.get().incarnation()) {
-        for (BatchAnswer answer : commit.answers()) {
-          if (answer.incarnation() == commit.edge() && !answer.provisional()) {
-            forSession.add(new Answers.Answer(answer.sequence(), answer.outcome()));
-          }
-        }
-      }
-    }
-
-    /** Only a leader answers a coordinator, since it must first propose the held writes again. */
-    private boolean isLocal(int burst) {
-      if (burst != checked) {
-        checked = burst;
-        local =
-            entry != null
-                && entry.requesters().isEmpty()
-                && session.isPresent()
-                && BurstContent.edgeOfPlain(entry.bursts().get(burst))
-                    == session.get().incarnation();
-      }
-      return local;
-    }
-
-    @Override
-    public void held(int burst, LoggedCommand.Client write) {
-      requester(burst).ifPresent(requester -> heldWrites.add(write, requester));
-      heldBy = heldBy.or(Store.this::lockedBy);
-    }
-
-    private Optional<ActorRef<Answers>> requester(int burst) {
-      if (entry == null || entry.requesters().isEmpty()) {
-        return Optional.empty();
-      }
-      Optional<ActorRef<Answers>> requester = entry.requesters().get(burst);
-      return requester.isPresent()
-          ? requester
-          : heldWrites.takeRequester(entry.bursts().get(burst));
-    }
-
-    @Override
-    public void expired(long untilMillis) {
-      expiry.applied(untilMillis);
-    }
+    answers.end(proposer);
   }
 
   private void applied(long before) {
