@@ -118,8 +118,7 @@ public record Limits(
               ? sessionPendingBytes
               : Math.max(sessionPendingBytes, Math.min(LARGEST_MESSAGE, least / 3 / MIB * MIB));
     }
-    // The largest message of a large heap allows the largest value.
-    long share = Math.max(largest / 4, largest - LARGEST_VALUE) / MIB * MIB;
+    long share = largest / 2 / MIB * MIB;
     long longest =
         Math.min(
             Math.clamp(share, EARLIER_VALUE, LARGEST_VALUE), largest - Math.min(key, USUAL_KEY));
