@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A node with a heap of 256 MiB does large commands or refuses them, and lives on. */
 @Tag("long")
@@ -121,6 +123,44 @@ class SmallHeapIT {
         worksOrNamesItsLimit("a read", reply.get());
       }
     }
+  }
+
+  /** The leader gets all of them before it has applied the first. */
+  @ParameterizedTest(name = "{0} clients copy {1} members to {2}")
+  @CsvSource({"1000, 500, {k}", "1000, 500, far", "8, 50000, far"})
+  void manyCopiesAtOnceStopAtTheLimit(int clients, int members, String prefix) {
+    for (int size = 0; size < members; size += 500) {
+      int from = size;
+      assertThat(call("SADD k", 500, i -> "%01000d".formatted(from + i))).isEqualTo(":500");
+    }
+    List<RawRespClient> all =
+        IntStream.range(0, clients).mapToObj(_ -> new RawRespClient(node.respPort())).toList();
+    try {
+      all.forEach(each -> each.call("PING"));
+      IntStream.range(0, clients).forEach(i -> all.get(i).send("COPY", "k", prefix + i));
+      List<String> replies = all.stream().map(RawRespClient::read).toList();
+
+      assertThat(replies).contains(":1");
+      replies.forEach(reply -> worksOrNamesItsLimit("a copy", reply));
+    } finally {
+      all.forEach(RawRespClient::close);
+    }
+  }
+
+  /** Random members can't be compressed, so each copy of the commit has their whole size. */
+  @ParameterizedTest(name = "{0} MB")
+  @ValueSource(ints = {16, 30, 60})
+  void aCopyToAnotherShardIsBoundedByItsCommit(int megabytes) {
+    Random random = new Random(megabytes);
+    for (int i = 0; i < megabytes; i++) {
+      String added =
+          call("SADD k", 1000, _ -> new String(random.ints(1000, '!', '~').toArray(), 0, 1000));
+      assertThat(added).isEqualTo(":1000");
+    }
+
+    String reply = client.call("COPY", "k", "far0");
+
+    assertThat(reply).contains(megabytes == 16 ? ":1" : "(memdi.limits.");
   }
 
   @Test

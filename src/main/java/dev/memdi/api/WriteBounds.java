@@ -60,6 +60,10 @@ public record WriteBounds(long value, long operation, long memory, Room room, bo
     return other == room ? this : new WriteBounds(value, operation, memory, other, nearlyFull);
   }
 
+  public WriteBounds withLittleRoom() {
+    return new WriteBounds(value, operation, memory, room, true);
+  }
+
   /** Why no write may add data; call it only without room. */
   public Refusal.Busy lackOfRoom() {
     return room.refusal();

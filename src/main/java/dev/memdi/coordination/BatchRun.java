@@ -132,11 +132,10 @@ final class BatchRun implements MergedTable.Shards {
     allowsLargeData |= bounds.allowsLargeData();
     sentAtStart = sentBytes();
     heapAtStart = heapBytes();
-    Outcome outcome =
-        executor.execute(
-            request.exec.steps(),
-            room == WriteBounds.Room.FREE ? bounds : bounds.with(room),
-            request.allowance);
+    if (!request.hasScript() && !request.onlyReads()) {
+      executor.nextMayNeedTurn(request.bytes);
+    }
+    Outcome outcome = executor.execute(request.exec.steps(), presentBounds(), request.allowance);
     long size = SizeEstimate.of(outcome);
     // A read may run again, so no log needs to keep its answer.
     boolean logs =
@@ -164,6 +163,14 @@ final class BatchRun implements MergedTable.Shards {
       answered.add(request);
       unlogged.add(request.answer(outcome, false));
     }
+  }
+
+  /** A request was marked on arrival. The batches before it may have taken room since. */
+  private WriteBounds presentBounds() {
+    WriteBounds present = room == WriteBounds.Room.FREE ? bounds : bounds.with(room);
+    return present.allowsLargeData() && context.host().hasLittleRoom()
+        ? present.withLittleRoom()
+        : present;
   }
 
   private boolean mustStop() {
@@ -353,8 +360,9 @@ final class BatchRun implements MergedTable.Shards {
   }
 
   /** The encoded effects for each of these shards, which include all that have any. */
-  SortedMap<Integer, Bytes> effects(Collection<Integer> of) {
-    SortedMap<Integer, List<ShardEffects.KeyWrite>> writes = executor.writes();
+  SortedMap<Integer, Bytes> effects(Collection<Integer> of, CommitSize size) {
+    size.add(allowsLargeData ? sentBytes() + answerBytes : 0);
+    SortedMap<Integer, List<ShardEffects.KeyWrite>> writes = executor.writes(size::add);
     context
         .clocks()
         .unsaved()

@@ -21,6 +21,7 @@ import dev.memdi.store.PublishedTable;
 import dev.memdi.store.StateMachine;
 import dev.memdi.store.StoreBounds;
 import dev.memdi.store.StoreListener;
+import dev.memdi.store.capacity.DataMemory;
 import dev.memdi.store.transaction.CommitRules;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -98,6 +99,7 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
       List<ShardAccess> shards,
       ReplicaListener listener,
       CoordinatorLimits limits,
+      DataMemory memory,
       Scripts scripts,
       CommitRules rules,
       Clock clock,
@@ -377,6 +379,16 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
     @Override
     public void copy(int shard, Consumer<ShardCopy.Opening> whenDone) {
       setup.shards.get(shard).session.tell(new ShardSession.OpenSnapshot(onThread(whenDone)));
+    }
+
+    @Override
+    public boolean hasLittleRoom() {
+      return setup.memory.hasLittleRoom(setup.firstShard + home);
+    }
+
+    @Override
+    public long freeBytes() {
+      return setup.memory.freeBytes();
     }
 
     @Override

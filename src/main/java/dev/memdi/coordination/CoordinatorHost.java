@@ -46,6 +46,16 @@ interface CoordinatorHost {
   /** Opens a {@link ShardCopy.Transferable} snapshot at a shard's leader. */
   void copy(int shard, Consumer<ShardCopy.Opening> whenDone);
 
+  /** Whether the largest command could take this node's data far beyond their limit. */
+  default boolean hasLittleRoom() {
+    return false;
+  }
+
+  /** How much the data may still grow, by this node's count. */
+  default long freeBytes() {
+    return 0;
+  }
+
   /** Reports events for the metrics. */
   void count(CoordinatorEvent event, int times);
 

@@ -235,20 +235,25 @@ final class TransactionCoordinator {
       then.run();
       return;
     }
+    // The callbacks must not hold the decision, whose effects may be huge.
+    int awaited = context.rules().awaitedReleases(decision.effects().size());
+    long index = decision.index();
+    List<BatchAnswer> provisional = decision.provisional();
+    long effectBytes = decision.effects().values().stream().mapToLong(Bytes::length).sum();
     Map<Integer, Long> applied = new HashMap<>();
     Runnable endIfAll =
         () -> {
-          if (applied.size() == context.rules().awaitedReleases(decision.effects().size())) {
-            applied.putIfAbsent(context.home(), decision.index());
+          if (applied.size() == awaited) {
+            applied.putIfAbsent(context.home(), index);
             amended =
-                decision.provisional().stream()
+                provisional.stream()
                     .map(answer -> answer.with(PendingRevisions.resolve(answer.outcome(), applied)))
                     .toList();
             // Else a later coordinator has gone on, and the home has kept the true revisions.
             if (!applied.containsValue(0L)) {
               answer(amended);
             }
-            forgetIfLarge(decision, then);
+            forgetIfLarge(effectBytes, then);
           }
         };
     decision
@@ -268,10 +273,9 @@ final class TransactionCoordinator {
    * The home keeps a decision until the next one, which may never come, or have no room for the
    * amended answers. So an empty one follows.
    */
-  private void forgetIfLarge(CommitDecision decision, Runnable then) {
+  private void forgetIfLarge(long effectBytes, Runnable then) {
     long bytes =
-        decision.effects().values().stream().mapToLong(Bytes::length).sum()
-            + amended.stream().mapToLong(answer -> SizeEstimate.of(answer.outcome())).sum();
+        effectBytes + amended.stream().mapToLong(answer -> SizeEstimate.of(answer.outcome())).sum();
     if (bytes <= 2 * context.limits().batchBytes()) {
       then.run();
       return;
@@ -462,26 +466,37 @@ final class TransactionCoordinator {
       shards.add(context.home());
       // What a script publishes must be sent before its answer.
       long edge = preparation.asked().isEmpty() && run.afterCommit().isEmpty() ? remoteEdge() : 0;
-      var commit =
-          new CommitMessage.Commit(
-              preparation.id(), checks, run.effects(shards), run.answers(), amended, edge);
-      Operation.Coordination encoded = TransactionCodec.operation(commit);
-      long size = OperationSize.of(encoded);
-      long limit = context.limits().messageBytes(preparation.requests().getLast().bounds);
-      if (size > limit) { // a batch ends with its first large request
+      var size =
+          new CommitSize(
+              context.limits(),
+              preparation.requests().getLast().bounds,
+              context.host().freeBytes());
+      CommitMessage.Commit commit;
+      Operation.Coordination encoded;
+      try {
+        commit =
+            new CommitMessage.Commit(
+                preparation.id(), checks, run.effects(shards, size), run.answers(), amended, edge);
+        encoded = TransactionCodec.operation(commit);
+        size.check(OperationSize.of(encoded));
+      } catch (CommitSize.Exceeded e) { // a batch ends with its first large request
         preparation.requests().reversed().stream()
             .filter(request -> request.refusal.isEmpty())
             .findFirst()
-            .ifPresent(request ->
-                request.refusal =
-                    Optional.of(new Refusal.TooLarge("the transaction", size, limit)));
+            .ifPresent(request -> request.refusal = Optional.of(e.refusal()));
         messenger.later(CoordinatorLimits.PAUSE, this::abort);
         return;
       }
+      send(run, commit, encoded);
+    }
+
+    private void send(BatchRun run, CommitMessage.Commit commit, Operation.Coordination encoded) {
+      long size = OperationSize.of(encoded);
       run.beforeCommit().forEach(Runnable::run);
       List<Runnable> afterCommit = run.afterCommit();
       List<Runnable> counts = run.counts();
       List<BatchAnswer> unlogged = run.unloggedAnswers();
+      boolean isLarge = run.table().bytes() > context.limits().batchBytes();
       messenger.send(
           context.home(),
           encoded,
@@ -498,7 +513,7 @@ final class TransactionCoordinator {
                             afterCommit.forEach(Runnable::run);
                             counts.forEach(Runnable::run);
                             answer(unlogged);
-                            committed(commit, index, !afterCommit.isEmpty());
+                            committed(commit, index, !afterCommit.isEmpty(), isLarge);
                           });
               case CommitReply.Rejected(List<BatchAnswer> settled) -> {
                 contended |= settled.isEmpty();
@@ -523,13 +538,33 @@ final class TransactionCoordinator {
       return 0;
     }
 
-    private void committed(CommitMessage.Commit commit, long index, boolean mayHavePublished) {
+    /** An answer ends a write's turn for memory. So a large one waits until its data count. */
+    private void committed(
+        CommitMessage.Commit commit, long index, boolean mayHavePublished, boolean isLarge) {
       // A batch holds its messages until its commit, and its size does not count them.
       boolean tooFast = mayHavePublished && context.scripts().publishTooFast();
       int size = commit.answers().size();
       mostRequests = tooFast ? Math.max(1, size / 2) : Math.max(mostRequests, 2 * size);
       context.host().count(CoordinatorEvent.BATCH, 1);
-      Map<WaitingExec, Outcome> outcomes = queue.remove(commit.answers(/* provisional= */ false));
+      Runnable next =
+          tooFast ? TransactionCoordinator.this::nextWhenSent : TransactionCoordinator.this::next;
+      List<BatchAnswer> answers = commit.answers(/* provisional= */ false);
+      long edge = commit.edge();
+      if (isLarge) {
+        release(
+            commit.decisionAt(index),
+            () -> {
+              answerCommitted(answers, edge, index);
+              next.run();
+            });
+      } else {
+        answerCommitted(answers, edge, index);
+        release(commit.decisionAt(index), next);
+      }
+    }
+
+    private void answerCommitted(List<BatchAnswer> answers, long edge, long index) {
+      Map<WaitingExec, Outcome> outcomes = queue.remove(answers);
       context.host().count(CoordinatorEvent.REQUEST, outcomes.size());
       if (context
           .host()
@@ -538,12 +573,9 @@ final class TransactionCoordinator {
           .isPresent()) {
         outcomes
             .keySet()
-            .removeIf(request -> request.id.incarnation() == commit.edge() && !request.repeated);
+            .removeIf(request -> request.id.incarnation() == edge && !request.repeated);
       }
       context.host().answer(outcomes);
-      release(
-          commit.decisionAt(index),
-          tooFast ? TransactionCoordinator.this::nextWhenSent : TransactionCoordinator.this::next);
     }
 
     private void abort() {

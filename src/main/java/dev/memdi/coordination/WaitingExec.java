@@ -5,6 +5,7 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.OperationSize;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.Step;
 import dev.memdi.api.WriteBounds;
 import dev.memdi.api.codec.LoggedCommand;
 import dev.memdi.routing.BlindSets;
@@ -68,6 +69,10 @@ final class WaitingExec {
   boolean onlyReads() {
     return exec.steps().checks().isEmpty()
         && exec.steps().steps().stream().allMatch(CommandBatch::isRead);
+  }
+
+  boolean hasScript() {
+    return exec.steps().steps().stream().anyMatch(Step.Script.class::isInstance);
   }
 
   BatchAnswer answer(Outcome outcome, boolean provisional) {

@@ -31,6 +31,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongConsumer;
 
 /**
  * Executes the requests of a batch one after the other in a {@link MergedTable}, as a single shard
@@ -99,6 +100,14 @@ public final class BatchExecutor {
     executor.transaction().budget().limitTo(steps / STEPS_PER_UNIT);
   }
 
+  /**
+   * Makes the next request ask for a {@linkplain CommandMemory#turn turn} if it needs much memory.
+   * A script must not, since it would get that refusal as an error.
+   */
+  public void nextMayNeedTurn(int requestBytes) {
+    executor.transaction().memory().setRequestBytes(requestBytes);
+  }
+
   /** Changed keys get {@link PendingRevisions}. A request that throws has changed nothing. */
   public Outcome execute(Operation.Steps steps, WriteBounds bounds, long allowance) {
     int actions = afterCommit.size();
@@ -117,6 +126,7 @@ public final class BatchExecutor {
           "ERR the request failed with an internal error (" + e + "), and changed nothing";
       outcome = new Outcome.Refused(Refusal.Invalid.ofCommand(line));
     }
+    executor.transaction().memory().setRequestBytes(WriteMemory.NEEDS_NO_TURN);
     if (outcome instanceof Outcome.Refused) {
       afterCommit.subList(actions, afterCommit.size()).clear();
       counts.subList(counted, counts.size()).clear();
@@ -124,8 +134,12 @@ public final class BatchExecutor {
     return outcome;
   }
 
-  /** What the requests have changed, by shard. */
-  public SortedMap<Integer, List<ShardEffects.KeyWrite>> writes() {
+  /**
+   * What the requests have changed, by shard.
+   *
+   * @param packed gets the size of each block of elements; it may end the work by an exception
+   */
+  public SortedMap<Integer, List<ShardEffects.KeyWrite>> writes(LongConsumer packed) {
     Map<Key, List<Cause>> changed = new LinkedHashMap<>();
     history.visit(
         0,
@@ -135,7 +149,7 @@ public final class BatchExecutor {
     changed.forEach((key, causes) ->
         writes
             .computeIfAbsent(table.shardOf(key), _ -> new ArrayList<>())
-            .add(table.writeOf(key, causes)));
+            .add(table.writeOf(key, causes, packed)));
     clock.save((shard, time) ->
         writes
             .computeIfAbsent(shard, _ -> new ArrayList<>())
@@ -160,13 +174,13 @@ public final class BatchExecutor {
 
   /** The memory that the request keeps until its commit. */
   private long held() {
-    return executor.transaction().held() + table.heap() + heldBesidesChanges;
+    return executor.transaction().memory().held() + table.heap() + heldBesidesChanges;
   }
 
   private Outcome script(Step.Script script) {
     if (!isTransaction
         && (luaSteps >= MOST_STEPS
-            || (luaSteps > 0 && held() > executor.transaction().memory() / 2))) {
+            || (luaSteps > 0 && held() > executor.transaction().memory().limit() / 2))) {
       return new Outcome.Refused(
           Refusal.Invalid.ofCommand(
               "ERR earlier scripts of this request have used much memory or "
@@ -175,13 +189,13 @@ public final class BatchExecutor {
     }
     int actions = afterCommit.size();
     int counted = counts.size();
-    long written = executor.transaction().written();
+    long written = executor.transaction().memory().written();
     long steps = luaSteps;
     KeysOfScript keys = new KeysOfScript(executor.transaction().size(), script);
     Outcome outcome = scripts.run(script, keys);
     if (keys.micros != 0 && clock.isOutdated(keys.micros)) { // by a key that it has not declared
       executor.transaction().undoDownTo(keys.changesBefore);
-      executor.transaction().setWritten(written);
+      executor.transaction().memory().setWritten(written);
       afterCommit.subList(actions, afterCommit.size()).clear();
       counts.subList(counted, counts.size()).clear();
       luaSteps = steps;

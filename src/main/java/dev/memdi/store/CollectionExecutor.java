@@ -77,7 +77,7 @@ final class CollectionExecutor {
             answerBytes,
             answerBytes,
             transaction.budget(),
-            transaction.allowedMemory()));
+            transaction.memory().allowed()));
   }
 
   private boolean hidesTooMany(OrderedCells live) {
@@ -201,8 +201,7 @@ final class CollectionExecutor {
   }
 
   private @Nullable Refusal refuseMemory(long further) {
-    return CommandMemory.claim(
-        transaction.held() + further, transaction.allowedMemory(), transaction.budget());
+    return transaction.memory().claim(further, transaction.budget());
   }
 
   private static Outcome put(Target target, List<Element> elements, boolean replace) {
@@ -298,7 +297,7 @@ final class CollectionExecutor {
 
     boolean put(int part, Bytes name, Bytes value) {
       if (!transaction.bounds().allowsLargeData()) { // else only its memory counts
-        transaction.setWritten(transaction.written() + value.length());
+        transaction.memory().wrote(value.length());
       }
       byte[] place = Elements.key(number, part, name);
       return transaction.elements().put(transaction.size(), place, value) == null;

@@ -97,7 +97,7 @@ final class CommandKeys implements Keys {
         steps,
         transaction,
         transaction.budget(),
-        transaction.allowedMemory());
+        transaction.memory().allowed());
     transaction.noteCommands();
   }
 
@@ -165,7 +165,7 @@ final class CommandKeys implements Keys {
     checkAnnounced();
     spend(1);
     step.keys().forEach(this::forget);
-    long written = transaction == null ? 0 : transaction.written();
+    long written = transaction == null ? 0 : transaction.memory().written();
     Outcome outcome = steps.apply(step);
     if (outcome instanceof Outcome.Refused(Refusal refusal)
         && (refusal instanceof Refusal.TooLarge || refusal instanceof Refusal.Busy)) {
@@ -174,7 +174,7 @@ final class CommandKeys implements Keys {
     if (outcome instanceof Outcome.Done done) {
       spendOn(
           SizeEstimate.of(done.result())
-              + (transaction == null ? 0 : transaction.written() - written));
+              + (transaction == null ? 0 : transaction.memory().written() - written));
     }
     return outcome;
   }
@@ -383,12 +383,13 @@ final class CommandKeys implements Keys {
   }
 
   private long needed() {
-    return transaction == null ? held : held + transaction.held();
+    return transaction == null ? held : held + transaction.memory().held();
   }
 
   /** The bytes that the command can still read. */
   long bytesLeft() {
-    return Math.min(workLeft * BYTES_PER_UNIT, transaction == null ? memory : transaction.memory());
+    return Math.min(
+        workLeft * BYTES_PER_UNIT, transaction == null ? memory : transaction.memory().limit());
   }
 
   @Override

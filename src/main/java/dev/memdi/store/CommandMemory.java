@@ -31,8 +31,9 @@ final class CommandMemory {
   private static final long LARGE = 4 << 20;
   private static final int LARGE_PART = 16;
 
-  // A write needs a turn above this part of its limit, and this multiple of its size in the log.
-  private static final int PART_WITHOUT_TURN = 64;
+  // Without a turn, a write may use between these parts of its limit, and a multiple of its size.
+  private static final int MOST_WITHOUT_TURN = 64;
+  private static final int LEAST_WITHOUT_TURN = 2048;
   private static final int PER_LOGGED_BYTE = 64;
   private static final int PART_FOR_TURN = 16;
 
@@ -46,9 +47,14 @@ final class CommandMemory {
     return Math.min(bounds.memory() / PART_FOR_TURN, bounds.operation());
   }
 
-  /** The memory for a write without a turn. One that brings its data is not sent twice. */
-  static long withoutTurn(WriteBounds bounds, int loggedBytes) {
-    return bounds.memory() / PART_WITHOUT_TURN + (long) PER_LOGGED_BYTE * loggedBytes;
+  /**
+   * The memory for a write without a turn. A node gives a smaller allowance the more writes wait,
+   * so these can't fill the heap together. One that brings its data is not sent twice.
+   */
+  static long withoutTurn(WriteBounds bounds, long allowance, int loggedBytes) {
+    long limit = bounds.memory();
+    return Math.clamp(2 * allowance, limit / LEAST_WITHOUT_TURN, limit / MOST_WITHOUT_TURN)
+        + (long) PER_LOGGED_BYTE * loggedBytes;
   }
 
   /** The product, or a size above all limits. */

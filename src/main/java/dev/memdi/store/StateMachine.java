@@ -131,7 +131,7 @@ public final class StateMachine implements WaitedKeys.Source {
       while (commands.hasNext()) {
         int bytes = commands.remainingBytes();
         LoggedCommand command = commands.next();
-        executor.transaction().setLoggedBytes(bytes - commands.remainingBytes());
+        executor.transaction().memory().setRequestBytes(bytes - commands.remainingBytes());
         if (index >= resumesAt) {
           applyWithinBudget(command, index, i, outcomes);
         }

@@ -70,7 +70,7 @@ final class StepExecutor {
     if (failed != null && rules.holdsStepsToChecks()) {
       return failed;
     }
-    transaction.limitUnlessTurn(allowance);
+    transaction.memory().limitUnlessTurn(transaction.bounds(), allowance);
     List<Result> results = new ArrayList<>(write.steps().size());
     long answered = 0;
     long large = 0; // a part of these
@@ -81,7 +81,7 @@ final class StepExecutor {
         continue;
       }
       int before = transaction.size();
-      long writtenBefore = transaction.written();
+      long writtenBefore = transaction.memory().written();
       Result result =
           switch (withRoom(step, transaction.bounded(step(step, answered)), before)) {
             case Outcome.Done done -> done.result();
@@ -90,11 +90,12 @@ final class StepExecutor {
           };
       if (result instanceof Result.Failed(Refusal.TooLarge(String what, long needed, _))
           && what.equals(Refusal.TooLarge.MEMORY)) {
-        if (needed <= transaction.memory()) { // it has only lacked a turn
+        if (needed <= transaction.memory().limit()) { // it has only lacked a turn
           long turn = CommandMemory.turn(transaction.bounds());
           return new Outcome.Refused(Allowance.refusal(turn, allowance));
         }
-        result = new Result.Failed(new Refusal.TooLarge(what, needed, transaction.memory()));
+        result =
+            new Result.Failed(new Refusal.TooLarge(what, needed, transaction.memory().limit()));
       }
       long size = SizeEstimate.of(result);
       long most = transaction.bounds().operation();
@@ -104,7 +105,7 @@ final class StepExecutor {
       }
       if (result instanceof Result.Failed && rules.undoesPartOfStep()) {
         transaction.undoDownTo(before);
-        transaction.setWritten(writtenBefore);
+        transaction.memory().setWritten(writtenBefore);
       }
       if (result instanceof Result.Failed(Refusal refusal) && refusesAll(write, refusal, whole)) {
         return new Outcome.Refused(refusal);
@@ -197,11 +198,11 @@ final class StepExecutor {
       writes.removeIfDue(unnamed);
     }
     int before = transaction.size();
-    long writtenBefore = transaction.written();
+    long writtenBefore = transaction.memory().written();
     Outcome outcome = transaction.bounded(step(step, answered));
     if (outcome instanceof Outcome.Refused) {
       transaction.undoDownTo(before);
-      transaction.setWritten(writtenBefore);
+      transaction.memory().setWritten(writtenBefore);
     }
     return outcome;
   }

@@ -109,7 +109,7 @@ final class StringWriter {
       StringPieces copy = create(source.length(), source.pieceBytes());
       for (StoredValue piece : all) {
         add(Elements.withNumber(piece.key().array(), copy.number()), piece.value());
-        transaction.setWritten(transaction.written() + piece.length());
+        transaction.memory().wrote(piece.length());
       }
       transaction.put(to, copy, deadline, causes);
     }
@@ -149,7 +149,7 @@ final class StringWriter {
         to = from + Math.min(pieces.pieceBytes() - offset, bytes.length() - from);
         patch(pieces.keyAt(patch.offset() + from), offset, Bytes.copyOf(bytes.array(), from, to));
       }
-      transaction.setWritten(transaction.written() + bytes.length());
+      transaction.memory().wrote(bytes.length());
     }
     transaction.put(key, pieces, deadline, causes);
   }
@@ -162,7 +162,9 @@ final class StringWriter {
   void patch(byte[] piece, int offset, Bytes bytes) {
     Elements.Patched done = elements.patch(piece, offset, bytes);
     long kept = done.replaced().length() + done.growth();
-    transaction.hold(PATCH_MEMORY + Math.max(0, kept - bytes.length())); // those count as written
+    transaction
+        .memory()
+        .hold(PATCH_MEMORY + Math.max(0, kept - bytes.length())); // those count as written
     var old = new StringHistory.Overwritten(piece, offset, bytes.length(), done.replaced());
     overwritten.add(old);
     Runnable undo =

@@ -234,10 +234,10 @@ final class WriteExecutor {
     }
     Bytes value =
         Objects.requireNonNullElse(transaction.stringOf(before), Bytes.EMPTY).concat(suffix);
-    long written = transaction.written();
+    long written = transaction.memory().written();
     var patches = List.of(new StringView.Patch(end, suffix));
     transaction.strings().edit(key, before, value.length(), patches, Causes.APPEND);
-    transaction.setWritten(written + value.length()); // the answer has the whole value
+    transaction.memory().setWritten(written + value.length()); // the answer has the whole value
     return WriteTransaction.done(new Result.Updated(value, transaction.revision()));
   }
 

@@ -45,6 +45,7 @@ final class WriteTransaction {
   private ArrayList<Change> changes = new ArrayList<>();
   private final ElementChanges elements;
   private final StringWriter strings;
+  private final WriteMemory memory;
 
   private final LoopBudget budget = new LoopBudget();
   private final KeyAccesses accesses = new KeyAccesses();
@@ -54,15 +55,11 @@ final class WriteTransaction {
   private long index;
   private long stamp;
   private long ttlsFrom; // the stamp, except within Step.AsOf
-  private long written; // bytes of values
   private Outcome.@Nullable Done replaced; // the outcome of each set that replaces a value
   private boolean twice; // whether a key may have been changed more than once
 
   private boolean usesCommands;
   private long work;
-  private long heldByKeys; // see CommandMemory
-  private int loggedBytes; // the size of the write in the log
-  private long withoutTurn = Long.MAX_VALUE; // a bound on its memory, until it has a turn
 
   private record Change(
       Key key, @Nullable StoredValue before, @Nullable StoredValue after, List<Cause> causes) {
@@ -77,6 +74,7 @@ final class WriteTransaction {
     this.merged = table instanceof MergedTable several ? several : null;
     this.history = history;
     this.elements = new ElementChanges(table.elements());
+    this.memory = new WriteMemory(elements);
     this.strings = new StringWriter(this, table.elements());
   }
 
@@ -94,9 +92,7 @@ final class WriteTransaction {
     index = atIndex;
     stamp = atStamp;
     ttlsFrom = atStamp;
-    written = 0;
-    heldByKeys = 0;
-    withoutTurn = Long.MAX_VALUE;
+    memory.begin(within);
     replaced = null;
     elements.begin(atIndex);
   }
@@ -186,45 +182,8 @@ final class WriteTransaction {
     return bounds;
   }
 
-  /** The memory that this write may use. */
-  long memory() {
-    return bounds.allowsLargeData() ? bounds.memory() : Long.MAX_VALUE;
-  }
-
-  /** The part of {@link #memory} that this attempt may use. */
-  long allowedMemory() {
-    return Math.min(memory(), withoutTurn);
-  }
-
-  void setLoggedBytes(int bytes) {
-    loggedBytes = bytes;
-  }
-
-  /** See {@link CommandMemory#turn}. A coordinator needs none: it has one batch at a time. */
-  void limitUnlessTurn(long allowance) {
-    if (merged == null && bounds.allowsLargeData() && allowance < CommandMemory.turn(bounds)) {
-      withoutTurn = CommandMemory.withoutTurn(bounds, loggedBytes);
-    }
-  }
-
-  /** The memory that the changes of this write take. Those that were undone still count. */
-  long held() {
-    return heldByKeys + written + elements.held();
-  }
-
-  /** Counts further memory for {@link #held}. */
-  void hold(long bytes) {
-    heldByKeys += bytes;
-  }
-
-  /** The bytes of the values written so far. */
-  long written() {
-    return written;
-  }
-
-  /** Resets the count after an undo. */
-  void setWritten(long bytes) {
-    written = bytes;
+  WriteMemory memory() {
+    return memory;
   }
 
   @Nullable StoredValue get(Key key) {
@@ -295,7 +254,7 @@ final class WriteTransaction {
 
   /** Returns the previous value. */
   @Nullable StoredValue put(Key key, Bytes value, long deadline, List<Cause> causes) {
-    written += value.length();
+    memory.wrote(value.length());
     if (strings.isLong(value.length()) && strings.maySplit(peek(key), value.length())) {
       return put(key, strings.split(value.array(), value.length()), deadline, causes);
     }
@@ -310,7 +269,7 @@ final class WriteTransaction {
     if (strings.isLong(content.length()) && strings.maySplit(content, content.length())) {
       return put(key, content.value(), deadline, causes);
     }
-    written += content.hasElements() ? 0 : content.length();
+    memory.wrote(content.hasElements() ? 0 : content.length());
     return put(key, content.as(key.bytes(), index, deadline), causes);
   }
 
@@ -328,7 +287,7 @@ final class WriteTransaction {
   /** Notes a cell of this revision that is in the table already. */
   void stored(Key key, @Nullable StoredValue before, StoredValue after, List<Cause> causes) {
     twice |= before != null && before.revision() == index;
-    heldByKeys += CommandMemory.CHANGED_KEY + key.bytes().length();
+    memory.hold(CommandMemory.CHANGED_KEY + key.bytes().length());
     if (isLastUsed(key)) {
       used.removeLast(); // the change stands for it
     }
@@ -354,7 +313,7 @@ final class WriteTransaction {
   /** Removes a key that exists. */
   void remove(Key key, List<Cause> causes) {
     twice = true; // possibly: a later put does not see that the key was removed
-    heldByKeys += CommandMemory.CHANGED_KEY + key.bytes().length();
+    memory.hold(CommandMemory.CHANGED_KEY + key.bytes().length());
     changes.add(new Change(key, table.remove(key), null, causes));
   }
 
@@ -416,8 +375,9 @@ final class WriteTransaction {
           at,
           new Change(
               change.key, earlier.before, change.after, joined(earlier.causes, change.causes)));
-      written = Math.max(0, written - (change.before == null ? 0 : change.before.length()));
-      heldByKeys -= CommandMemory.CHANGED_KEY + change.key.bytes().length() - CAUSE_BYTES;
+      long overwritten = change.before == null ? 0 : change.before.length();
+      memory.setWritten(Math.max(0, memory.written() - overwritten));
+      memory.hold(CAUSE_BYTES - CommandMemory.CHANGED_KEY - change.key.bytes().length());
     }
   }
 
@@ -516,14 +476,14 @@ final class WriteTransaction {
    * gets appended values in one, too.
    */
   Outcome bounded(Outcome outcome) {
-    Refusal tooMuch = CommandMemory.claim(held(), allowedMemory(), budget);
+    Refusal tooMuch = memory.claim(0, budget);
     if (tooMuch != null) {
       return new Outcome.Refused(tooMuch);
     }
-    return written <= bounds.operation()
+    return memory.written() <= bounds.operation()
         ? outcome
         : new Outcome.Refused(
-            new Refusal.TooLarge("what the batch writes", written, bounds.operation()));
+            new Refusal.TooLarge("what the batch writes", memory.written(), bounds.operation()));
   }
 
   /**
@@ -541,7 +501,7 @@ final class WriteTransaction {
 
   /** While little room is left, a short command may add no more data than a request could bring. */
   Outcome.@Nullable Refused overshoot() {
-    long growth = bounds.nearlyFull() && held() > bounds.operation() ? growth(0) : 0;
+    long growth = bounds.nearlyFull() && memory.held() > bounds.operation() ? growth(0) : 0;
     return growth <= bounds.operation()
         ? null
         : new Outcome.Refused(

@@ -85,7 +85,7 @@ class ScriptWorkTest implements MergedTable.Shards {
 
     assertThat(run(executor, state, 1))
         .containsExactly(new Result.Replied(ReplyValue.text("5000" + "5" + "1000")));
-    assertThat(executor.writes().get(0).getFirst().causes()).hasSize(5000);
+    assertThat(executor.writes(_ -> {}).get(0).getFirst().causes()).hasSize(5000);
   }
 
   @Test

@@ -157,6 +157,14 @@ class CommandMemoryTest {
   }
 
   @Test
+  void aWriteNeedsATurnSoonerIfManyWaitBesideIt() {
+    run(MUCH, "RPUSH some " + "x".repeat(20_000));
+
+    assertThat(paced(1, 16 << 10, "COPY some alone")).isInstanceOf(Outcome.Done.class);
+    assertThat(Allowance.excess(paced(2, 1 << 10, "COPY some crowded"))).isNotNull();
+  }
+
+  @Test
   void aWriteNeedsNoTurnForItsOwnDataOrForItsRefusal() {
     assertThat(paced(1, 16 << 10, "ZADD new" + numbers(2000))).isInstanceOf(Outcome.Done.class);
     assertThat(paced(2, 16 << 10, "SETRANGE text 9 x")).isInstanceOf(Outcome.Done.class);

@@ -69,7 +69,8 @@ final class StringShards {
     Table copy = MemoryTable.copyOf(twins.memory.state.cached()).orElseThrow();
     var executor = new BatchExecutor(new MergedTable(new One(copy)), Scripts.NONE, () -> false);
     Outcome outcome = executor.execute(steps, LARGE, Allowance.ANY);
-    Bytes effects = new ShardEffects(0, executor.writes().getOrDefault(0, List.of())).toBytes();
+    Bytes effects =
+        new ShardEffects(0, executor.writes(_ -> {}).getOrDefault(0, List.of())).toBytes();
     effectBytes = effects.length();
     var begun = (CommitReply.Begun) send(new CommitMessage.Begin(0, 0));
     var commit =

@@ -221,6 +221,11 @@ public final class DataMemory {
     return least >= 0 && used.get() > least - least / 3 && stores(shard).isEmpty();
   }
 
+  /** What this node's data lack of the smallest limit. */
+  public long freeBytes() {
+    return Math.max(0, smallest - used.get());
+  }
+
   /** Whether this node is at its own limit. */
   public boolean isFullHere() {
     return smallest >= 0 && used.get() >= limit;

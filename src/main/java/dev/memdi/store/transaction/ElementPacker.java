@@ -8,6 +8,7 @@ import dev.memdi.store.transaction.ShardEffects.ElementWrite;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.zip.DataFormatException;
 import java.util.zip.Deflater;
 import java.util.zip.Inflater;
@@ -23,6 +24,7 @@ final class ElementPacker {
   static final int MOST_BLOCK_BYTES = 4 * BLOCK_BYTES;
 
   private final boolean packs;
+  private final LongConsumer kept;
   private final List<ElementWrite> writes = new ArrayList<>();
   private final List<ElementWrite> pending = new ArrayList<>();
   private final ByteWriter block = new ByteWriter(0);
@@ -31,14 +33,17 @@ final class ElementPacker {
 
   /**
    * @param packs whether all nodes can read blocks
+   * @param kept gets the size of each block or large change, and may throw if they are too many
    */
-  ElementPacker(boolean packs) {
+  ElementPacker(boolean packs, LongConsumer kept) {
     this.packs = packs;
+    this.kept = kept;
   }
 
   /** Adds a change whose places and value have that many bytes. */
   void add(ElementWrite write, long bytes) {
     if (!packs || bytes > BLOCK_BYTES) {
+      kept.accept(packs ? bytes : 0);
       finish().add(write);
       return;
     }
@@ -67,6 +72,7 @@ final class ElementPacker {
       deflater.setInput(block.array(), 0, block.size());
       deflater.finish();
       int length = deflater.deflate(out);
+      kept.accept(length);
       if (length > block.size() * 3L / 4) {
         level = Deflater.NO_COMPRESSION; // such data would take long, for little gain
       }

@@ -58,10 +58,9 @@ final class MergedElements extends Elements implements OrderedCells {
   }
 
   /** The write for the key of a collection, with the number that its shard knows. */
-  ShardEffects.KeyWrite writeOf(StoredValue stored, List<Cause> causes, boolean packs) {
+  ShardEffects.KeyWrite writeOf(StoredValue stored, List<Cause> causes, ElementPacker writes) {
     long number = stored.number();
     Origin origin = origin(number);
-    ElementPacker writes = new ElementPacker(packs);
     if (stored.isInPieces() && number >= FIRST_OF_SHARDS) {
       patches.addTo(writes, number, this);
       return new ShardEffects.KeyWrite(

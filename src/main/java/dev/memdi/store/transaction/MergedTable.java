@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.LongConsumer;
 import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -177,10 +178,10 @@ public final class MergedTable implements WritableTable {
   }
 
   /** The write that gives a key in its shard the state that it has here. */
-  public ShardEffects.KeyWrite writeOf(Key key, List<Cause> causes) {
+  public ShardEffects.KeyWrite writeOf(Key key, List<Cause> causes, LongConsumer packed) {
     StoredValue stored = Objects.requireNonNull(touched.get(key));
     return !stored.isRemoval() && stored.hasElements()
-        ? elements.writeOf(stored, causes, shards.allowsLargeData())
+        ? elements.writeOf(stored, causes, new ElementPacker(shards.allowsLargeData(), packed))
         : new ShardEffects.KeyWrite(stored, causes, false, List.of());
   }
 

@@ -92,7 +92,7 @@ public record ShardEffects(
   }
 
   public Bytes toBytes() {
-    ByteWriter out = new ByteWriter(256 + sets.map(SetRun::sizeInBytes).orElse(0));
+    ByteWriter out = ByteWriter.inPieces(256 + sets.map(SetRun::sizeInBytes).orElse(0));
     if (!flushed.isEmpty()) {
       out.putSigned(WITH_FLUSH);
       TransactionCodec.putAll(flushed, out, out::putBytes);

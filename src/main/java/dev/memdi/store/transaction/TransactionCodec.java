@@ -49,7 +49,7 @@ public final class TransactionCodec {
   private TransactionCodec() {}
 
   public static Operation.Coordination operation(CommitMessage message) {
-    ByteWriter out = new ByteWriter(256);
+    ByteWriter out = ByteWriter.inPieces(256);
     switch (message) {
       case CommitMessage.Begin(int home, long above) -> {
         out.putByte(BEGIN);

@@ -123,7 +123,7 @@ class MergedTableTest implements MergedTable.Shards {
 
     var set =
         StoredValue.collection(Bytes.EMPTY, CollectionType.SET, number, 1, StoredValue.NO_DEADLINE);
-    assertThat(elements.writeOf(set, List.of(), false).elements())
+    assertThat(elements.writeOf(set, List.of(), new ElementPacker(false, _ -> {})).elements())
         .singleElement()
         .isInstanceOf(ShardEffects.ElementWrite.Put.class);
   }
