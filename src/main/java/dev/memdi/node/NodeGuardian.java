@@ -206,7 +206,7 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
     channels = pubsub.channels();
     ShardSpawner spawner = new ShardSpawner(context, parts, sender, channels);
     for (Keyspace keyspace : parts.settings().cluster().keyspaces().inOrder()) {
-      KeyspaceUse used = new KeyspaceUse(keyspace.shards(), Quota.NONE);
+      KeyspaceUse used = new KeyspaceUse(keyspace.first(), keyspace.shards(), Quota.NONE);
       use.put(keyspace.name(), used);
       shards.addAll(spawner.spawn(keyspace, Optional.empty(), used, leaders::leaderChanged));
     }

@@ -213,7 +213,7 @@ public final class CreatedShards {
       return;
     }
     records.starting(keyspace);
-    KeyspaceUse use = new KeyspaceUse(keyspace.shards(), keyspace.quota());
+    KeyspaceUse use = new KeyspaceUse(keyspace.first(), keyspace.shards(), keyspace.quota());
     List<ShardSpawner.ShardActors> shards =
         spawner.spawn(
             keyspace,

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
@@ -204,6 +205,17 @@ public final class DataMemory {
       }
     }
     return fill;
+  }
+
+  /** The shards in the heap of each other node that has this shard, and is nearly full. */
+  SortedSet<Integer> onFullNodesWith(int shard) {
+    SortedSet<Integer> shards = new TreeSet<>();
+    for (Shortage report : reported.values()) {
+      if (report.heap().containsKey(shard)) {
+        shards.addAll(report.heap().keySet());
+      }
+    }
+    return shards;
   }
 
   /** False if no shard is full. Cheap enough for each request. */

@@ -24,6 +24,7 @@ public final class KeyspaceUse {
 
   private static final Held NOTHING = new Held(0, 0);
 
+  private final int first;
   private final int shards;
   private final Map<Integer, Held> held = new ConcurrentHashMap<>();
   private final Set<Integer> led = ConcurrentHashMap.newKeySet();
@@ -38,10 +39,13 @@ public final class KeyspaceUse {
   private double writesLeft = Double.MAX_VALUE; // negative after a burst that was too large
   private long filledAt;
 
-  /**
-   * @param shards the number of the keyspace's shards
-   */
+  /** Creates the account of a keyspace with that many shards, from number 0 on. */
   public KeyspaceUse(int shards, Quota quota) {
+    this(0, shards, quota);
+  }
+
+  public KeyspaceUse(int first, int shards, Quota quota) {
+    this.first = first;
     this.shards = shards;
     this.quota = quota;
   }
@@ -95,6 +99,10 @@ public final class KeyspaceUse {
 
   int shards() {
     return shards;
+  }
+
+  boolean has(int shard) {
+    return shard >= first && shard - first < shards;
   }
 
   /** The shards that this node has a replica of. */

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedSet;
 
 /**
  * Tells a shard's leader how much to evict, and when writes must wait for that. Only the store
@@ -75,7 +76,7 @@ public final class ShardPressure implements Evictor.Demand {
             shard,
             (other, now) -> {
               if (use.leads(shard)
-                  && use.replicas().contains(other)
+                  && use.has(other)
                   && !memory.samples().hasSince(shard, now - RENEW_SAMPLE_MILLIS)
                   && now >= wakeFrom) {
                 wakeFrom = now + WAKE_AGAIN_MILLIS;
@@ -125,21 +126,30 @@ public final class ShardPressure implements Evictor.Demand {
       samples.send(shard, own);
     }
     List<KeySample> all = new ArrayList<>(List.of(own));
-    for (int other : use.replicas()) {
-      // a shard on other nodes than the full one makes no room there
-      if (other != shard && fill(other) >= Math.min(fill, 1) * 0.99) {
-        Optional<KeySample> sample =
-            samples.of(other, now).filter(it -> it.policy() == own.policy());
-        if (sample.isEmpty() && now - samplingSince < AWAIT_SAMPLES_MILLIS) {
-          return Optional.empty();
-        }
-        sample.ifPresent(all::add);
+    for (int other : rivals(fill)) {
+      Optional<KeySample> sample = samples.of(other, now).filter(it -> it.policy() == own.policy());
+      if (sample.isEmpty() && now - samplingSince < AWAIT_SAMPLES_MILLIS) {
+        return Optional.empty();
       }
+      sample.ifPresent(all::add);
     }
     return Optional.of(
         all.size() == 1 || now - progressAt > AWAIT_OTHERS_MILLIS
             ? KeySample.Cutoff.NONE
             : own.among(all, use.fillByKeys() >= fill() ? KeySample::keys : KeySample::bytes));
+  }
+
+  /** The keyspace's other shards that can make room. One on other nodes than the full one can't. */
+  private SortedSet<Integer> rivals(double fill) {
+    SortedSet<Integer> rivals = memory.onFullNodesWith(shard);
+    rivals.removeIf(other -> !use.has(other) || use.replicas().contains(other));
+    for (int other : use.replicas()) {
+      if (fill(other) >= Math.min(fill, 1) * 0.99) {
+        rivals.add(other);
+      }
+    }
+    rivals.remove(shard);
+    return rivals;
   }
 
   @Override

@@ -7,6 +7,7 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Clock;
 import dev.memdi.api.EvictionPolicy;
 import dev.memdi.api.Quota;
+import dev.memdi.api.Shortage;
 import dev.memdi.store.capacity.ShardPressure.Admission;
 import dev.memdi.store.eviction.Evictor;
 import dev.memdi.store.eviction.KeyAccesses;
@@ -16,6 +17,8 @@ import dev.memdi.table.StoredValue;
 import dev.memdi.table.Table;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -96,9 +99,9 @@ class ShardPressureTest {
   void samplesOfOtherShardsWakeASlowLeaderOnce() {
     DataMemory memory = new DataMemory(Long.MAX_VALUE);
     AtomicInteger woken = new AtomicInteger();
-    var _ = new ShardPressure(0, memory, use, woken::incrementAndGet);
-    use.leads(0, true);
-    use.holds(1, 1, 1);
+    KeyspaceUse both = new KeyspaceUse(2, Quota.NONE);
+    var _ = new ShardPressure(0, memory, both, woken::incrementAndGet);
+    both.leads(0, true);
     KeySample sample = new KeySample(EvictionPolicy.ALLKEYS_LRU, 1, 1, List.of(0L));
     IntStream.range(0, 100).forEach(now -> memory.samples().put(1, sample, now));
     assertThat(woken).hasValue(1);
@@ -116,6 +119,22 @@ class ShardPressureTest {
     memory.samples().put(1, new KeySample(own.policy(), 90, 90, List.of(5L)), 900);
     assertThat(hot.cutoff(own, 900)).contains(new KeySample.Cutoff(5, 0));
     assertThat(hot.cutoff(own, 1100)).contains(KeySample.Cutoff.NONE);
+  }
+
+  @Test
+  void hotShardSparesItsKeysIfAFullNodeAlsoHasAColdOne() {
+    DataMemory memory = new DataMemory(Long.MAX_VALUE);
+    KeyspaceUse three = new KeyspaceUse(3, Quota.NONE);
+    three.holds(0, 10, 10);
+    ShardPressure hot = new ShardPressure(0, memory, three, () -> {});
+    KeySample own = new KeySample(EvictionPolicy.ALLKEYS_LFU, 10, 10, List.of(9L));
+    memory.samples().put(1, new KeySample(own.policy(), 90, 90, List.of(5L)), 0);
+
+    memory.reported(Map.of("full", new Shortage(Map.of(0, 10L, 1, 90L), Set.of(), false)));
+    assertThat(hot.cutoff(own, 0)).contains(new KeySample.Cutoff(5, 0));
+
+    memory.reported(Map.of("full", new Shortage(Map.of(0, 10L, 7, 90L), Set.of(), false)));
+    assertThat(hot.cutoff(own, 0)).as("with another keyspace").contains(KeySample.Cutoff.NONE);
   }
 
   @Test
