@@ -361,7 +361,6 @@ final class BatchRun implements MergedTable.Shards {
 
   /** The encoded effects for each of these shards, which include all that have any. */
   SortedMap<Integer, Bytes> effects(Collection<Integer> of, CommitSize size) {
-    size.add(allowsLargeData ? sentBytes() + answerBytes : 0);
     SortedMap<Integer, List<ShardEffects.KeyWrite>> writes = executor.writes(size::add);
     context
         .clocks()

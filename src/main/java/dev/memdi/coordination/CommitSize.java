@@ -2,15 +2,13 @@ package dev.memdi.coordination;
 
 import dev.memdi.api.Refusal;
 import dev.memdi.api.WriteBounds;
+import java.util.Optional;
 
 /**
  * Bounds the commit of a batch while it is built. It must fit in a message, and its copies in the
  * heap: the coordinator, two logs and two stores hold some at the same time.
  */
 final class CommitSize {
-  /** A node with a heap of 256 MiB runs out from about five. Disks and remoting take more. */
-  private static final int COPIES = 8;
-
   /** Ends the work on a commit. */
   static final class Exceeded extends RuntimeException {
     private static final long serialVersionUID = 1L;
@@ -28,15 +26,17 @@ final class CommitSize {
   }
 
   private final long message;
-  private final long heap;
+  private final long alwaysAllowed;
+  private final WriteBounds bounds;
+  private final long freeBytes;
   private long bytes;
 
-  /**
-   * @param freeBytes the unused memory for data, which the copies may take for a moment
-   */
   CommitSize(CoordinatorLimits limits, WriteBounds bounds, long freeBytes) {
     this.message = limits.messageBytes(bounds);
-    this.heap = bounds.allowsLargeData() ? bounds.memory() + freeBytes : Long.MAX_VALUE;
+    // the largest value of memdi 0.2, which is also more than the answers of the batch before
+    this.alwaysAllowed = (limits.operationBytes() + limits.batchBytes()) / 2;
+    this.bounds = bounds;
+    this.freeBytes = freeBytes;
   }
 
   /** Counts a part of the commit. */
@@ -49,8 +49,9 @@ final class CommitSize {
     if (size > message) {
       throw new Exceeded(new Refusal.TooLarge("the transaction", size, message));
     }
-    if (size > heap / COPIES) {
-      throw new Exceeded(new Refusal.TooLarge(Refusal.TooLarge.MEMORY, COPIES * size, heap));
+    Optional<Refusal> refusal = bounds.refuseCopies(size, freeBytes);
+    if (size > alwaysAllowed && refusal.isPresent()) {
+      throw new Exceeded(refusal.get());
     }
   }
 }

@@ -50,7 +50,8 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>Every answer goes through the home's log, also a refusal. Only the log knows whether an
- * earlier coordinator has executed the request. A large answer to a read needs no such check.
+ * earlier coordinator has executed the request. A large answer to a read needs no such check. A
+ * batch with large changes is answered after its releases.
  */
 final class TransactionCoordinator {
   private static final Operation.Exec NOTHING =
@@ -228,10 +229,15 @@ final class TransactionCoordinator {
     }
   }
 
-  /** Has all shards apply a decision. It never gives up, and nothing else is sent meanwhile. */
   private void release(CommitDecision decision, Runnable then) {
+    release(decision, () -> {}, then);
+  }
+
+  /** Has all shards apply a decision. It never gives up, and nothing else is sent meanwhile. */
+  private void release(CommitDecision decision, Runnable whenApplied, Runnable then) {
     if (decision.effects().isEmpty() && decision.provisional().isEmpty()) {
       amended = List.of();
+      whenApplied.run();
       then.run();
       return;
     }
@@ -253,6 +259,7 @@ final class TransactionCoordinator {
             if (!applied.containsValue(0L)) {
               answer(amended);
             }
+            whenApplied.run();
             forgetIfLarge(effectBytes, then);
           }
         };
@@ -551,12 +558,7 @@ final class TransactionCoordinator {
       List<BatchAnswer> answers = commit.answers(/* provisional= */ false);
       long edge = commit.edge();
       if (isLarge) {
-        release(
-            commit.decisionAt(index),
-            () -> {
-              answerCommitted(answers, edge, index);
-              next.run();
-            });
+        release(commit.decisionAt(index), () -> answerCommitted(answers, edge, index), next);
       } else {
         answerCommitted(answers, edge, index);
         release(commit.decisionAt(index), next);

@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
@@ -57,6 +58,7 @@ public final class ClientMemory implements Extension {
 
   private final Executor later;
   private volatile long limit;
+  private volatile LongSupplier freeForData = () -> 0;
   private volatile boolean tight;
   private long used;
   private long reserved;
@@ -79,6 +81,16 @@ public final class ClientMemory implements Extension {
 
   private static void afterHandover(ActorSystem<?> system, Runnable task) {
     var _ = system.scheduler().scheduleOnce(HANDOVER, task, system.executionContext());
+  }
+
+  /** Names the source of {@link #freeForData}, which must be thread-safe. */
+  public void besideData(LongSupplier free) {
+    freeForData = free;
+  }
+
+  /** The unused memory for data, which the copies of a large request may take for a moment. */
+  long freeForData() {
+    return freeForData.getAsLong();
   }
 
   public long limit() {

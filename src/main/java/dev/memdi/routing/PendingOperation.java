@@ -30,6 +30,7 @@ final class PendingOperation {
   boolean needsView; // it is not sent until the node knows its cluster
   boolean whole; // its burst needs version 2
   boolean paced; // it has an allowance
+  boolean oversized; // it is larger than the queue of its session
   int attempts;
   int unresolved; // attempts that a leader may have accepted
   long burst;
@@ -96,6 +97,14 @@ final class PendingOperation {
       case Operation.Steps _ -> whenDone instanceof PacedCallback;
       default -> false;
     };
+  }
+
+  /** Whether it reserves its own size first, so that few such writes are in the heap at once. */
+  boolean takesTurn() {
+    return oversized
+        && session == OWN
+        && request.operation() instanceof Operation.Write
+        && whenDone instanceof PacedCallback;
   }
 
   boolean isDivisible() {

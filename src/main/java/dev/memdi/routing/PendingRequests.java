@@ -28,7 +28,6 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The unanswered operations of a {@link ShardSession}. It numbers them, unless a client has, and
@@ -84,8 +83,8 @@ final class PendingRequests {
   private long lastSequence;
   private long lastBurst;
   private long bytes;
-  private @Nullable PendingOperation oversized; // the others have the limit beside it
   private long coordinatorBytes; // a part of these
+  private long oversizedBytes; // another part: the others have the limit beside it
   private final QueueProgress ofWrites = new QueueProgress();
   private final QueueProgress ofReads = new QueueProgress();
   private final QueueProgress reported = new QueueProgress();
@@ -149,7 +148,7 @@ final class PendingRequests {
 
   /** The size of the operations that count against the limit. */
   long clientBytes() {
-    return bytes - coordinatorBytes;
+    return bytes - coordinatorBytes - oversizedBytes;
   }
 
   Refusal queueIsFull() {
@@ -159,20 +158,19 @@ final class PendingRequests {
   /** Adds an operation, or returns the reason why it is refused. */
   Optional<Refusal> add(Request request, long now, Consumer<Outcome> whenDone) {
     int size = OperationSize.of(request.operation());
-    if (isOfCoordinator(request)) {
-      coordinatorBytes += size;
-    } else if (size > limit && size > limits.message()) {
-      return Optional.of(
-          level == ClusterLimits.UNKNOWN && size <= own.message()
-              ? ClusterLimits.NOT_JOINED
-              : new Refusal.TooLarge("the operation", size, limits.message()));
-    } else if (size > limit
-        ? oversized != null
-        : clientBytes() - (oversized == null ? 0 : oversized.bytes) + size > limit) {
-      return Optional.of(queueIsFull());
-    }
     PendingOperation pending =
         new PendingOperation(request, whenDone, now + request.timeout().toNanos(), size);
+    if (isOfCoordinator(request)) {
+      coordinatorBytes += size;
+    } else if (size > limit) {
+      pending.oversized = true;
+      Optional<Refusal> refusal = refuseOversized(pending);
+      if (refusal.isPresent()) {
+        return refusal;
+      }
+    } else if (clientBytes() + size > limit) {
+      return Optional.of(queueIsFull());
+    }
     Optional<Refusal> unreadable = fitToLevel(pending);
     if (unreadable.isPresent()) {
       return unreadable;
@@ -186,11 +184,30 @@ final class PendingRequests {
         return Optional.of(new Refusal.Busy("the place of another client's write"));
       }
       same.join(pending);
-    } else if (size > limit && !isOfCoordinator(request)) {
-      oversized = pending;
+    } else if (pending.takesTurn()) {
+      reserve(pending, size);
     }
     bytes += size;
+    oversizedBytes += pending.oversized ? size : 0;
     return Optional.empty();
+  }
+
+  private Optional<Refusal> refuseOversized(PendingOperation pending) {
+    if (pending.bytes > limits.message()) {
+      return Optional.of(
+          level == ClusterLimits.UNKNOWN && pending.bytes <= own.message()
+              ? ClusterLimits.NOT_JOINED
+              : new Refusal.TooLarge("the operation", pending.bytes, limits.message()));
+    }
+    return oversizedBytes > 0 && !pending.takesTurn()
+        ? Optional.of(queueIsFull())
+        : refuseCopies(pending);
+  }
+
+  private Optional<Refusal> refuseCopies(PendingOperation pending) {
+    return pending.oversized && pending.request.operation() instanceof Operation.Write
+        ? limits.bounds(level).refuseCopies(pending.bytes, memory.freeForData())
+        : Optional.empty();
   }
 
   private Optional<Refusal> fitToLevel(PendingOperation pending) {
@@ -245,7 +262,8 @@ final class PendingRequests {
 
   /** The operation that was added last, unless its client has numbered it. */
   PendingOperation last() {
-    return Objects.requireNonNull(writes.getOrDefault(lastSequence, reads.get(lastSequence)));
+    PendingOperation write = writes.getOrDefault(lastSequence, refusedWrites.get(lastSequence));
+    return Objects.requireNonNull(write == null ? reads.get(lastSequence) : write);
   }
 
   /**
@@ -309,6 +327,11 @@ final class PendingRequests {
   void granted(long sequence, long now) {
     PendingOperation pending = refusedWrites.remove(sequence);
     if (pending != null) {
+      Optional<Refusal> refusal = refuseCopies(pending); // earlier turns may have taken the room
+      if (refusal.isPresent()) {
+        conclude(pending, new Outcome.Refused(refusal.get()));
+        return;
+      }
       pending.sequence = ++lastSequence;
       writes.put(pending.sequence, pending);
     } else {
@@ -405,6 +428,10 @@ final class PendingRequests {
     if (pending.room != null && (pending.needsRoom || excess.limit() <= pending.room.bytes())) {
       return; // this answers an earlier attempt
     }
+    reserve(pending, excess.size());
+  }
+
+  private void reserve(PendingOperation pending, long size) {
     long sequence = pending.sequence;
     if (pending.session() == PendingOperation.OWN && writes.remove(sequence, pending)) {
       pending.unresolved = 0;
@@ -417,13 +444,12 @@ final class PendingRequests {
     pending.releaseRoom();
     pending.waiting = true;
     pending.needsRoom = true;
-    pending.room =
-        memory.reserve(Math.min(excess.size(), own.message()), _ -> whenGranted.accept(sequence));
+    pending.room = memory.reserve(Math.min(size, own.message()), _ -> whenGranted.accept(sequence));
   }
 
   private void conclude(PendingOperation pending, Outcome outcome) {
     bytes -= pending.bytes;
-    oversized = pending.equals(oversized) ? null : oversized;
+    oversizedBytes -= pending.oversized ? pending.bytes : 0;
     coordinatorBytes -= isOfCoordinator(pending.request) ? pending.bytes : 0;
     Popped.withTickets(pending.steps, outcome).forEach(whenTicketed);
     pending.end(outcome);

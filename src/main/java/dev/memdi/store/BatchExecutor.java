@@ -137,7 +137,8 @@ public final class BatchExecutor {
   /**
    * What the requests have changed, by shard.
    *
-   * @param packed gets the size of each block of elements; it may end the work by an exception
+   * @param packed gets the size of each value and block of elements; it may end the work by an
+   *     exception
    */
   public SortedMap<Integer, List<ShardEffects.KeyWrite>> writes(LongConsumer packed) {
     Map<Key, List<Cause>> changed = new LinkedHashMap<>();

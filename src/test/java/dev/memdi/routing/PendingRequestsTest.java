@@ -403,6 +403,41 @@ class PendingRequestsTest {
   }
 
   @Test
+  void oversizedWritesTakeTurnsAndAreJudgedByTheHeapAtTheirTurn() {
+    String limits =
+        "memdi.limits { session-pending-bytes = 2MiB, value = 1MiB, message = 8MiB, command-memory = 16MiB }";
+    var session =
+        new PendingRequests(
+            0,
+            1,
+            Settings.from(ConfigFactory.parseString(limits))::limits,
+            1 << 20,
+            new Latencies(),
+            memory,
+            granted::add);
+    var _ =
+        session.viewChanged(
+            new ClusterView(List.of(ClusterLimitsTest.node(ClusterView.Node.LATEST))));
+    memory.besideData(() -> 16 << 20);
+    Request large = pop().of(Operation.Set.of(Key.utf8("k"), Bytes.wrap(new byte[3 << 20])));
+    List<Outcome> outcomes = new ArrayList<>();
+    assertThat(session.add(large, 0, PacedCallback.of(outcomes::add))).isEmpty();
+    assertThat(session.add(large, 0, PacedCallback.of(outcomes::add))).isEmpty();
+    assertThat(session.add(pop(), 0, _ -> {})).as("a small write").isEmpty();
+    assertThat(session.writeBursts(0)).singleElement().matches(burst -> burst.bytes() < 100);
+    assertThat(granted).hasSize(1);
+
+    session.granted(granted.getFirst(), 0);
+    assertThat(session.writeBursts(0)).singleElement().matches(burst -> burst.bytes() > 3 << 20);
+    memory.besideData(() -> 0);
+    session.answered(new Answers(0, List.of(new Answers.Answer(4, new Outcome.Unknown("any")))), 0);
+    session.granted(granted.get(1), 0);
+
+    assertThat(outcomes).hasSize(2);
+    assertThat(outcomes.getLast().toString()).contains(Refusal.TooLarge.MEMORY);
+  }
+
+  @Test
   void whatWasRejectedDoesNotWaitLongerForIt() {
     write();
     for (int millis = 0; millis < 10; millis++) {

@@ -25,6 +25,7 @@ import dev.memdi.raft.environment.ExecListener;
 import dev.memdi.raft.environment.MovePace;
 import dev.memdi.raft.environment.ReplicaEnvironment;
 import dev.memdi.raft.environment.RevisionClock;
+import dev.memdi.routing.ClientMemory;
 import dev.memdi.routing.ShardSession;
 import dev.memdi.routing.command.NodeCursors;
 import dev.memdi.script.KeyspaceScripts;
@@ -96,6 +97,7 @@ public final class ShardSpawner {
                 parts.limits(),
                 NodeCursors.of(context.getSystem()),
                 new AtomicLong()));
+    ClientMemory.of(context.getSystem(), parts.settings()).besideData(parts.memory()::freeBytes);
     this.peers = channels.peers();
     peers.serve(
         PeerNote.Topic.SCRIPTS,

@@ -10,12 +10,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -207,12 +207,15 @@ public final class DataMemory {
     return fill;
   }
 
-  /** The shards in the heap of each other node that has this shard, and is nearly full. */
-  SortedSet<Integer> onFullNodesWith(int shard) {
-    SortedSet<Integer> shards = new TreeSet<>();
-    for (Shortage report : reported.values()) {
-      if (report.heap().containsKey(shard)) {
-        shards.addAll(report.heap().keySet());
+  /** The shards in the heap of each other node that has this shard, and is at least that full. */
+  Set<Integer> onFullNodesWith(int shard, double fill) {
+    Set<Integer> shards = new TreeSet<>();
+    for (Limit node : limits) {
+      Shortage report = reported.getOrDefault(node.node(), Shortage.NONE);
+      IntPredicate holds =
+          any -> report.heap().getOrDefault(any, 0L) > 0 && !report.inEngine().contains(any);
+      if (holds.test(shard) && heldBy(node, report, true) >= fill * node.bytes()) {
+        report.heap().keySet().stream().filter(holds::test).forEach(shards::add);
       }
     }
     return shards;

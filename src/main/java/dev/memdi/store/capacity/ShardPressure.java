@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.SortedSet;
+import java.util.Set;
 
 /**
  * Tells a shard's leader how much to evict, and when writes must wait for that. Only the store
@@ -140,11 +140,12 @@ public final class ShardPressure implements Evictor.Demand {
   }
 
   /** The keyspace's other shards that can make room. One on other nodes than the full one can't. */
-  private SortedSet<Integer> rivals(double fill) {
-    SortedSet<Integer> rivals = memory.onFullNodesWith(shard);
+  private Set<Integer> rivals(double fill) {
+    double least = Math.min(fill, 1) * 0.99;
+    Set<Integer> rivals = memory.onFullNodesWith(shard, least * OF_MEMORY);
     rivals.removeIf(other -> !use.has(other) || use.replicas().contains(other));
     for (int other : use.replicas()) {
-      if (fill(other) >= Math.min(fill, 1) * 0.99) {
+      if (fill(other) >= least) {
         rivals.add(other);
       }
     }

@@ -180,6 +180,7 @@ public final class MergedTable implements WritableTable {
   /** The write that gives a key in its shard the state that it has here. */
   public ShardEffects.KeyWrite writeOf(Key key, List<Cause> causes, LongConsumer packed) {
     StoredValue stored = Objects.requireNonNull(touched.get(key));
+    packed.accept(stored.length());
     return !stored.isRemoval() && stored.hasElements()
         ? elements.writeOf(stored, causes, new ElementPacker(shards.allowsLargeData(), packed))
         : new ShardEffects.KeyWrite(stored, causes, false, List.of());

@@ -219,6 +219,7 @@ class RespScriptsTest {
     client.send("EVAL", write + "while true do end", "1", "a");
     assertThat(other.call("SET", "{a}2", "2")).isEqualTo("+OK");
     assertThat(other.call("MGET", "a", "{a}2")).isEqualTo("[nil, 2]");
+    assertThat(other.call("CLIENT", "TRACKING", "ON")).isEqualTo("+OK");
     Await.that("it is killed", () -> other.call("SCRIPT", "KILL").equals("+OK"));
     assertThat(client.read()).startsWith("-ERR Script killed").endsWith("It changed nothing");
     assertThat(other.call("SCRIPT", "KILL")).startsWith("-NOTBUSY");

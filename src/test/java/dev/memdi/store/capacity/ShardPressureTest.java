@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.memdi.api.Burst;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Clock;
+import dev.memdi.api.ClusterView;
 import dev.memdi.api.EvictionPolicy;
+import dev.memdi.api.NodeId;
 import dev.memdi.api.Quota;
 import dev.memdi.api.Shortage;
 import dev.memdi.store.capacity.ShardPressure.Admission;
@@ -18,6 +20,7 @@ import dev.memdi.table.Table;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
@@ -123,18 +126,35 @@ class ShardPressureTest {
 
   @Test
   void hotShardSparesItsKeysIfAFullNodeAlsoHasAColdOne() {
-    DataMemory memory = new DataMemory(Long.MAX_VALUE);
+    DataMemory memory = new DataMemory(100);
+    var full =
+        new ClusterView.Node(
+            new NodeId("full", 1),
+            "full:1",
+            Optional.empty(),
+            Optional.empty(),
+            true,
+            false,
+            Optional.of(100L),
+            false,
+            ClusterView.Node.LATEST);
+    memory.viewChanged(new ClusterView(List.of(full)));
+    var _ = memory.share(0);
     KeyspaceUse three = new KeyspaceUse(3, Quota.NONE);
     three.holds(0, 10, 10);
     ShardPressure hot = new ShardPressure(0, memory, three, () -> {});
     KeySample own = new KeySample(EvictionPolicy.ALLKEYS_LFU, 10, 10, List.of(9L));
     memory.samples().put(1, new KeySample(own.policy(), 90, 90, List.of(5L)), 0);
 
-    memory.reported(Map.of("full", new Shortage(Map.of(0, 10L, 1, 90L), Set.of(), false)));
+    memory.reported(fullOf(Map.of(0, 10L, 1, 90L, 2, 0L)));
     assertThat(hot.cutoff(own, 0)).contains(new KeySample.Cutoff(5, 0));
 
-    memory.reported(Map.of("full", new Shortage(Map.of(0, 10L, 7, 90L), Set.of(), false)));
+    memory.reported(fullOf(Map.of(0, 10L, 1, 0L, 7, 90L)));
     assertThat(hot.cutoff(own, 0)).as("with another keyspace").contains(KeySample.Cutoff.NONE);
+  }
+
+  private static Map<String, Shortage> fullOf(Map<Integer, Long> shards) {
+    return Map.of("full", new Shortage(shards, Set.of(), false));
   }
 
   @Test

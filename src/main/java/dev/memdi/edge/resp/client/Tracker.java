@@ -133,7 +133,9 @@ public final class Tracker {
       return plan;
     }
     if (keyed.steps().getFirst() instanceof Step.Script script) {
-      return wanted && ScriptCommand.plainOf(script).isEmpty() ? track(script, since) : plan;
+      ScriptCommand.Kind kind = ScriptCommand.kindOf(script);
+      boolean runs = kind == ScriptCommand.Kind.RUNS || kind == ScriptCommand.Kind.RUNS_READ_ONLY;
+      return wanted && runs ? track(script, since) : plan;
     }
     if (!readOnly || !wanted) {
       return !readOnly && !mayBlock && has(Option.NOLOOP) ? own.note(keyed, client) : plan;
