@@ -18,7 +18,7 @@ public record WriteBounds(long value, long operation, long memory, Room room, bo
   public static final long BY_WORK = 0;
 
   /** A node holds about five copies of a large message at once, and leftovers of earlier ones. */
-  private static final int COPIES = 8;
+  public static final int COPIES = 8;
 
   /** Whether there is room for more data. */
   public enum Room {

@@ -118,7 +118,8 @@ public record Limits(
               ? sessionPendingBytes
               : Math.max(sessionPendingBytes, Math.min(LARGEST_MESSAGE, least / 3 / MIB * MIB));
     }
-    long share = largest / 2 / MIB * MIB;
+    // A restore must be able to write each value again, however much data it has written before.
+    long share = Math.min(largest / 2, least / WriteBounds.COPIES) / MIB * MIB;
     long longest =
         Math.min(
             Math.clamp(share, EARLIER_VALUE, LARGEST_VALUE), largest - Math.min(key, USUAL_KEY));

@@ -32,13 +32,13 @@ class LimitsTest {
           """
           64    | ''                                             | 16  | 32   | 32
           256   | ''                                             | 16  | 32   | 74
-          6144  | ''                                             | 339 | 679  | 2037
+          6144  | ''                                             | 254 | 679  | 2037
           16384 | ''                                             | 512 | 1024 | 5450
-          6144  | memory = "85%"                                 | 101 | 203  | 611
+          6144  | memory = "85%"                                 | 76  | 203  | 611
           6144  | value = 1MiB, session-pending-bytes = 2MiB     | 1   | 2    | 2037
           6144  | session-pending-bytes = 20MiB                  | 16  | 20   | 2037
           256   | value = 60MiB, session-pending-bytes = 64MiB   | 60  | 64   | 74
-          256   | message = 100MiB, command-memory = "50%"       | 50  | 100  | 112
+          256   | message = 100MiB, command-memory = "50%"       | 16  | 100  | 112
           """)
   void sizesFollowTheHeap(long heap, String settings, long value, long message, long command) {
     Limits limits = of(heap, settings);
