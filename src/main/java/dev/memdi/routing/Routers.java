@@ -73,7 +73,17 @@ public record Routers(
       List<ActorRef<ShardSession.Command>> sessions,
       List<DirectReads> reads,
       long answerBytes) {
-    return of(keyspaces, sessions, reads, answerBytes, ClusterLimits.none(), Peers.none());
+    return of(keyspaces, sessions, reads, answerBytes, ClusterLimits.none());
+  }
+
+  /** Creates routers whose {@code SCRIPT KILL} reaches no node. */
+  public static Routers of(
+      Keyspaces keyspaces,
+      List<ActorRef<ShardSession.Command>> sessions,
+      List<DirectReads> reads,
+      long answerBytes,
+      ClusterLimits limits) {
+    return of(keyspaces, sessions, reads, answerBytes, limits, Peers.none());
   }
 
   /** Creates the routers of keyspaces; the lists have an entry for each shard of the cluster. */
