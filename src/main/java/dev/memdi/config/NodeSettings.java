@@ -27,7 +27,6 @@ public record NodeSettings(
     Duration warmUp) {
   private static final Duration LONGEST_WARM_UP = Duration.ofMinutes(1);
   private static final Duration LONGEST_SLOW_READER = Duration.ofDays(1);
-  private static final Duration LONGEST_LINGER = Duration.ofMillis(100);
   static final Pattern EVENTS = Pattern.compile("[KEAg$lshzxetdnm]*");
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9._:@\\[\\]-]{1,255}");
   private static final Pattern ZONE = Pattern.compile("[A-Za-z0-9._-]{0,63}");
@@ -93,7 +92,6 @@ public record NodeSettings(
    *     address that it listens on
    * @param redirect whether to redirect clients to the leader of a key, like Redis Cluster
    * @param orderedWrites whether the commands of a pipeline take effect in order; empty for auto
-   * @param linger the longest time that plain sets wait for the answers to earlier ones
    * @param inFlightBytes the size of a connection's pending requests at which the node stops
    *     reading from it
    * @param slowReader how long a client may leave its answers unread
@@ -107,7 +105,6 @@ public record NodeSettings(
       Optional<String> advertised,
       boolean redirect,
       Optional<Boolean> orderedWrites,
-      Duration linger,
       int maxClients,
       long inFlightBytes,
       Duration slowReader,
@@ -126,11 +123,6 @@ public record NodeSettings(
     }
 
     void check(Problems problems, Limits limits, ClusterSettings cluster) {
-      problems.expect(
-          !linger.isNegative() && linger.compareTo(LONGEST_LINGER) <= 0,
-          "memdi.node.resp.linger",
-          linger,
-          "must be from 0 to 100ms");
       problems.expect(
           !host.isBlank(), "memdi.node.resp.host", host, "must be the address to listen on");
       problems.expectPort("memdi.node.resp.port", port);
@@ -250,7 +242,6 @@ public record NodeSettings(
             Optional.of(reader.text("memdi.node.resp.advertise")).filter(a -> !a.isEmpty()),
             reader.flag("memdi.node.resp.redirect"),
             reader.flagOrAuto("memdi.node.resp.ordered-writes"),
-            reader.duration("memdi.node.resp.linger"),
             reader.integer("memdi.node.resp.max-clients"),
             reader.bytes("memdi.node.resp.in-flight-bytes"),
             reader.duration("memdi.node.resp.slow-reader"),

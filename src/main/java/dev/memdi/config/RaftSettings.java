@@ -13,12 +13,15 @@ public record RaftSettings(
     double clockDrift,
     boolean leaseReads,
     Duration deferFor,
+    Duration linger,
     int batchBytes,
     int windowBytes,
     long pendingBytes,
     Snapshot snapshot,
     Flush flush,
     long caughtUpEntries) {
+  private static final Duration USUAL_LINGER = Duration.ofMillis(10);
+  private static final Duration LONGEST_LINGER = Duration.ofMillis(100);
   private static final String MAX_FRAME = "pekko.remote.artery.advanced.maximum-frame-size";
 
   /**
@@ -65,6 +68,7 @@ public record RaftSettings(
         clockDrift,
         leaseReads,
         deferFor,
+        linger,
         batchBytes,
         windowBytes,
         pendingBytes,
@@ -74,6 +78,8 @@ public record RaftSettings(
   }
 
   static RaftSettings read(ConfigReader reader) {
+    Duration linger = reader.duration("memdi.raft.linger");
+    Duration byEarlierName = reader.duration("memdi.node.resp.linger");
     return new RaftSettings(
         reader.duration("memdi.raft.beat-interval"),
         reader.duration("memdi.raft.lease"),
@@ -84,6 +90,7 @@ public record RaftSettings(
         reader.fraction("memdi.raft.clock-drift"),
         reader.flag("memdi.raft.lease-reads"),
         reader.duration("memdi.raft.defer-for"),
+        linger.equals(USUAL_LINGER) ? byEarlierName : linger,
         reader.arrayBytes("memdi.raft.batch-bytes"),
         reader.arrayBytes("memdi.raft.window-bytes"),
         reader.bytes("memdi.raft.pending-bytes"),
@@ -130,6 +137,12 @@ public record RaftSettings(
         "memdi.raft.suspect-after.max");
     problems.expect(
         !deferFor.isNegative(), "memdi.raft.defer-for", deferFor, "must not be negative");
+    problems.expect(
+        !linger.isNegative() && linger.compareTo(LONGEST_LINGER) <= 0,
+        "memdi.raft.linger",
+        linger,
+        "must be from 0 to 100ms",
+        "memdi.node.resp.linger");
     problems.expectPositive("memdi.raft.flush.after", flush.after);
     problems.expectPositive("memdi.raft.canvass-retry", electionRetry);
     problems.expect(

@@ -106,6 +106,11 @@ final class EventLoops extends AbstractExecutorService {
     }
   }
 
+  /** The loop of the calling thread, if it is one. */
+  static Optional<EventLoop> current() {
+    return ofThisThread().map(loops -> (EventLoop) loops.ofCaller());
+  }
+
   /** The event loops for channels, which are distributed over them. */
   EventLoopGroup group() {
     return group;

@@ -7,6 +7,7 @@ import java.lang.Thread.UncaughtExceptionHandler;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadFactory;
 import org.apache.pekko.actor.ExtendedActorSystem;
@@ -47,6 +48,15 @@ public final class LoopExecutor extends ExecutorServiceConfigurator {
         .execute(() -> found.complete(EventLoops.ofThisThread()));
     return found.thenApply(
         loops -> loops.map(EventLoops::group).orElseGet(() -> ownThreads(system)));
+  }
+
+  /**
+   * Runs a task when the calling event loop has done the work that waits for it. Another thread
+   * passes it to {@code otherwise}.
+   */
+  public static void atEndOfTurn(Runnable task, Executor otherwise) {
+    EventLoops.current()
+        .ifPresentOrElse(loop -> EventLoops.atEndOfTurn(loop, task), () -> otherwise.execute(task));
   }
 
   /** Separate threads for channels, which stop with the actor system. */

@@ -15,6 +15,7 @@ import dev.memdi.config.Settings;
 import dev.memdi.raft.RejectedBurst.Reason;
 import dev.memdi.raft.core.Input;
 import dev.memdi.raft.core.RaftCore;
+import dev.memdi.raft.environment.GroupCommit;
 import dev.memdi.raft.environment.ReplicaEnvironment;
 import dev.memdi.raft.environment.RequestCounter;
 import dev.memdi.raft.maintenance.EntryRetention;
@@ -39,7 +40,7 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 /**
  * Collects the requests of edges while the replica is busy, and passes them to its core as one
  * step. Writes that have no room yet wait in their order: see {@link BackPressure} and {@link
- * ShardPressure}.
+ * ShardPressure}. Under load, they also wait for the next {@link GroupCommit}.
  */
 final class RequestBatcher {
   /** An open snapshot may double the memory of the table, if every key changes meanwhile. */
@@ -69,6 +70,8 @@ final class RequestBatcher {
   private final ShardPressure eviction;
   private final Deque<Delayed> delayed = new ArrayDeque<>(); // until eviction has made room
   private final AskedFollowers followers = new AskedFollowers();
+  private final GroupCommit.Member group;
+  private boolean lingers; // its writes wait for the next group
   private long proposedAt = RaftCore.NEVER;
   private boolean deferring; // its timer runs
   private long delayedBytes;
@@ -105,6 +108,8 @@ final class RequestBatcher {
             environment.memory(),
             environment.use(),
             () -> store.tell(new Store.ReviewEviction()));
+    ActorRef<Replicator.Command> self = context.getSelf();
+    this.group = environment.groups().join(() -> self.tell(new Replicator.Flush()));
     table.evictOn(eviction);
     environment.listener().counting(shard, requests);
     environment.listener().limitedBy(shard, environment.use());
@@ -204,7 +209,7 @@ final class RequestBatcher {
       rejectAsBusy(write);
     } else {
       requests.add(write.burst().count());
-      flushLater();
+      proposeLater();
     }
   }
 
@@ -274,6 +279,12 @@ final class RequestBatcher {
   void propose(Burst burst) {
     if (core().isLeader() && !isStalled()) {
       writes.addOwn(burst, environment.clock().nanos());
+      proposeLater();
+    }
+  }
+
+  private void proposeLater() {
+    if (!lingers || writes.areUrgent()) {
       flushLater();
     }
   }
@@ -381,7 +392,8 @@ final class RequestBatcher {
     if (writes.takeRelease(core().commit())) {
       driver.step(new Input.AnnounceCommit()); // the coordinator reads the replica on its node
     }
-    if (!flushing && !writes.isEmpty() && (!takesWrites() || room() > 0)) {
+    group.committed(core().commit(), core().isLeader());
+    if (!flushing && !writes.isEmpty() && (!takesWrites() || (!lingers && room() > 0))) {
       flushLater();
     }
   }
@@ -413,9 +425,11 @@ final class RequestBatcher {
       boolean conflicts = reads.conflictsWith(driver.offered());
       driver.step(new Input.Read(reads.token(), environment.clock().resumedAt(), conflicts));
     }
-    if (!writes.isEmpty()) {
+    boolean joinsGroup = !writes.isEmpty() && takesWrites() && !writes.areUrgent();
+    lingers = joinsGroup && !group.mayPropose(writes.count());
+    if (!writes.isEmpty() && !lingers) {
       if (core().isLeader()) {
-        proposeWaiting();
+        proposeWaiting(joinsGroup);
       }
       if (!takesWrites()) {
         writes.rejectRest(this::rejection);
@@ -423,7 +437,7 @@ final class RequestBatcher {
     }
   }
 
-  private void proposeWaiting() {
+  private void proposeWaiting(boolean joinsGroup) {
     long now = environment.clock().nanos();
     Duration interval = environment.raft().deferFor();
     boolean defers =
@@ -436,6 +450,9 @@ final class RequestBatcher {
     }
     proposedAt = now;
     driver.step(proposal);
+    if (joinsGroup && core().commit() < core().log().lastIndex()) {
+      group.proposed(core().log().lastIndex());
+    }
     if (proposal.defers() && !deferring) {
       deferring = true;
       Duration due = HeartbeatSchedule.untilMultiple(interval, now); // with all other shards

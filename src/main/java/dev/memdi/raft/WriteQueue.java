@@ -16,6 +16,7 @@ import dev.memdi.raft.core.Input;
 import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.core.log.Entry;
 import dev.memdi.raft.core.log.Payload;
+import dev.memdi.raft.environment.GroupCommit;
 import dev.memdi.store.PublishedTable;
 import dev.memdi.store.transaction.TransactionCodec;
 import java.util.ArrayDeque;
@@ -47,6 +48,9 @@ final class WriteQueue {
   private record Requester(
       Optional<ActorRef<Answers>> edge, @Nullable NodeId follower, long commitAt) {}
 
+  /** A larger entry saves little more, and takes too long for other shards to wait for it. */
+  private static final long FULL_BYTES = 32 << 10;
+
   private final int shard;
   private final long limit;
   private final MessageSender sender;
@@ -54,6 +58,8 @@ final class WriteQueue {
   private final Map<Long, List<Requester>> requesters = new HashMap<>();
   private final PublishedTable table;
   private long waitingBytes;
+  private int waitingWrites;
+  private int ackedByLeader; // those of them that need no commit for their answer
   private long oversized; // the last burst above the limit, while it may be pending
   private long mayLockUntil; // no later entry of the log can have a lock
   private long releaseAt; // the last entry that releases a lock or evicts, until it is committed
@@ -87,12 +93,24 @@ final class WriteQueue {
     oversized = bytes > limit ? bytes : oversized;
     waiting.add(new Waiting(write.burst(), Optional.of(write), asked, now));
     waitingBytes += bytes;
+    waitingWrites += write.burst().count();
+    ackedByLeader += write.ackLeader().size();
     return true;
   }
 
   void addOwn(Burst burst, long now) {
     waiting.add(new Waiting(burst, Optional.empty(), null, now));
     waitingBytes += burst.bytes().length();
+    waitingWrites += burst.count();
+  }
+
+  int count() {
+    return waitingWrites;
+  }
+
+  /** Whether the waiting writes neither wait for a {@link GroupCommit}, nor hold one up. */
+  boolean areUrgent() {
+    return waitingBytes >= FULL_BYTES || ackedByLeader > 0;
   }
 
   /** How long the oldest write has waited, in nanoseconds. */
@@ -148,6 +166,8 @@ final class WriteQueue {
     for (Burst burst : commands.bursts()) {
       Waiting next = waiting.removeFirst();
       waitingBytes -= burst.bytes().length();
+      waitingWrites -= burst.count();
+      ackedByLeader -= next.write().isPresent() ? next.write().get().ackLeader().size() : 0;
       boolean ofCoordinator = BurstContent.of(burst) == BurstContent.COORDINATION;
       NodeId follower = !ofCoordinator && mayBeLocked() ? null : next.asked();
       replies.add(
@@ -250,5 +270,7 @@ final class WriteQueue {
     }
     waiting.clear();
     waitingBytes = 0;
+    waitingWrites = 0;
+    ackedByLeader = 0;
   }
 }

@@ -48,6 +48,18 @@ class SettingsTest {
   }
 
   @Test
+  void earlierNameOfLingerCountsUnlessTheNewOneIsSet() {
+    String earlier = "memdi.node.resp.linger = 0\n";
+
+    assertEquals(Duration.ZERO, lingerOf(earlier));
+    assertEquals(Duration.ofMillis(7), lingerOf(earlier + "memdi.raft.linger = 7ms"));
+  }
+
+  private static Duration lingerOf(String text) {
+    return Settings.from(ConfigFactory.parseString(text)).raft().linger();
+  }
+
+  @Test
   void nodeAndClusterHaveTheDefaultsOfTheReference() {
     Settings settings = Settings.from(ConfigFactory.empty());
 
@@ -68,7 +80,6 @@ class SettingsTest {
                         Optional.empty(),
                         false,
                         Optional.empty(),
-                        Duration.ofMillis(5),
                         10_000,
                         1 << 20,
                         Duration.ofMinutes(1),
@@ -114,6 +125,7 @@ class SettingsTest {
                     0.01,
                     true,
                     Duration.ofMillis(15),
+                    Duration.ofMillis(10),
                     128 << 10,
                     1 << 20,
                     64 << 20,
@@ -214,7 +226,7 @@ class SettingsTest {
               memdi.raft.lease = 1s          | memdi.raft.lease = "1s": must be less than memdi.raft.suspect-after.min (1000ms), or a follower starts an election while it must still refuse votes (node.conf: 1)
               memdi.raft.beat-interval = 150 | memdi.raft.beat-interval = 150: must be less than half of memdi.raft.lease (300ms), or a single lost heartbeat ends a lease (node.conf: 1)
               memdi.raft.suspect-after.max = 1s | memdi.raft.suspect-after.min = "1s": must be less than memdi.raft.suspect-after.max (1000ms), or all followers start an election at once
-              memdi.node.resp.linger = 1s    | memdi.node.resp.linger = "1s": must be from 0 to 100ms (node.conf: 1)
+              memdi.raft.linger = 1s         | memdi.raft.linger = "1s": must be from 0 to 100ms (node.conf: 1)
               memdi.raft.clock-drift = 0.21  | memdi.raft.clock-drift = 0.21: must be from 0 to 0.2 (node.conf: 1)
               memdi.raft.window-bytes = 1KiB | memdi.raft.window-bytes = "1KiB": must hold at least one batch (memdi.raft.batch-bytes = 131072) (node.conf: 1)
               memdi.raft.batch-bytes = 3GiB  | memdi.raft.batch-bytes: expected a size below 2GiB, such as 128KiB, got "3GiB" (node.conf: 1)

@@ -165,6 +165,7 @@ class ElectionCoordinatorTest {
         KeyspaceUse.unlimited(),
         new CacheBudget(settings.limits(), settings.raft(), 0),
         new MovePace(clock, () -> Long.MAX_VALUE),
+        Stage.noGroups(),
         /* revisions= */ Optional.empty(),
         Optional.empty(),
         Optional.empty(),

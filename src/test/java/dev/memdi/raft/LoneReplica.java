@@ -74,7 +74,13 @@ final class LoneReplica {
         .subscribe(Adapter.toClassic(all.getRef()), DeadLetter.class);
     ReplicaEnvironment environment =
         Stage.environment(
-            kit.system(), new Stage.HandClock(), 1, Stage.raft(), new Listener(), log);
+            kit.system(),
+            new Stage.HandClock(),
+            1,
+            Stage.raft(),
+            new Listener(),
+            log,
+            Stage.noGroups());
     ref =
         kit.spawn(
             ShardReplica.create(

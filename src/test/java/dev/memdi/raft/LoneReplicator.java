@@ -9,6 +9,7 @@ import dev.memdi.raft.core.Message;
 import dev.memdi.raft.core.ShardBootstrap;
 import dev.memdi.raft.core.log.Peer;
 import dev.memdi.raft.environment.CacheBudget;
+import dev.memdi.raft.environment.GroupCommit;
 import dev.memdi.raft.environment.ReplicaEnvironment;
 import dev.memdi.raft.environment.ReplicaListener;
 import dev.memdi.raft.storage.InitialState;
@@ -45,6 +46,16 @@ final class LoneReplicator {
       RaftSettings raft,
       ReplicaListener listener,
       boolean withLog) {
+    this(kit, initialVoters, raft, listener, withLog, Stage.noGroups());
+  }
+
+  LoneReplicator(
+      ActorTestKit kit,
+      ShardBootstrap.InitialVoters initialVoters,
+      RaftSettings raft,
+      ReplicaListener listener,
+      boolean withLog,
+      GroupCommit groups) {
     this.kit = kit;
     this.all = kit.createTestProbe();
     this.lineage = initialVoters.lineage();
@@ -60,7 +71,8 @@ final class LoneReplicator {
             1,
             raft,
             listener,
-            withLog ? Optional.of(MemoryLog.PLUGINS) : Optional.empty());
+            withLog ? Optional.of(MemoryLog.PLUGINS) : Optional.empty(),
+            groups);
     memory = environment.memory();
     caches = environment.caches();
     ref = kit.spawn(Replicator.create(environment, 0, "log", new ReplicaRefs(kit.system(), 0)));
@@ -93,6 +105,11 @@ final class LoneReplicator {
   void stop() {
     kit.stop(ref);
     all.stop();
+  }
+
+  /** The next message of a replicator that stops, and so no longer answers {@link #heard}. */
+  Object next() {
+    return all.receiveMessage();
   }
 
   /** Waits until it has said that the log has failed it. */

@@ -17,6 +17,8 @@ import dev.memdi.raft.core.StepResult;
 import dev.memdi.raft.core.log.Peer;
 import dev.memdi.raft.environment.CacheBudget;
 import dev.memdi.raft.environment.ExecListener;
+import dev.memdi.raft.environment.GroupCommit;
+import dev.memdi.raft.environment.ManualScheduler;
 import dev.memdi.raft.environment.MovePace;
 import dev.memdi.raft.environment.ReplicaEnvironment;
 import dev.memdi.raft.environment.ReplicaListener;
@@ -86,6 +88,7 @@ public final class Stage {
         raft.clockDrift(),
         raft.leaseReads(),
         raft.deferFor(),
+        raft.linger(),
         raft.batchBytes(),
         raft.windowBytes(),
         bytes,
@@ -94,8 +97,13 @@ public final class Stage {
         raft.caughtUpEntries());
   }
 
+  /** No write lingers. */
+  static GroupCommit noGroups() {
+    return new GroupCommit(Duration.ZERO, new ManualScheduler());
+  }
+
   static ReplicaEnvironment environment(ActorSystem<?> system, Clock clock, long seed) {
-    return environment(system, clock, seed, raft(), NOBODY_LISTENS, Optional.empty());
+    return environment(system, clock, seed, raft(), NOBODY_LISTENS, Optional.empty(), noGroups());
   }
 
   static ReplicaEnvironment environment(
@@ -104,7 +112,8 @@ public final class Stage {
       long seed,
       RaftSettings raft,
       ReplicaListener listener,
-      Optional<DurableLog.Plugins> log) {
+      Optional<DurableLog.Plugins> log,
+      GroupCommit groups) {
     return new ReplicaEnvironment(
         SELF,
         clock,
@@ -121,6 +130,7 @@ public final class Stage {
         KeyspaceUse.unlimited(),
         new CacheBudget(SETTINGS.limits(), raft, SETTINGS.store().historyBytes()),
         new MovePace(clock, () -> Long.MAX_VALUE),
+        groups,
         /* revisions= */ Optional.empty(),
         log,
         Optional.empty(),

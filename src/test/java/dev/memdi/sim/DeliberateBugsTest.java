@@ -30,8 +30,8 @@ class DeliberateBugsTest {
       votes although it has just answered a leader with a lease | LeasesNeverOverlap | 17
       trusts its lease while leadership is transferred | LeasesNeverOverlap | 4
       trusts its lease for longer than its voters withhold their votes | LeasesNeverOverlap | 41
-      answers reads without confirming that it is still the leader | Linearizability | 25
-      answers reads before the term's first commit | Linearizability | 30
+      answers reads without confirming that it is still the leader | Linearizability | 29
+      answers reads before the term's first commit | Linearizability | 60
       serves direct reads from a table that lags behind the commit index | Linearizability | 1
       leaves the members out of snapshots | MembersAgree | 1
       rejoins empty under its old identity | NoIdentityTwice | 1
@@ -39,22 +39,22 @@ class DeliberateBugsTest {
       reports a write as lost that was retried and done | LostWritesAreReported | 6
       does a repeated operation twice | Linearizability | 1
       renumbers a write that a client retries through another node | Linearizability | 1
-      leaves kept outcomes out of snapshots | AppliedPrefixesAgree | 2
-      forgets outcomes that are still waited for | Linearizability | 0
+      leaves kept outcomes out of snapshots | AppliedPrefixesAgree | 4
+      forgets outcomes that are still waited for | Linearizability | 1
       expires keys too early | Linearizability | 2
-      does half of a batch | Linearizability | 13
+      does half of a batch | Linearizability | 1
       runs other writes between the steps of one write | Linearizability | 1
       runs steps although a watched key has changed | Linearizability | 1
       does repeated steps twice | Linearizability | 0
       does half of a batch among its steps | Linearizability | 1
       answers reads while it replays its log | Linearizability | 138
-      sends its vote before the vote is durable | NoIdentityTwice | 9
+      sends its vote before the vote is durable | NoIdentityTwice | 0
       does not persist its vote | NoIdentityTwice | 1
-      acknowledges entries before they are on its disk | CommittedNeverLost | 2
-      does not persist that entries were replaced | the cluster does not recover | 4
+      acknowledges entries before they are on its disk | CommittedNeverLost | 35
+      does not persist that entries were replaced | the cluster does not recover | 15
       keeps a snapshot without its term and its vote | NoIdentityTwice | 1
       keeps a snapshot without its members | the cluster does not recover | 1
-      votes although it may have forgotten what it acknowledged | NoVoteAfterAmnesia | 28
+      votes although it may have forgotten what it acknowledged | NoVoteAfterAmnesia | 3
       flushes a delta before its snapshot is saved | StoresStayIntact | 1
       drops flushed cells without a sync | StoresStayIntact | 0
       drops a cell that is newer than the flushed one | AppliedPrefixesAgree | 0

@@ -31,6 +31,7 @@ import io.netty.util.concurrent.EventExecutor;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -149,23 +150,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
   private SetRuns runsOf(EventExecutor thread) {
     long pendingBytes = backend.settings().limits().sessionPendingBytes();
-    Duration linger = backend.settings().node().resp().linger();
-    return backend
-        .setRuns()
-        .computeIfAbsent(thread, _ -> new SetRuns(new ChannelLoop(thread), pendingBytes, linger));
-  }
-
-  private record ChannelLoop(EventExecutor thread) implements SetRuns.Loop {
-    @Override
-    public void execute(Runnable task) {
-      onThread(thread, task);
-    }
-
-    /** Runs the task as an ordinary one, since the future would hide its failure. */
-    @Override
-    public Future<?> schedule(Runnable task, Duration delay) {
-      return thread.schedule(() -> execute(task), delay.toNanos(), TimeUnit.NANOSECONDS);
-    }
+    Executor loop = task -> onThread(thread, task);
+    return backend.setRuns().computeIfAbsent(thread, _ -> new SetRuns(loop, pendingBytes));
   }
 
   private static String text(Object address) {
@@ -402,7 +388,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
             pausing = false;
             advance(context);
           };
-      var _ = new ChannelLoop(context.executor()).schedule(resume, PUBLISHER_PAUSE);
+      Runnable later = () -> onThread(context, resume); // the future would hide its failure
+      var _ = context.executor().schedule(later, PUBLISHER_PAUSE.toNanos(), TimeUnit.NANOSECONDS);
       return;
     }
     if (needsUsers()) {

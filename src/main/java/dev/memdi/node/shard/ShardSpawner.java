@@ -22,6 +22,7 @@ import dev.memdi.raft.core.ShardBootstrap;
 import dev.memdi.raft.core.log.Peer;
 import dev.memdi.raft.environment.CacheBudget;
 import dev.memdi.raft.environment.ExecListener;
+import dev.memdi.raft.environment.GroupCommit;
 import dev.memdi.raft.environment.MovePace;
 import dev.memdi.raft.environment.ReplicaEnvironment;
 import dev.memdi.raft.environment.RevisionClock;
@@ -131,6 +132,7 @@ public final class ShardSpawner {
             sessions.stream().map(NodeSession::actor).toList(), parts.board().returnedElements());
     siblings.sessions().forEach(session -> session.tell(siblings));
     CoordinatorActor.Setup setup = coordinators(keyspace, sessions);
+    GroupCommit groups = groupCommit();
     List<ShardActors> spawned = new ArrayList<>();
     for (NodeSession session : sessions) {
       int shard = keyspace.first() + spawned.size();
@@ -145,6 +147,7 @@ public final class ShardSpawner {
               shard,
               initialVoters,
               use,
+              groups,
               session.reads(),
               Optional.of(coordinator),
               Optional.of(
@@ -161,6 +164,11 @@ public final class ShardSpawner {
       spawned.add(new ShardActors(shard, replica, session.actor(), session.reads(), coordinator));
     }
     return spawned;
+  }
+
+  /** Each keyspace has its own, so that one in memory never waits for another's fsync. */
+  private GroupCommit groupCommit() {
+    return new GroupCommit(parts.settings().raft().linger(), new LoopScheduler(context));
   }
 
   Peers peers() {
@@ -232,7 +240,15 @@ public final class ShardSpawner {
       DirectReads direct,
       Consumer<LeaderChange> leaders) {
     return replica(
-        keyspace, shard, initialVoters, use, direct, Optional.empty(), Optional.empty(), leaders);
+        keyspace,
+        shard,
+        initialVoters,
+        use,
+        groupCommit(),
+        direct,
+        Optional.empty(),
+        Optional.empty(),
+        leaders);
   }
 
   private ActorRef<ShardReplica.Command> replica(
@@ -240,6 +256,7 @@ public final class ShardSpawner {
       int shard,
       Optional<ShardBootstrap.InitialVoters> initialVoters,
       KeyspaceUse use,
+      GroupCommit groups,
       DirectReads direct,
       Optional<ActorRef<CoordinatorActor.Command>> coordinator,
       Optional<Store.LocalSession> session,
@@ -253,7 +270,7 @@ public final class ShardSpawner {
     Optional<ReplicaStores> engine = parts.engines().storesOf(keyspace.name(), shard);
     return context.spawn(
         ShardReplica.create(
-            environment(keyspace, initialVoters, use, engine, execs),
+            environment(keyspace, initialVoters, use, groups, engine, execs),
             shard,
             stores(use, engine, coordinator, session),
             direct,
@@ -266,6 +283,7 @@ public final class ShardSpawner {
       Keyspace keyspace,
       Optional<ShardBootstrap.InitialVoters> initialVoters,
       KeyspaceUse use,
+      GroupCommit groups,
       Optional<ReplicaStores> engine,
       ExecListener execs) {
     return new ReplicaEnvironment(
@@ -284,6 +302,7 @@ public final class ShardSpawner {
         use,
         caches,
         pace,
+        groups,
         // The catalog has an ID for each life, and its revisions number the operations.
         keyspace.name().equals(Keyspace.SYSTEM) ? Optional.empty() : Optional.of(revisions),
         log(parts.settings(), keyspace),

@@ -33,6 +33,7 @@ import java.util.random.RandomGenerator;
  * @param use what the keyspace holds, compared with its quota
  * @param caches the memory that their logs and histories may take
  * @param pace bounds what the node sends for moves
+ * @param groups lets the node's leaders of the keyspace propose together
  * @param revisions empty if the log of the shard never skips indices
  * @param log stores the logs of replicas, if they outlive the process
  * @param stores those of this replica, if the keyspace has a storage engine; it then has a log too
@@ -53,6 +54,7 @@ public record ReplicaEnvironment(
     KeyspaceUse use,
     CacheBudget caches,
     MovePace pace,
+    GroupCommit groups,
     Optional<RevisionClock> revisions,
     Optional<DurableLog.Plugins> log,
     Optional<ReplicaStores> stores,

@@ -17,45 +17,28 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Joins the plain sets that the connections of one event loop receive. Each shard gets one {@link
  * SetRun}, where it would get a request from each connection. Only the loop's thread may use it.
- *
- * <p>The runs of all shards go out together, as a group. On a busy loop, a group lingers while the
- * previous one is unanswered, as in Nagle's algorithm. So each node handles all shards in one turn,
- * and they share an fsync.
  */
 public final class SetRuns {
   /** A run of this size takes no further pipelines. */
   private static final int FULL_BYTES = 32 << 10;
 
-  /** With fewer waiting connections, a group that lingers saves less time than it waits. */
-  private static final int BUSY_CONNECTIONS = 8;
-
-  /** The event loop. It executes a task after the input of all connections. */
-  public interface Loop extends Executor {
-    Future<?> schedule(Runnable task, Duration delay);
-  }
-
-  private final Loop loop;
+  private final Executor loop;
   private final long fullBytes;
-  private final Duration linger;
   private final List<SetRun.Builder> builders = new ArrayList<>(); // by shard
   private @Nullable Group open;
-  private @Nullable Group inFlight; // the latest one, until it is answered
-  private int waitingConnections;
 
   /**
+   * @param loop executes a task after the input of all connections
    * @param pendingBytes the most bytes that may wait for one shard
-   * @param linger the longest time that a group waits for the previous one
    */
-  public SetRuns(Loop loop, long pendingBytes, Duration linger) {
+  public SetRuns(Executor loop, long pendingBytes) {
     this.loop = loop;
-    this.linger = linger;
     this.fullBytes = Math.min(FULL_BYTES, pendingBytes / 4);
   }
 
@@ -84,38 +67,18 @@ public final class SetRuns {
       flush();
       group = new Group(router, ack, timeout);
       open = group;
-      loop.execute(this::flushOrLinger);
+      loop.execute(this::flush);
     }
-    waitingConnections++;
     if (group.add(Database.prefix(database), sets, whenDone) >= fullBytes) {
       flush();
     }
     return true;
   }
 
-  private void flushOrLinger() {
-    Group group = open;
-    if (group == null || group.timer != null) {
-      return;
-    }
-    if (waitingConnections >= BUSY_CONNECTIONS
-        && inFlight != null
-        && inFlight.isFor(group.router, group.ack, group.timeout)
-        && linger.isPositive()) {
-      group.timer = loop.schedule(group::endLingering, linger);
-    } else {
-      flush();
-    }
-  }
-
   private void flush() {
     Group group = open;
     open = null;
     if (group != null) {
-      if (group.timer != null) {
-        group.timer.cancel(false);
-      }
-      inFlight = group;
       group.submit();
     }
   }
@@ -126,8 +89,6 @@ public final class SetRuns {
     final Ack ack;
     final Duration timeout;
     final @Nullable Run[] runs; // by shard
-    @Nullable Future<?> timer; // ends its lingering
-    int unanswered; // runs
 
     Group(Router router, Ack ack, Duration timeout) {
       this.router = router;
@@ -175,29 +136,12 @@ public final class SetRuns {
       return largest;
     }
 
-    @SuppressWarnings("ReferenceEquality") // groups have no value
-    void endLingering() {
-      if (open == this) {
-        flush();
-      }
-    }
-
     void submit() {
       for (int shard = 0; shard < runs.length; shard++) {
         Run run = runs[shard];
         if (run != null) {
-          unanswered++;
-          run.submit(builders.get(shard).build(), this::answered);
+          run.submit(builders.get(shard).build());
         }
-      }
-    }
-
-    /** A run that is split after a lock counts too, since its parts may wait for long. */
-    @SuppressWarnings("ReferenceEquality") // groups have no value
-    void answered() {
-      if (--unanswered == 0 && inFlight == this) {
-        inFlight = null;
-        flush();
       }
     }
   }
@@ -216,15 +160,11 @@ public final class SetRuns {
       this.firstPlace = firstPlace;
     }
 
-    void submit(SetRun run, Runnable whenAnswered) {
+    void submit(SetRun run) {
       group.router.submit(
           shard,
           new Request(run, group.ack, Consistency.LINEARIZABLE, group.timeout).patiently(),
-          ofAll ->
-              loop.execute(() -> {
-                end(run, ofAll);
-                whenAnswered.run();
-              }));
+          ofAll -> loop.execute(() -> end(run, ofAll)));
     }
 
     void submitEach(List<SetRun> writes) {
@@ -235,7 +175,7 @@ public final class SetRuns {
         part.pipelines.add(pipeline);
         pipeline.runs = pipeline.runs.clone();
         pipeline.runs[shard] = part;
-        part.submit(writes.get(i), () -> {});
+        part.submit(writes.get(i));
         place += writes.get(i).keys().size();
       }
     }
@@ -250,7 +190,6 @@ public final class SetRuns {
       for (Pipeline pipeline : pipelines) {
         pipeline.allDone &= allDone;
         if (--pipeline.missing == 0) {
-          waitingConnections--;
           loop.execute(pipeline::end); // a fault of one connection must not stop the others
         }
       }

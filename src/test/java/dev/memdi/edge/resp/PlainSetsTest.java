@@ -28,7 +28,6 @@ import dev.memdi.routing.Routers;
 import dev.memdi.routing.guard.GuardedRouter;
 import dev.memdi.routing.guard.PlainSets;
 import dev.memdi.routing.guard.SetRuns;
-import dev.memdi.testing.Await;
 import dev.memdi.testing.SharedClusters;
 import dev.memdi.testing.SharesClusters;
 import java.time.Duration;
@@ -36,10 +35,8 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Future;
-import java.util.concurrent.FutureTask;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -51,10 +48,6 @@ import org.junit.jupiter.api.Test;
 @SharesClusters
 class PlainSetsTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
-  private static final Duration LINGER = Duration.ofMillis(3);
-  private static final String[] BUSY = {"a", "a", "a", "a", "a", "a", "a", "a"}; // these linger
-  private static final Outcome DONE =
-      new Outcome.Done(new Result.Counted(1), new Assurance.Acknowledged(Ack.QUORUM));
   private static final Settings SETTINGS = Settings.from(ConfigFactory.load());
 
   private final Memdi node = SharedClusters.oneNode().node(0);
@@ -62,13 +55,11 @@ class PlainSetsTest {
       new FixedAccess().withAnonymous("read,write", "subscribe", "status,operate,manage");
   private final List<Operation> sent = new CopyOnWriteArrayList<>();
   private final ManualLoop loop = new ManualLoop();
-  private final Queue<Consumer<Outcome>> unanswered = new ConcurrentLinkedQueue<>();
   private final List<Duration> timeouts = new CopyOnWriteArrayList<>();
-  private SetRuns runs = new SetRuns(loop, 1 << 20, LINGER);
+  private final SetRuns runs = new SetRuns(loop, 1 << 20);
   private final List<List<Outcome>> answers = new ArrayList<>();
   private volatile int level = ClusterView.Node.LATEST;
   private volatile @Nullable Outcome scripted;
-  private volatile boolean stalled;
   private final Router router =
       new ForwardingRouter() {
         @Override
@@ -86,9 +77,7 @@ class PlainSetsTest {
           sent.add(request.operation());
           timeouts.add(request.timeout());
           Outcome outcome = scripted;
-          if (stalled) {
-            unanswered.add(whenDone);
-          } else if (outcome == null) {
+          if (outcome == null) {
             delegate().submit(shard, request, whenDone);
           } else {
             whenDone.accept(outcome);
@@ -96,20 +85,12 @@ class PlainSetsTest {
         }
       };
 
-  private static final class ManualLoop implements SetRuns.Loop {
+  private static final class ManualLoop implements Executor {
     final Queue<Runnable> tasks = new ArrayDeque<>();
-    final List<FutureTask<?>> timers = new ArrayList<>();
 
     @Override
     public void execute(Runnable task) {
       tasks.add(task);
-    }
-
-    @Override
-    public Future<?> schedule(Runnable task, Duration delay) {
-      assertThat(delay).isEqualTo(LINGER);
-      timers.add(new FutureTask<>(task, null));
-      return timers.getLast();
     }
 
     void runAll() {
@@ -187,115 +168,6 @@ class PlainSetsTest {
     assertThat(answers)
         .map(one -> one.getFirst() instanceof Outcome.Done)
         .containsExactly(true, false, true, true);
-  }
-
-  @Test
-  void setsLingerUntilAllShardsHaveAnsweredTheEarlierOnes() {
-    stalled = true;
-    turn(Ack.QUORUM, "a", "a", "a", "a", "b", "b", "b");
-    assertThat(sent).as("two shards, at once").hasSize(2);
-
-    turn(Ack.QUORUM, "a");
-    turn(Ack.QUORUM, "a");
-    answerOldest(DONE);
-    assertThat(sent).hasSize(2);
-    answerOldest(DONE);
-
-    assertThat(sent).hasSize(3).last().matches(run -> run.keys().size() == 2);
-    assertThat(loop.timers).singleElement().matches(Future::isCancelled);
-    answerOldest(DONE);
-    assertThat(answers).hasSize(9);
-  }
-
-  @Test
-  void setsOfFewConnectionsDoNotLinger() {
-    stalled = true;
-    turn(Ack.QUORUM, BUSY);
-    answerOldest(DONE);
-
-    for (int i = 0; i < BUSY.length; i++) {
-      turn(Ack.QUORUM, "a");
-    }
-
-    assertThat(sent).as("all but the last").hasSize(1 + BUSY.length - 1);
-  }
-
-  @Test
-  void silentShardDelaysOthersOnlyOnce() {
-    stalled = true;
-    turn(Ack.QUORUM, BUSY);
-    Consumer<Outcome> silent = unanswered.remove();
-    turn(Ack.QUORUM, "b");
-    assertThat(sent).hasSize(1);
-
-    loop.timers.getFirst().run();
-    answerOldest(DONE);
-    turn(Ack.QUORUM, "b");
-    assertThat(sent).hasSize(3);
-
-    turn(Ack.QUORUM, "b");
-    silent.accept(DONE);
-    loop.runAll();
-    assertThat(sent).as("a late answer releases no later group").hasSize(3);
-  }
-
-  @Test
-  void setsDoNotLingerBehindASplitRun() {
-    stalled = true;
-    turn(Ack.QUORUM, "a", "a");
-    turn(Ack.QUORUM, BUSY);
-    assertThat(sent).hasSize(1);
-
-    answerOldest(new Outcome.Done(SetRun.LOCKED, new Assurance.Acknowledged(Ack.QUORUM)));
-
-    assertThat(sent).map(run -> run.keys().size()).containsExactly(2, 1, 1, BUSY.length);
-  }
-
-  @Test
-  void setsDoNotLingerBehindAnotherAckOrIfLingerIsZero() {
-    stalled = true;
-    turn(Ack.DISK, BUSY);
-    turn(Ack.QUORUM, BUSY);
-    assertThat(sent).hasSize(2);
-
-    runs = new SetRuns(loop, 1 << 20, Duration.ZERO);
-    turn(Ack.QUORUM, BUSY);
-    turn(Ack.QUORUM, BUSY);
-    assertThat(sent).hasSize(4);
-  }
-
-  /** The timer of a real loop sends the sets that linger. */
-  @Test
-  void setsAreSentAlthoughNoEarlierOneIsAnswered() {
-    stalled = true;
-    int port = serve("");
-    List<RawRespClient> clients = new ArrayList<>();
-    try {
-      while (clients.size() < BUSY.length * Runtime.getRuntime().availableProcessors()) {
-        clients.add(new RawRespClient(port));
-        clients.getLast().send("SET", "run:a", "v");
-        Await.that("the set is sent", () -> unanswered.size() == clients.size());
-      }
-      unanswered.forEach(whenDone -> whenDone.accept(DONE));
-      assertThat(clients).map(RawRespClient::read).containsOnly("+OK");
-    } finally {
-      clients.forEach(RawRespClient::close);
-    }
-  }
-
-  /** One turn of the loop, in which a connection sends each key. */
-  private void turn(Ack ack, String... keys) {
-    for (String key : keys) {
-      PlainSets sets = new PlainSets(Bytes.utf8(key + "v").array(), 1);
-      sets.add(0, key.length(), key.length(), 1);
-      assertThat(runs.submit(guard(AuditLog.NONE), 0, sets, ack, TIMEOUT, answers::add)).isTrue();
-    }
-    loop.runAll();
-  }
-
-  private void answerOldest(Outcome outcome) {
-    unanswered.remove().accept(outcome);
-    loop.runAll();
   }
 
   @Test
