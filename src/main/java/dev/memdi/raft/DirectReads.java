@@ -167,7 +167,8 @@ public final class DirectReads {
 
   /** The last index that this node's replica has applied; -1 if there is no replica. */
   public long appliedIndex() {
-    return table().map(PublishedTable::appliedIndex).orElse(-1L);
+    Opening current = opening;
+    return current == null ? -1 : current.publishedTable.appliedIndex();
   }
 
   /** How many linearizable reads were answered. */
@@ -222,6 +223,11 @@ public final class DirectReads {
       this.linearizable = linearizable;
       this.assurance = assurance;
       this.served = served;
+    }
+
+    /** The last index that its table has. */
+    public long appliedIndex() {
+      return view.appliedIndex();
     }
 
     /** The answer, or null if the read must go to the actors. */

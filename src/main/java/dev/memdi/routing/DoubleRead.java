@@ -109,13 +109,18 @@ final class DoubleRead {
 
   /** Whether an operation consists of reads that each name all their keys, and use one shard. */
   static boolean takes(Operation operation, int shards) {
-    return operation instanceof Operation.ReadEach(List<Operation.Read> reads)
-        && reads.stream()
-            .allMatch(read ->
-                read instanceof Operation.Get
-                    || read instanceof Operation.Contains
-                    || read instanceof Operation.Elements
-                    || (read instanceof Operation.Call call && staysInShard(call, shards)));
+    if (!(operation instanceof Operation.ReadEach(List<Operation.Read> reads))) {
+      return false;
+    }
+    for (Operation.Read read : reads) {
+      if (!(read instanceof Operation.Get
+          || read instanceof Operation.Contains
+          || read instanceof Operation.Elements
+          || (read instanceof Operation.Call call && staysInShard(call, shards)))) {
+        return false;
+      }
+    }
+    return true;
   }
 
   private static boolean staysInShard(Operation.Call call, int shards) {

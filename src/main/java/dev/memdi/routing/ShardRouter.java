@@ -102,7 +102,7 @@ public final class ShardRouter implements Router {
       if (ScriptKills.isKill(operation)) {
         kills.kill(whenDone);
       } else if (DoubleRead.takes(operation, shards())) {
-        new DoubleRead(coordinators, reads, request, whenDone).start();
+        readAcrossShards(request, whenDone);
       } else {
         coordinators.submit(request, answer(request, whenDone));
       }
@@ -133,6 +133,19 @@ public final class ShardRouter implements Router {
       new OutcomeCollector(operation, parts, answerBytes, answer)
           .start((part, whenPartDone) ->
               send(part.shard(), request.of(part.operation()), whenPartDone));
+    }
+  }
+
+  private void readAcrossShards(Request request, Consumer<Outcome> whenDone) {
+    Outcome direct =
+        request.consistency() == Consistency.LINEARIZABLE
+                && request.operation() instanceof Operation.ReadEach(List<Operation.Read> each)
+            ? new DirectMultiRead(reads).read(each, coordinators)
+            : null;
+    if (direct == null) {
+      new DoubleRead(coordinators, reads, request, whenDone).start();
+    } else {
+      whenDone.accept(direct);
     }
   }
 

@@ -1,12 +1,23 @@
 package dev.memdi.raft;
 
+import dev.memdi.raft.core.Subject;
+import dev.memdi.raft.request.OfferedEntries;
 import dev.memdi.store.StateMachines;
 
-/** Replicas of which only the applied index is known. They answer no read. */
+/** Empty replicas with an applied index. */
 public final class AppliedReplicas {
   private AppliedReplicas() {}
 
+  /** It answers no read. */
   public static void apply(DirectReads replica, long index) {
     replica.open(StateMachines.published(StateMachines.emptyAt(index)));
+  }
+
+  /** It leads, and has a lease at the time of a new {@link Subject}. */
+  public static void lead(DirectReads replica, long index) {
+    apply(replica, index);
+    Subject leader = Subject.leader("b", "c");
+    leader.persisted().acknowledged("c");
+    replica.permit(DirectReads.Permit.of(leader.core, OfferedEntries.NONE, leader.now, leader.now));
   }
 }

@@ -26,11 +26,11 @@ import dev.memdi.command.Words;
 import dev.memdi.command.key.Ttl;
 import dev.memdi.command.key.TtlUnit;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.IntStream;
 
 /** Commands that read and write values or parts of them, such as {@code GET} and {@code APPEND}. */
 public final class StringCommands {
@@ -158,9 +158,11 @@ public final class StringCommands {
     in.keys(1).forEach(key -> steps.add(new Step.Look(key)));
     return new StepPlan(
         steps,
-        answers ->
-            ReplyValue.array(
-                IntStream.range(0, answers.size()).mapToObj(answers::valueIfString).toList()));
+        answers -> {
+          ReplyValue[] values = new ReplyValue[answers.size()];
+          Arrays.setAll(values, answers::valueIfString);
+          return ReplyValue.array(List.of(values));
+        });
   }
 
   /** Sets several keys; shard by shard where they can't be used together. */

@@ -475,8 +475,9 @@ public final class CommandBatch {
   }
 
   static Operation readEach(List<Step> reads) {
-    return new Operation.ReadEach(
-        reads.stream().map(CommandBatch::readOf).map(Objects::requireNonNull).toList());
+    Operation.Read[] each = new Operation.Read[reads.size()];
+    Arrays.setAll(each, i -> Objects.requireNonNull(readOf(reads.get(i))));
+    return new Operation.ReadEach(List.of(each));
   }
 
   private static Operation write(List<Step> steps) {
