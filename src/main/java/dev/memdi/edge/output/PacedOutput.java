@@ -289,6 +289,9 @@ public final class PacedOutput extends ChannelDuplexHandler {
 
   private void check() {
     checking = false;
+    if (isBusy.getAsBoolean()) {
+      channel.flush(); // the replies before an EXEC are held back, which is not the client's fault
+    }
     count();
     if (unsent() == 0 && isBusy.getAsBoolean()) {
       moved += ClientMemory.PROGRESS;

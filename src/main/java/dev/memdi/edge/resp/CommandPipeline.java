@@ -507,7 +507,9 @@ final class CommandPipeline {
     earlyBytes = 0;
     usualBytes = Math.min(out.length(), LARGE);
     out.moveTo(context);
-    flushSoon();
+    if (client.transaction().isEmpty() || !inbox.hasRequest() || !context.channel().isWritable()) {
+      flushSoon(); // else the replies go out with that of EXEC, in one system call
+    }
     whenDone.run();
   }
 

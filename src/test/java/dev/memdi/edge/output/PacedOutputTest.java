@@ -57,6 +57,7 @@ class PacedOutputTest {
     memory.reserve(1, _ -> {});
     memory.reserve(1, _ -> {});
     output.excuseWhile(() -> true);
+    var _ = channel.write(Unpooled.wrappedBuffer(new byte[5])); // not flushed yet
     passThreeSeconds();
     assertThat(channel.isOpen()).isTrue();
 
