@@ -33,6 +33,7 @@ record PackageImports(String name, List<String> mayImport) {
           row("link", "api", "config", "cluster", "tls"),
           row(
               "edge.http",
+              "edge.listen",
               "edge.output",
               "api",
               "statistics",
@@ -46,6 +47,7 @@ record PackageImports(String name, List<String> mayImport) {
               "tls"),
           row(
               "edge.resp",
+              "edge.listen",
               "edge.output",
               "api",
               "statistics",
@@ -58,10 +60,12 @@ record PackageImports(String name, List<String> mayImport) {
               "cluster",
               "routing",
               "tls"),
+          row("edge.listen"),
           row("edge.output", "routing"),
           row("grpc.v1"), // generated from src/main/proto
           row(
               "edge.grpc",
+              "edge.listen",
               "edge.output",
               "api",
               "access",

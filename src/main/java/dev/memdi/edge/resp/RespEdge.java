@@ -14,6 +14,7 @@ import dev.memdi.config.LiveSettings;
 import dev.memdi.config.NodeSettings;
 import dev.memdi.config.OpenFiles;
 import dev.memdi.config.Settings;
+import dev.memdi.edge.listen.Listeners;
 import dev.memdi.edge.resp.client.Client;
 import dev.memdi.edge.resp.client.Clients;
 import dev.memdi.edge.resp.client.GuardedNode;
@@ -58,13 +59,10 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.WriteBufferWaterMark;
-import io.netty.channel.epoll.Epoll;
-import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannelConfig;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.socket.nio.NioChannelOption;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
@@ -355,8 +353,8 @@ public final class RespEdge {
     ServerBootstrap bootstrap =
         new ServerBootstrap()
             .group(threads)
-            .channel(
-                Epoll.isAvailable() ? EpollServerSocketChannel.class : NioServerSocketChannel.class)
+            .channel(Listeners.channel())
+            .option(Listeners.ACCEPTS, Listeners.manyPerTurn())
             .option(ChannelOption.SO_BACKLOG, 1024)
             .option(ChannelOption.SO_REUSEADDR, true)
             .childOption(ChannelOption.TCP_NODELAY, true)

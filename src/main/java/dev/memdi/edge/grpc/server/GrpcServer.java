@@ -2,6 +2,7 @@ package dev.memdi.edge.grpc.server;
 
 import dev.memdi.config.NodeSettings;
 import dev.memdi.edge.grpc.call.Rpc;
+import dev.memdi.edge.listen.Listeners;
 import dev.memdi.tls.ClientTls;
 import io.grpc.Codec;
 import io.grpc.DecompressorRegistry;
@@ -11,9 +12,6 @@ import io.grpc.netty.InternalNettyServerCredentials;
 import io.grpc.netty.NettyServerBuilder;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.epoll.Epoll;
-import io.netty.channel.epoll.EpollServerSocketChannel;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -55,8 +53,8 @@ public final class GrpcServer {
                 InternalNettyServerCredentials.create(gate))
             .bossEventLoopGroup(threads)
             .workerEventLoopGroup(threads)
-            .channelType(
-                Epoll.isAvailable() ? EpollServerSocketChannel.class : NioServerSocketChannel.class)
+            .channelType(Listeners.channel())
+            .withOption(Listeners.ACCEPTS, Listeners.manyPerTurn())
             .withOption(ChannelOption.SO_BACKLOG, 1024)
             .withOption(ChannelOption.SO_REUSEADDR, true)
             .directExecutor()

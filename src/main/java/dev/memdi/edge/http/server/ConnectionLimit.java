@@ -20,7 +20,7 @@ final class ConnectionLimit extends ChannelInboundHandlerAdapter {
   private final AtomicInteger taken = new AtomicInteger();
   private volatile boolean outOfFiles;
 
-  /** The channel must accept one connection per read, or there could be more than {@code most}. */
+  /** The channel must pass on each connection before it accepts the next. */
   ConnectionLimit(int most) {
     this.most = most;
   }

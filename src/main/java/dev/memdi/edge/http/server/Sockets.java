@@ -1,13 +1,10 @@
 package dev.memdi.edge.http.server;
 
 import com.typesafe.config.Config;
+import dev.memdi.edge.listen.Listeners;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.ServerChannelRecvByteBufAllocator;
-import io.netty.channel.epoll.Epoll;
-import io.netty.channel.epoll.EpollServerSocketChannel;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
 import java.util.Map;
 import org.apache.pekko.http.javadsl.settings.ServerSettings;
 
@@ -27,16 +24,14 @@ public final class Sockets {
   private Sockets() {}
 
   /** {@code config} is the section that {@code server} was read from. */
-  @SuppressWarnings("deprecation") // Netty 4.1 has only this name for RCVBUF_ALLOCATOR
   public static ServerBootstrap of(EventLoopGroup threads, ServerSettings server, Config config) {
     ServerBootstrap sockets =
         new ServerBootstrap()
             .group(threads)
-            .channel(
-                Epoll.isAvailable() ? EpollServerSocketChannel.class : NioServerSocketChannel.class)
+            .channel(Listeners.channel())
             .option(ChannelOption.SO_BACKLOG, server.getBacklog())
             .option(ChannelOption.SO_REUSEADDR, true)
-            .option(ChannelOption.RCVBUF_ALLOCATOR, new ServerChannelRecvByteBufAllocator())
+            .option(Listeners.ACCEPTS, Listeners.stoppable())
             .handler(new ConnectionLimit(server.getMaxConnections()))
             .childOption(ChannelOption.TCP_NODELAY, true)
             .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true) // a client may only read on

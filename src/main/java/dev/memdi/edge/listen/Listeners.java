@@ -1,0 +1,43 @@
+package dev.memdi.edge.listen;
+
+import io.netty.channel.ChannelOption;
+import io.netty.channel.RecvByteBufAllocator;
+import io.netty.channel.ServerChannelRecvByteBufAllocator;
+import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollServerSocketChannel;
+import io.netty.channel.socket.ServerSocketChannel;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
+
+/**
+ * The channel and the options for a port of clients. By itself, Netty 4.2's epoll accepts one
+ * connection in each turn of the loop. A busy turn takes milliseconds, so the last of 256 new
+ * clients would wait for a second.
+ */
+public final class Listeners {
+  @SuppressWarnings("deprecation") // Netty 4.1 has only this name
+  public static final ChannelOption<RecvByteBufAllocator> ACCEPTS = ChannelOption.RCVBUF_ALLOCATOR;
+
+  private static final int ACCEPTS_PER_TURN = 64;
+
+  private Listeners() {}
+
+  public static Class<? extends ServerSocketChannel> channel() {
+    return Epoll.isAvailable() ? EpollServerSocketChannel.class : NioServerSocketChannel.class;
+  }
+
+  /** The value for {@link #ACCEPTS}. */
+  public static RecvByteBufAllocator manyPerTurn() {
+    return perTurn(ACCEPTS_PER_TURN);
+  }
+
+  /** The same for a port whose handler may stop it after any connection. NIO then accepts one. */
+  public static RecvByteBufAllocator stoppable() {
+    return perTurn(Epoll.isAvailable() ? ACCEPTS_PER_TURN : 1);
+  }
+
+  private static RecvByteBufAllocator perTurn(int connections) {
+    return new ServerChannelRecvByteBufAllocator()
+        .respectMaybeMoreData(false)
+        .maxMessagesPerRead(connections);
+  }
+}
