@@ -19,6 +19,11 @@ final class Compaction {
    */
   private static final long ALONE = 1 << 20;
 
+  /**
+   * A log that no member is known to need keeps a quarter of its limit, or this if that is more.
+   */
+  private static final long UNNEEDED = 4 << 20;
+
   /** An entry above this size may be too large for the log by itself. */
   private static final long LARGE_ENTRY = 3 << 20;
 
@@ -74,6 +79,24 @@ final class Compaction {
     }
     lastAsked = middle;
     return Optional.of(new Input.Compact(middle));
+  }
+
+  /** The limits for a log. It uses all of its share only for a member that lacks its older half. */
+  static RaftSettings.Snapshot limits(Log log, Role role, RaftSettings.Snapshot share) {
+    long usual = Math.max(UNNEEDED, share.memoryLogBytes() / 4);
+    if (log.bytes() <= usual || share.memoryLogBytes() <= usual) {
+      return share;
+    }
+    if (role instanceof Role.Leader leader) {
+      long dropped = log.middle(log.lastIndex());
+      for (Progress member : leader.peers().values()) {
+        if (member.match() < dropped) {
+          return share;
+        }
+      }
+    }
+    return new RaftSettings.Snapshot(
+        share.logBytes(), usual, share.logEntries(), share.chunkBytes());
   }
 
   /**

@@ -342,7 +342,7 @@ final class CoreDriver {
               core, environment.clock().nanos(), () -> environment.caches().retainedBytes() / 4);
       long unneeded = Math.min(Math.min(applied, forLarge), retention.needsAfter());
       compaction
-          .due(core.log(), unneeded, share.log())
+          .due(core.log(), unneeded, Compaction.limits(core.log(), core.role(), share.log()))
           .ifPresent(due -> step(new Input.Compact(due.index(), retention.spills())));
     }
   }

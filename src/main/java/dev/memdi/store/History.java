@@ -41,7 +41,11 @@ final class History {
   /** The capacity of a history that keeps all changes, and whose values nobody reads. */
   static final long UNWATCHED = Long.MAX_VALUE;
 
+  /** Until a watch reads it, a history keeps a quarter of its capacity, or this if that is more. */
+  private static final long BEFORE_WATCH = 4 << 20;
+
   private long capacity;
+  private boolean watched;
   private final StoreRules rules;
   private ChangeRing ring = new ChangeRing();
   private StringHistory strings = new StringHistory();
@@ -106,8 +110,8 @@ final class History {
    * split.
    */
   void trim() {
-    while (ring.size() > 0
-        && (bytes + strings.bytes() > capacity || ring.get(0).revision() < first)) {
+    long kept = watched ? capacity : Math.min(capacity, Math.max(BEFORE_WATCH, capacity / 4));
+    while (ring.size() > 0 && (bytes + strings.bytes() > kept || ring.get(0).revision() < first)) {
       long dropped = ring.get(0).revision();
       while (ring.size() > 0 && ring.get(0).revision() == dropped) {
         bytes -= weight(ring.get(0));
@@ -141,6 +145,7 @@ final class History {
       long applied,
       long maxBytes,
       @Nullable OrderedCells elements) {
+    watched = true;
     long start = elements == null ? firstKnown(from) : firstWithValues(prefix, firstKnown(from));
     long next = Math.max(start, applied + 1);
     List<Integer> found = new ArrayList<>();

@@ -76,6 +76,26 @@ class CompactionTest {
   }
 
   @Test
+  void onlyALeaderWithALaggingMemberUsesItsWholeShare() {
+    RaftSettings.Snapshot share = limit(16 << 20);
+    Subject leader = Subject.leader("b", "c");
+    for (int i = 0; i < 5; i++) {
+      leader.propose("x".repeat(1 << 20));
+    }
+    leader.persisted().acknowledged("c");
+    Log log = leader.core.log();
+
+    assertThat(Compaction.limits(log, leader.core.role(), share)).isEqualTo(share);
+    assertThat(Compaction.limits(log, Subject.ofThree().core.role(), share))
+        .isEqualTo(limit(4 << 20));
+
+    leader.acknowledged("b");
+    assertThat(Compaction.limits(log, leader.core.role(), share)).isEqualTo(limit(4 << 20));
+    assertThat(Compaction.limits(log, leader.core.role(), limit(1 << 20)))
+        .isEqualTo(limit(1 << 20));
+  }
+
+  @Test
   void compactionIsRequestedOnce() {
     Compaction compaction = new Compaction();
     assertThat(compaction.due(log("a"), HANDED_OVER, limit(1 << 20))).isPresent();

@@ -64,6 +64,22 @@ class HistoryTest {
   }
 
   @Test
+  void historyUsesItsWholeSizeOnlyAfterTheFirstWatch() {
+    TestShard shard = new TestShard(StoreRules.SOUND, 16 << 20);
+    Operation.Set large = set("key", "v".repeat(500_000));
+
+    for (int i = 0; i < 20; i++) {
+      shard.apply(large);
+    }
+    assertThat(shard.state.changes(bytes("other"), 1, 1000).from()).isEqualTo(13);
+
+    for (int i = 0; i < 20; i++) {
+      shard.apply(large);
+    }
+    assertThat(shard.state.changes(bytes("other"), 13, 1000).gap()).isFalse();
+  }
+
+  @Test
   void historyIsBoundedAndReportsAGap() {
     TestShard shard = new TestShard(StoreRules.SOUND, 1000);
     for (int i = 1; i <= 100; i++) {
