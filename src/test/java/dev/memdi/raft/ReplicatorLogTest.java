@@ -41,6 +41,8 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A replicator alone, and what it does not do before its log, which the test is, has done. */
 class ReplicatorLogTest {
@@ -362,6 +364,26 @@ class ReplicatorLogTest {
     replicator.ref.tell(new Replicator.Suspend());
 
     replicator.expectEnd();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"5, 100, true", "3, 100, false", "5, 600, false"})
+  void stopSavesASnapshotInPlaceOfALongLogIfThereIsTime(int logMib, long dataMib, boolean saves) {
+    Entry large =
+        new Entry(1, 1, 0, new Payload.Commands(List.of(LoneReplicator.burst(logMib << 20))));
+    var append = new Message.Append(1, 0, 0, List.of(large), 1, 10, 0);
+    done(appends(replicator.tell(replicator.from(Stage.OTHER, append))).getFirst());
+    replicator.memory.share(0).changed(dataMib << 20);
+
+    replicator.ref.tell(new ShardReplica.Settle(replicator.anyone()));
+
+    if (saves) {
+      ((Store.Capture) replicator.next()).replyTo().tell(snapshotAt(1));
+      DurableLog.SaveSnapshot<LogEvent> keep = keep(List.of(replicator.next()));
+      keep.replyTo().tell(new DurableLog.Done(keep.ticket()));
+      keep.replyTo().tell(new DurableLog.SnapshotSaved(keep.ticket()));
+    }
+    assertThat(replicator.next()).isEqualTo(new ShardReplica.Settled(0));
   }
 
   @Test

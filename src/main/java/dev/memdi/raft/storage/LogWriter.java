@@ -15,6 +15,7 @@ import dev.memdi.raft.core.log.Log;
 import dev.memdi.raft.environment.ReplicaEnvironment;
 import dev.memdi.raft.environment.ReplicaListener;
 import dev.memdi.store.ShardSnapshot;
+import dev.memdi.store.capacity.DataMemory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -25,6 +26,12 @@ import org.apache.pekko.actor.typed.ActorRef;
 public final class LogWriter {
   /** Up to this size, the entries of an old log are written again, instead of a snapshot. */
   private static final long MOST_REWRITTEN = 4 << 20;
+
+  /** The replay of a longer log would take more time than a snapshot at a stop. */
+  private static final long MOST_REPLAYED = 4 << 20;
+
+  /** The snapshots of a node with more data would not end within its stop. */
+  private static final long MOST_SAVED_AT_STOP = 512 << 20;
 
   private record Chunks(ShardSnapshot snapshot) implements Chunked.Chunks {
     @Override
@@ -49,11 +56,13 @@ public final class LogWriter {
   private final ReplicaListener listener;
   private final int shard;
   private final Optional<Flusher> flusher;
+  private final DataMemory memory;
   private RaftCore core;
   private long open = -1; // the ticket of the latest write
   private boolean exposed;
   private boolean capturing;
   private boolean stopping;
+  private boolean savesAtStop;
   private boolean owesLastSnapshot;
 
   /**
@@ -71,6 +80,7 @@ public final class LogWriter {
       long runId,
       Optional<Flusher> flusher) {
     this.flusher = flusher;
+    this.memory = environment.memory();
     this.log = log;
     this.replyTo = replyTo;
     this.listener = environment.listener();
@@ -121,7 +131,11 @@ public final class LogWriter {
    */
   public void settle(boolean storeIsBusy) {
     stopping = true;
-    owesLastSnapshot = flusher.isPresent() && !storeIsBusy;
+    boolean paysOff =
+        memory.used() <= MOST_SAVED_AT_STOP
+            && writeAhead.isSnapshotDue(MOST_REPLAYED, Long.MAX_VALUE);
+    savesAtStop = !storeIsBusy && (flusher.isPresent() || paysOff);
+    owesLastSnapshot = savesAtStop;
     capturing &= !storeIsBusy;
     if (exposed && core.logComplete()) {
       note(new DurableChange.Settled());
@@ -129,8 +143,8 @@ public final class LogWriter {
   }
 
   /**
-   * Whether a stopping replica with a storage engine needs its last snapshot now, so that its next
-   * start replays nothing. If so, the log then waits for it.
+   * Whether a stopping replica needs its last snapshot now, so that its next start replays nothing.
+   * If so, the log then waits for it.
    */
   public boolean wantsLastSnapshot() {
     boolean wants = owesLastSnapshot && !isSaving();
@@ -149,9 +163,9 @@ public final class LogWriter {
     return flusher.isPresent() && capturing;
   }
 
-  /** Whether a snapshot for a storage engine is under way. */
+  /** Whether a snapshot is under way that a storage engine or the stop waits for. */
   private boolean isSaving() {
-    return flusher.isPresent() && (capturing || onDisk.isSaving());
+    return (flusher.isPresent() || savesAtStop) && (capturing || onDisk.isSaving());
   }
 
   private void note(DurableChange change) {
