@@ -13,6 +13,19 @@ case "$1 $MEMDI_JAVA_OPTS $JDK_JAVA_OPTIONS $JAVA_TOOL_OPTIONS $_JAVA_OPTIONS" i
   "node "*) collector=-XX:+UseG1GC ;;
 esac
 
+# Huge pages make lookups in a large table faster. The JVM warns of the option where the system has none.
+pages=
+case "$1 $(cat /sys/kernel/mm/transparent_hugepage/enabled 2>/dev/null) $JDK_JAVA_OPTIONS $JAVA_TOOL_OPTIONS" in
+  *-XX:-UseTransparentHugePages*) ;;
+  "node "*"[madvise]"* | "local "*"[madvise]"*) pages=-XX:+UseTransparentHugePages ;;
+esac
+
+# What the compilers have freed goes back to the system. Only the JVM for Linux can do that.
+trim=
+case "$1 $(uname)" in
+  "node Linux" | "local Linux") trim=-XX:TrimNativeHeapInterval=20000 ;;
+esac
+
 # The jar's manifest lists its libraries, so older ones that are still in lib/ are ignored.
 # The user's jars come last, so that the start cache still fits.
 set -- -cp "$program/memdi.jar${MEMDI_CLASSPATH:+:$MEMDI_CLASSPATH}" dev.memdi.Main "$@"
@@ -30,4 +43,4 @@ esac
 
 set -f # no file name expansion in MEMDI_JAVA_OPTS
 # shellcheck disable=SC2086 # split into words on purpose
-exec "$java_home/bin/java" "@$home/conf/jvm.options" $collector $MEMDI_JAVA_OPTS "$@"
+exec "$java_home/bin/java" "@$home/conf/jvm.options" $pages $trim $collector $MEMDI_JAVA_OPTS "$@"

@@ -45,6 +45,19 @@ class LauncherTest {
   }
 
   @Test
+  void nodesGetHugePagesWhereTheSystemGivesThemOnRequest() throws Exception {
+    String option = "-XX:+UseTransparentHugePages";
+    String path = "PATH=%s/bin:$PATH ".formatted(home);
+    program("cat", "echo 'always [madvise] never'");
+    assertThat(launched(path, "echo $*", "node")).contains(option);
+    assertThat(launched(path, "echo $*", "local")).contains(option);
+    assertThat(launched(path, "echo $*", "status")).doesNotContain(option);
+
+    program("cat", "echo 'always madvise [never]'");
+    assertThat(launched(path, "echo $*", "node")).doesNotContain(option);
+  }
+
+  @Test
   void theUsersJarsFollowMemdisOwn() throws Exception {
     assertThat(launched("MEMDI_CLASSPATH=", "echo $*", "node")).contains("/memdi.jar dev.memdi");
     assertThat(launched("MEMDI_CLASSPATH='/my jars/*'", "printf '%s|' \"$@\"", "node"))

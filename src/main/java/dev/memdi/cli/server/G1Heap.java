@@ -3,27 +3,34 @@ package dev.memdi.cli.server;
 import com.sun.management.HotSpotDiagnosticMXBean;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryPoolMXBean;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * The heap of this process under G1, which can return memory to the system. {@code System.gc()}
  * must run concurrently ({@code -XX:+ExplicitGCInvokesConcurrent}, set in conf/jvm.options). G1
  * reads the limits for free heap again after each marking.
  */
-final class G1Heap implements IdleHeap.Heap {
+final class G1Heap implements IdleHeap.Heap, MarkingPacer.Heap {
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(20);
+  private static final Duration PACING_INTERVAL = Duration.ofMillis(500);
   private static final String MIN_FREE = "MinHeapFreeRatio";
   private static final String MAX_FREE = "MaxHeapFreeRatio";
 
   private final HotSpotDiagnosticMXBean jvm;
   private final GarbageCollectorMXBean young;
+  private final MemoryPoolMXBean old;
 
   private G1Heap(HotSpotDiagnosticMXBean jvm, GarbageCollectorMXBean young) {
     this.jvm = jvm;
     this.young = young;
+    this.old =
+        ManagementFactory.getMemoryPoolMXBeans().stream()
+            .filter(pool -> pool.getName().equals("G1 Old Gen"))
+            .findFirst()
+            .orElseThrow();
   }
 
   /** Returns empty if another collector runs, or if {@code System.gc()} would stop the process. */
@@ -42,17 +49,43 @@ final class G1Heap implements IdleHeap.Heap {
     return Boolean.parseBoolean(jvm.getVMOption(flag).getValue());
   }
 
-  /** Starts to return unused memory of this process when it is idle, if that is possible. */
+  /** Starts to keep the heap of this process near the size of its data, if that is possible. */
   static void watch() {
     ofThisProcess()
-        .ifPresent(heap -> {
-          IdleHeap idle = new IdleHeap(heap);
-          long between = CHECK_INTERVAL.toSeconds();
-          var _ =
-              Executors.newSingleThreadScheduledExecutor(
-                      Thread.ofPlatform().daemon().name("idle-heap").factory())
-                  .scheduleWithFixedDelay(idle::check, between, between, TimeUnit.SECONDS);
-        });
+        .ifPresent(heap -> Thread.ofPlatform().daemon().name("heap-size").start(heap::check));
+  }
+
+  /** An idle process wakes less and less often. */
+  private void check() {
+    IdleHeap idle = new IdleHeap(this);
+    MarkingPacer pacer = new MarkingPacer(this, System.nanoTime());
+    long idleCheckedAt = System.nanoTime();
+    long pause = PACING_INTERVAL.toNanos();
+    while (true) {
+      long collections = youngCollections();
+      LockSupport.parkNanos(pause);
+      pause =
+          youngCollections() > collections
+              ? PACING_INTERVAL.toNanos()
+              : Math.min(2 * pause, 8 * PACING_INTERVAL.toNanos());
+      pacer.check(System.nanoTime());
+      if (System.nanoTime() - idleCheckedAt >= CHECK_INTERVAL.toNanos()) {
+        idle.check();
+        idleCheckedAt = System.nanoTime();
+      }
+    }
+  }
+
+  @Override
+  public long oldBytes() {
+    return old.getUsage().getUsed();
+  }
+
+  @Override
+  public long mark() {
+    long begun = System.nanoTime();
+    System.gc();
+    return System.nanoTime() - begun;
   }
 
   @Override

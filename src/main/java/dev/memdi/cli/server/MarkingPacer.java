@@ -1,0 +1,41 @@
+package dev.memdi.cli.server;
+
+/**
+ * Starts a marking when the old generation has grown by a fifth. So the memory of a node follows
+ * its data. G1 alone waits until a share of the heap is full, however little of that is live.
+ */
+final class MarkingPacer {
+  /** A small heap would be marked all the time for little gain. */
+  private static final long LEAST_GROWTH = 48 << 20;
+
+  /** The time between two markings, as a multiple of the time of the first. */
+  private static final int REST = 4;
+
+  /** The old generation of this process. */
+  interface Heap {
+    long oldBytes();
+
+    /** Finds the garbage, which the next young collections remove. Returns the nanoseconds. */
+    long mark();
+  }
+
+  private final Heap heap;
+  private long liveBytes; // the least that was used since the last marking
+  private long restsUntil;
+
+  MarkingPacer(Heap heap, long nowNanos) {
+    this.heap = heap;
+    this.liveBytes = heap.oldBytes();
+    this.restsUntil = nowNanos;
+  }
+
+  /** Call it after collections, on one thread. */
+  void check(long nowNanos) {
+    long used = heap.oldBytes();
+    liveBytes = Math.min(liveBytes, used);
+    if (used - liveBytes > Math.max(LEAST_GROWTH, liveBytes / 5) && nowNanos - restsUntil >= 0) {
+      restsUntil = nowNanos + (1 + REST) * heap.mark();
+      liveBytes = heap.oldBytes();
+    }
+  }
+}
