@@ -72,15 +72,23 @@ final class TrainingClient implements Closeable {
    */
   void awaitAnswers() throws IOException {
     for (; awaited > 0; awaited--) {
-      String line = line();
-      if (line.startsWith("HTTP/1.1 2")) {
-        skipResponse();
-      } else if (line.startsWith("$")) {
-        int length = Integer.parseInt(line.substring(1));
-        in.skipNBytes(length < 0 ? 0 : length + 2L);
-      } else if (!line.startsWith("+") && !line.startsWith(":")) {
-        throw new IOException("port %d returned %s".formatted(socket.getPort(), line));
+      skipAnswer();
+    }
+  }
+
+  private void skipAnswer() throws IOException {
+    String line = line();
+    if (line.startsWith("HTTP/1.1 2")) {
+      skipResponse();
+    } else if (line.startsWith("$")) {
+      int length = Integer.parseInt(line.substring(1));
+      in.skipNBytes(length < 0 ? 0 : length + 2L);
+    } else if (line.startsWith("*")) {
+      for (int left = Integer.parseInt(line.substring(1)); left > 0; left--) {
+        skipAnswer();
       }
+    } else if (!line.startsWith("+") && !line.startsWith(":")) {
+      throw new IOException("port %d returned %s".formatted(socket.getPort(), line));
     }
   }
 

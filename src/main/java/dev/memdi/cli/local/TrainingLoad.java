@@ -9,9 +9,9 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
 /**
- * Reads and writes over HTTP and the Redis protocol, from which a JVM learns which code is hot:
- * single requests, pipelines, and bursts of writes. One thread sends all of them, which leaves CPU
- * time for the JVM's compilers.
+ * Reads and writes over HTTP and the Redis protocol, from which a JVM learns which code is hot: the
+ * requests of applications, pipelines, and bursts of writes. One thread sends all of them, which
+ * leaves CPU time for the JVM's compilers.
  */
 final class TrainingLoad implements Closeable {
   private static final int KEYS = 4000;
@@ -21,7 +21,19 @@ final class TrainingLoad implements Closeable {
   /** A client that fills a node sends hundreds of writes at once, and reads nothing. */
   private static final int BURST = 500;
 
+  /** An application has enough connections for its writes to linger, and to meet locks. */
+  private static final int APPLICATION_CONNECTIONS = 32;
+
   private static final String VALUE = "v".repeat(100);
+
+  /** It has tabs, since spaces separate the words of a command. */
+  private static final String RATE_LIMITER =
+      """
+      local count = redis.call('incr', KEYS[1])
+      if count == 1 then redis.call('expire', KEYS[1], 5) end
+      return count
+      """
+          .replace(' ', '\t');
 
   /** Connections that send at the same time, and how often they do so in a round. */
   private record Group(List<TrainingClient> clients, int times) {}
@@ -31,16 +43,17 @@ final class TrainingLoad implements Closeable {
 
   /** Adds requests at the node with these ports. */
   void add(int http, int redis) throws IOException {
-    List<Pipeline> single = pipelines(KEYS, 1, TrainingLoad::anyCommand);
-    groups.add(new Group(overRedis(redis, 1, single), 16));
-    groups.add(new Group(overRedis(redis, CONNECTIONS, single), 4));
+    List<Pipeline> requests =
+        IntStream.range(0, KEYS).mapToObj(TrainingLoad::request).map(Pipeline::ofCommands).toList();
+    groups.add(new Group(overRedis(redis, 1, requests), 8));
+    groups.add(new Group(overRedis(redis, APPLICATION_CONNECTIONS, requests), 8));
     List<Pipeline> sets = pipelines(KEYS / PIPELINE, PIPELINE, TrainingLoad::set);
     groups.add(new Group(overRedis(redis, CONNECTIONS, sets), 1));
     List<Pipeline> gets = pipelines(KEYS / PIPELINE, PIPELINE, TrainingLoad::get);
     groups.add(new Group(overRedis(redis, CONNECTIONS, gets), 1));
     List<Pipeline> bursts = pipelines(KEYS / BURST, BURST, TrainingLoad::set);
     groups.add(new Group(overRedis(redis, 1, bursts), 1));
-    groups.add(new Group(List.of(open(http, overHttp())), 16));
+    groups.add(new Group(List.of(open(http, overHttp())), 8));
     TrainingClient operator = open(http, List.of(Pipeline.ofRequest("GET", "/status", "")));
     operator.sendNext();
     operator.awaitAnswers();
@@ -87,18 +100,39 @@ final class TrainingLoad implements Closeable {
         .toList();
   }
 
-  /** Mostly SET and GET, and now and then what else applications often send. */
-  private static String anyCommand(int number) {
-    return switch (number % 32) {
-      case 0 -> "INCR counter:" + number;
-      case 1 -> "SET session:" + number + " " + VALUE + " EX 60";
-      case 2 -> "DEL " + key(number);
-      default -> number % 2 == 0 ? set(number) : get(number - 1);
+  /** What caches, sessions, rate limiters and queues send. */
+  private static List<String> request(int number) {
+    int user = number % 499;
+    return switch (number % 31) {
+      case 0, 1, 2 -> List.of(set(number) + " EX 60");
+      case 3, 4, 5 -> List.of("EVAL " + RATE_LIMITER + " 1 rate:" + user);
+      case 6, 7, 8 -> List.of(mget(number));
+      case 9, 10 ->
+          List.of(
+              "MULTI",
+              "HSET session:" + user + " seen " + number + " data " + VALUE,
+              "EXPIRE session:" + user + " 60",
+              "ZADD online " + number + " " + user,
+              "EXEC");
+      case 11 -> List.of("MULTI", "SADD queues q", "LPUSH q " + VALUE, "LTRIM q 0 99", "EXEC");
+      case 12 -> List.of("RPOP q");
+      case 13 -> List.of("HGETALL session:" + user);
+      case 14 -> List.of("ZRANGE online 0 9");
+      case 15 -> List.of("XADD events MAXLEN ~ 100 * user " + user);
+      case 16 -> List.of("INCR counter:" + user);
+      case 17 -> List.of("DEL " + key(number + 1));
+      case 18, 19 -> List.of(set(number));
+      default -> List.of(get(number - 1));
     };
   }
 
   private static String set(int number) {
     return "SET " + key(number) + " " + VALUE;
+  }
+
+  private static String mget(int first) {
+    return "MGET "
+        + String.join(" ", IntStream.range(first, first + 10).mapToObj(TrainingLoad::key).toList());
   }
 
   private static String get(int number) {
