@@ -125,7 +125,7 @@ class Etcd:
 
 class Redis:
     """One primary, with as many replicas as asked for; an append-only file that is forced for each write, or nothing on disk."""
-    name, resp = "redis", 24901
+    name, resp, options = "redis", 24901, []
 
     def __init__(self, folder, replicas=0, append_only=True):
         self.folder = folder
@@ -137,7 +137,7 @@ class Redis:
 
     def start(self):
         self.running = [subprocess.Popen(
-            ["redis-server", "--bind", "127.0.0.1", "--port", str(port),
+            [self.name + "-server", "--bind", "127.0.0.1", "--port", str(port), *self.options,
              "--dir", os.path.join(self.folder, "redis-%d" % port), *self.keep, "--save", "",
              "--logfile", os.path.join(self.folder, "redis-%d.log" % port),
              *(["--replicaof", "127.0.0.1 %d" % self.resp] if port != self.resp else [])])
@@ -155,6 +155,10 @@ class Redis:
         replicas = b"connected_slaves:%d\r\n" % (len(self.ports) - 1)
         wait("redis", lambda: self.ask(b"PING\r\n") == b"+PONG\r\n"
              and replicas in self.ask(b"INFO replication\r\n"), 600)
+
+
+class Valkey(Redis):
+    name, resp, options = "valkey", 24921, ["--repl-diskless-sync-delay", "0"]
 
 
 class Kvrocks(Redis):

@@ -1,0 +1,213 @@
+#!/usr/bin/env python3
+"""What an application sends, on memdi with default settings and on Valkey with the same durability.
+
+    bench/application.py [--only PART[,PART...]] [--out bench/results/application-DATE.json]
+
+The mix has 55 % GET, 10 % MGET of ten keys, 15 % SET ... EX, 10 % a rate limiter's script, and 10 % transactions as
+sessions and queues send them. There are 50 connections, and a million keys with values of 200 bytes. Valkey has two
+replicas and `appendfsync always`, and WAITAOF follows each write. So both have a write on two disks.
+
+parts: cluster   three nodes: the first 20 s, each work at the primary, a fixed rate, the mix at another node, BullMQ
+       restarts  the same nodes at a third of their rate: a rolling restart, and kill -9 of the primary
+       one-shard the mix on three nodes with conf/redis.conf
+       large     the mix on one node on disk with ten million keys, beside one Valkey; it needs 12 GB
+
+The systems take short turns, since the speed of a shared machine drifts. A ratio is the median of those within a round.
+It takes about 20 minutes on two cores. Needs gcc, valkey-server, Node.js and npm, and Linux.
+"""
+import argparse, json, os, signal, statistics, subprocess, tempfile, time
+
+from cluster import ROOT, get, wait, whole
+from loads import HERE
+from systems import Memdi, OneMemdi, Valkey, end
+
+WORKS = ("mix", "get", "mget", "setex", "limiter", "session", "enqueue")
+FIXED_RATE = 3000
+GOOD_P99_MS = 100
+
+
+class Client:
+    """bench/application.c."""
+
+    def __init__(self, folder, keys):
+        self.program, self.keys = os.path.join(folder, "application"), keys
+        subprocess.run(["gcc", "-O2", "-o", self.program, os.path.join(HERE, "application.c")], check=True)
+
+    def start(self, work, rate, seconds, ports, waitaof=False):
+        words = [work, rate, seconds, self.keys, int(waitaof), *ports]
+        return subprocess.Popen([self.program, *map(str, words)], stdout=subprocess.PIPE, text=True)
+
+    def run(self, system, work, seconds, rate=0, port=None):
+        waitaof = isinstance(system, Valkey) and len(system.ports) > 1
+        row = result_of(self.start(work, rate, seconds, [port or primary_port(system)], waitaof))
+        if row["errors"]:
+            raise SystemExit("%s answered %s with %s" % (system.name, work, row["first_error"]))
+        return {"per_second": row["per_second"], "p99_ms": row["p99_ms"], "resident_mib": resident_mib(system)}
+
+    def prepare(self, system, warm_seconds):
+        print("filling and warming %s" % system.name, flush=True)
+        self.run(system, "fill", 0)
+        self.run(system, "mix", 3 if isinstance(system, Valkey) else warm_seconds)
+
+
+def result_of(process):
+    output, _ = process.communicate()
+    if process.returncode:
+        raise SystemExit("bench/application.c has failed")
+    return json.loads(output)
+
+
+def primary(memdi):
+    name = json.loads(get(memdi.port, "/cluster")[1])["primary"]
+    return next(number for number, node in enumerate(memdi.nodes) if node.name == name)
+
+
+def primary_port(system):
+    return system.resp + (primary(system) if isinstance(system, Memdi) else 0)
+
+
+def resident_mib(system):
+    """Of its largest process."""
+    def of(process):
+        with open("/proc/%d/statm" % process.pid) as file:
+            return int(file.read().split()[1]) * os.sysconf("SC_PAGE_SIZE") >> 20
+    return max(map(of, system.processes()))
+
+
+def summary(name, ours, theirs):
+    def medians(rows):
+        return {key: statistics.median(row[key] for row in rows) for key in rows[0]}
+    ratios = [{key: round(a[key] / b[key], 2) for key in a} for a, b in zip(ours, theirs)]
+    found = {"memdi": medians(ours), "valkey": medians(theirs), "ratios": medians(ratios)}
+    print("%s: %s" % (name, found), flush=True)
+    return {name: dict(found, rounds={"memdi": ours, "valkey": theirs})}
+
+
+def compare(name, memdi, valkey, rounds, measure):
+    """A first round does not count, since the JVM may meet new code."""
+    measure(memdi)
+    rows = [(measure(memdi), measure(valkey)) for _ in range(rounds)]
+    return summary(name, *zip(*rows))
+
+
+def bullmq(system, warm_seconds=1):
+    """Valkey does not wait for its replicas here, since BullMQ sends no WAITAOF."""
+    words = [os.path.join(HERE, "bullmq.mjs"), primary_port(system), 50, 3, warm_seconds]
+    output = subprocess.run(list(map(str, words)), stdout=subprocess.PIPE, text=True, check=True).stdout
+    return {"per_second": int(output.split()[0])}
+
+
+def cluster(client, memdi, valkey, first_seconds, args):
+    found = summary("first 20 s", [first_seconds[memdi]], [first_seconds[valkey]])
+    found |= compare("fixed rate", memdi, valkey, args.rounds, lambda it: client.run(it, "mix", 5, FIXED_RATE))
+    for work in WORKS:
+        found |= compare(work, memdi, valkey, args.rounds, lambda it: client.run(it, work, 1.5))
+    other = {memdi: memdi.resp + (primary(memdi) + 1) % 3, valkey: valkey.resp}
+    client.run(memdi, "mix", args.warm / 3, port=other[memdi])
+    found |= compare("mix at another node", memdi, valkey, args.rounds,
+                     lambda it: client.run(it, "mix", 1.5, port=other[it]))
+    bullmq(memdi, args.warm / 4)
+    return found | compare("BullMQ", memdi, valkey, 3, bullmq)
+
+
+def restarts(client, memdi):
+    """Each step has a client of its own. It gives the seconds until the p99 stays good, or None if it never does."""
+    rate, found = client.run(memdi, "mix", 5)["per_second"] // 3, []
+
+    def step(name, number, stop, seconds):
+        node = memdi.nodes[number]
+        name += " of the primary" if number == primary(memdi) else " of another node"
+        load = client.start("mix", rate, seconds, [memdi.resp + i for i in range(3)])
+        time.sleep(1)
+        node.process.send_signal(stop)
+        node.process.wait()
+        if stop == signal.SIGTERM:
+            node.start()
+        row = result_of(load)
+        p99s = [row["p99_ms_by_second"].get(str(second)) for second in range(1, seconds - 1)]
+        good_from = max([at + 1 for at, p99 in enumerate(p99s) if p99 is None or p99 >= GOOD_P99_MS], default=0)
+        found.append({"step": name, "good_after_s": good_from if good_from < len(p99s) else None,
+                      "errors": row["errors"], "first_error": row["first_error"], "p99_ms_by_second": p99s})
+        print(found[-1], flush=True)
+        if stop == signal.SIGTERM:
+            wait("the restarted node", lambda: whole(memdi.nodes), 600)
+
+    last = primary(memdi)
+    for number in ((last + 1) % 3, (last + 2) % 3, last):
+        step("restart", number, signal.SIGTERM, 45)
+    step("kill", primary(memdi), signal.SIGKILL, 30)
+    return {"restarts": {"per_second": rate, "steps": found}}
+
+
+def started(system, running):
+    running.append(system)
+    system.await_ready()
+    return system
+
+
+def of_three_nodes(folder, parts, running, args):
+    client, found, first_seconds = Client(folder, args.keys), {}, {}
+
+    def prepared(system):
+        time.sleep(5)
+        first_seconds[system] = client.run(system, "mix", 20, FIXED_RATE)
+        client.prepare(system, args.warm)
+        return system
+
+    valkey = prepared(started(Valkey(folder, replicas=2), running)) if parts - {"restarts"} else None
+    if parts & {"cluster", "restarts"}:
+        memdi = prepared(started(Memdi(folder, ["--warm-up", args.node_warm_up] * bool(args.node_warm_up)), running))
+        found |= cluster(client, memdi, valkey, first_seconds, args) if "cluster" in parts else {}
+        found |= restarts(client, memdi) if "restarts" in parts else {}
+        end(memdi)
+    if "one-shard" in parts:
+        memdi = started(Memdi(folder, ["--config", os.path.join(ROOT, "conf", "redis.conf")], number=1), running)
+        client.prepare(memdi, args.warm)
+        found |= compare("mix with conf/redis.conf", memdi, valkey, args.rounds, lambda it: client.run(it, "mix", 1.5))
+    return found
+
+
+def large(folder, _, running, args):
+    client = Client(folder, 10 * args.keys)
+    valkey = started(Valkey(folder), running)
+    client.prepare(valkey, args.warm)
+    memdi = started(OneMemdi(folder, ["--data", os.path.join(folder, "memdi")], heap=8192), running)
+    client.prepare(memdi, args.warm / 2)
+    return (compare("large, mix", memdi, valkey, args.rounds, lambda it: client.run(it, "mix", 1.5))
+            | compare("large, fixed rate", memdi, valkey, 3, lambda it: client.run(it, "mix", 5, FIXED_RATE)))
+
+
+def main():
+    groups = ((of_three_nodes, {"cluster", "restarts", "one-shard"}), (large, {"large"}))
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("--only", default="cluster,restarts,one-shard,large")
+    parser.add_argument("--keys", type=int, default=1_000_000)
+    parser.add_argument("--rounds", type=int, default=5)
+    parser.add_argument("--warm", type=int, default=60, help="the seconds of load after the keys are set")
+    parser.add_argument("--node-warm-up", help="for cluster and restarts: the nodes' --warm-up, such as 10s")
+    parser.add_argument("--out", help="a file for the result")
+    args = parser.parse_args()
+    parts = set(args.only.split(","))
+    if parts - {part for _, group in groups for part in group}:
+        parser.error("the parts are cluster, restarts, one-shard and large")
+    target = os.path.join(ROOT, "target")
+    subprocess.run([os.path.join(ROOT, "memdi"), "--version"], check=True)  # builds what is not built
+    subprocess.run([os.path.join(ROOT, "src", "packaging", "start-cache"), target], check=True)
+    commit = subprocess.run(["git", "rev-parse", "--short", "HEAD"], cwd=ROOT, stdout=subprocess.PIPE, text=True).stdout
+    found = {"how": "%s, commit %s; --keys %d --rounds %d --warm %d; %d cores" % (
+        time.strftime("%Y-%m-%d"), commit.strip(), args.keys, args.rounds, args.warm, os.cpu_count())}
+    for measure, group in groups:
+        running = []
+        with tempfile.TemporaryDirectory(prefix="application-", dir=target) as folder:
+            try:
+                found |= measure(folder, parts & group, running, args) if parts & group else {}
+            finally:
+                for system in running:
+                    end(system)
+        if args.out:
+            with open(args.out, "w") as file:
+                print(json.dumps(found, indent=1), file=file)
+
+
+if __name__ == "__main__":
+    main()
