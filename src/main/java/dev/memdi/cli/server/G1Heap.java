@@ -82,9 +82,10 @@ final class G1Heap implements IdleHeap.Heap, MarkingPacer.Heap {
   }
 
   @Override
-  public long mark() {
+  public long mark(int mostFreePercent) {
     long begun = System.nanoTime();
-    System.gc();
+    int least = percent(MIN_FREE);
+    collect(least, Math.max(least, Math.min(mostFreePercent, percent(MAX_FREE))));
     return System.nanoTime() - begun;
   }
 
@@ -95,15 +96,30 @@ final class G1Heap implements IdleHeap.Heap, MarkingPacer.Heap {
 
   @Override
   public void releaseMemory() {
-    String least = jvm.getVMOption(MIN_FREE).getValue();
-    String most = jvm.getVMOption(MAX_FREE).getValue();
-    jvm.setVMOption(MIN_FREE, "5"); // the minimum first: it must not exceed the maximum
-    jvm.setVMOption(MAX_FREE, "15");
+    collect(5, 15);
+  }
+
+  /** Returns after the marking, which resizes the heap until that much of it is free. */
+  private void collect(int leastPercent, int mostPercent) {
+    int least = percent(MIN_FREE);
+    int most = percent(MAX_FREE);
+    setPercent(MIN_FREE, 0); // it must never exceed the maximum
+    setPercent(MAX_FREE, mostPercent);
+    setPercent(MIN_FREE, leastPercent);
     try {
-      System.gc(); // returns after the marking, which resizes the heap
+      System.gc();
     } finally {
-      jvm.setVMOption(MAX_FREE, most);
-      jvm.setVMOption(MIN_FREE, least);
+      setPercent(MIN_FREE, 0);
+      setPercent(MAX_FREE, most);
+      setPercent(MIN_FREE, least);
     }
+  }
+
+  private int percent(String option) {
+    return Integer.parseInt(jvm.getVMOption(option).getValue());
+  }
+
+  private void setPercent(String option, int percent) {
+    jvm.setVMOption(option, Integer.toString(percent));
   }
 }

@@ -1,8 +1,9 @@
 package dev.memdi.cli.server;
 
 /**
- * Starts a marking when the old generation has grown by a fifth. So the memory of a node follows
- * its data. G1 alone waits until a share of the heap is full, however little of that is live.
+ * Starts a marking when the old generation has grown by a fifth, and then shrinks the heap. So the
+ * memory of a node follows its data. G1 alone waits until a share of the heap is full, however
+ * little of that is live.
  */
 final class MarkingPacer {
   /** A small heap would be marked all the time for little gain. */
@@ -11,12 +12,20 @@ final class MarkingPacer {
   /** The time between two markings, as a multiple of the time of the first. */
   private static final int REST = 4;
 
+  /** With less room, G1 would begin the next marking at once. */
+  private static final int FREE_PERCENT = 30;
+
+  private static final long LEAST_FREE = 160 << 20;
+
   /** The old generation of this process. */
   interface Heap {
     long oldBytes();
 
-    /** Finds the garbage, which the next young collections remove. Returns the nanoseconds. */
-    long mark();
+    /**
+     * Finds the garbage, which the next young collections remove, and shrinks the heap to that
+     * share of free memory. Returns the nanoseconds.
+     */
+    long mark(int mostFreePercent);
   }
 
   private final Heap heap;
@@ -34,8 +43,12 @@ final class MarkingPacer {
     long used = heap.oldBytes();
     liveBytes = Math.min(liveBytes, used);
     if (used - liveBytes > Math.max(LEAST_GROWTH, liveBytes / 5) && nowNanos - restsUntil >= 0) {
-      restsUntil = nowNanos + (1 + REST) * heap.mark();
+      restsUntil = nowNanos + (1 + REST) * heap.mark(mostFreePercent(used));
       liveBytes = heap.oldBytes();
     }
+  }
+
+  private static int mostFreePercent(long usedBytes) {
+    return (int) Math.max(FREE_PERCENT, 100 * LEAST_FREE / (usedBytes + LEAST_FREE));
   }
 }

@@ -10,6 +10,7 @@ final class MarkingPacerTest {
   private static final long MARKING_NANOS = 100;
 
   private final List<Long> markedAt = new ArrayList<>(); // the MiB that were used
+  private final List<Integer> freePercents = new ArrayList<>();
   private long mebibytes = 1000;
   private long now;
   private final MarkingPacer pacer =
@@ -21,7 +22,8 @@ final class MarkingPacerTest {
             }
 
             @Override
-            public long mark() {
+            public long mark(int mostFreePercent) {
+              freePercents.add(mostFreePercent);
               markedAt.add(mebibytes);
               return MARKING_NANOS;
             }
@@ -47,6 +49,13 @@ final class MarkingPacerTest {
     use(20, 68, 69);
 
     assertThat(markedAt).containsExactly(69L);
+  }
+
+  @Test
+  void smallHeapKeepsALargerShareFree() {
+    use(20, 160, 2000);
+
+    assertThat(freePercents).containsExactly(50, 30);
   }
 
   @Test
