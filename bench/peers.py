@@ -22,7 +22,6 @@ works: disk      writes on the disks of a majority: memdi by the Redis protocol,
        types     the same with LPUSH, LPOP, HSET, SADD, ZADD, ZRANGE and XADD, pipelines of 1 and 16
 
 Needs (Debian's names) wrk, redis-tools, redis-server, etcd-server, and Linux.
-draw.py makes a picture of the result.
 """
 import argparse, functools, json, os, shutil, signal, statistics, subprocess, tempfile, time
 

@@ -9,7 +9,7 @@ a user who may do everything asks in turn with the other one.
     bench/secure.py [--rounds 9] [--seconds 4] [--warm 100000] [--connections 1,16,64] [--pipeline 16]
                     [--pairs 200] [--only plain,TLS] [--out bench/results/FILE.json]
 
-Prints the table for docs/performance.md. Needs wrk and redis-benchmark, both with TLS, as those of Debian.
+Prints a table. Needs wrk and redis-benchmark, both with TLS, as those of Debian.
 """
 import argparse, json, os, shutil, signal, statistics, sys, tempfile, time
 
