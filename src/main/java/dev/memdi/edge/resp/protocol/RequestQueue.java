@@ -29,6 +29,9 @@ public final class RequestQueue {
   private final AtomicLong unparsedOfAll;
   private final long maxUnparsedOfAll;
   private final InputBudget.Part budget;
+  private final InputBudget.Part
+      budgetOfTaken; // a request that waits for its shard keeps its words
+  private long taken; // the size of the requests that are being executed
   private Deque<WireRequest> queue = new ArrayDeque<>();
   private final InputBuffer unread = new InputBuffer();
 
@@ -59,6 +62,7 @@ public final class RequestQueue {
 
     this.isUnauthenticated = isUnauthenticated;
     this.budget = budget.part();
+    this.budgetOfTaken = budget.part();
     this.unparsedOfAll = unparsedOfAll;
     this.maxUnparsedOfAll = settings.limits().memory() / PART_OF_MEMORY;
     this.parser =
@@ -198,11 +202,18 @@ public final class RequestQueue {
   }
 
   public void removeFirst() {
-    addWaiting(-queue.remove().weight());
+    long weight = queue.remove().weight();
+    addWaiting(-weight);
+    setTaken(taken + weight);
     countAll();
     if (behind && hasRoom()) {
       parse();
     }
+  }
+
+  private void setTaken(long bytes) {
+    taken = bytes;
+    budgetOfTaken.holds(bytes);
   }
 
   private boolean isFull() {
@@ -215,6 +226,7 @@ public final class RequestQueue {
 
   /** Resumes parsing after the requests that were taken from the queue are executed. */
   public void resume() {
+    setTaken(0);
     pausing = false;
     if (behind && hasRoom()) {
       parse();
@@ -246,6 +258,7 @@ public final class RequestQueue {
     closed = true;
     deferred = false;
     queue.clear();
+    setTaken(0);
     waiting.setOpaque(0);
     unread.clear();
     behind = false; // later input is read and dropped

@@ -49,6 +49,8 @@ class RequestQueueTest {
 
     first.append(Unpooled.copiedBuffer("v".repeat(40_000) + "\r\n", US_ASCII));
     first.removeFirst();
+    assertThat(uploading().unparsed()).as("while the first is being executed").isZero();
+    first.resume();
     RequestQueue later = uploading();
     assertThat(later.unparsed()).isEqualTo(60_000);
 
