@@ -169,7 +169,7 @@ public final class StateMachine implements WaitedKeys.Source {
   }
 
   /** The entry that was applied last also takes the indices up to this one. */
-  void skipTo(long lastIndex) {
+  public void skipTo(long lastIndex) {
     history.skipped(appliedIndex + 1, lastIndex);
     appliedIndex = lastIndex;
   }
@@ -276,7 +276,7 @@ public final class StateMachine implements WaitedKeys.Source {
   }
 
   /** The latest shard time of an applied entry. */
-  long stamp() {
+  public long stamp() {
     return stamp;
   }
 

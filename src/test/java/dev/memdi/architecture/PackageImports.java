@@ -116,6 +116,7 @@ record PackageImports(String name, List<String> mayImport) {
           row("store", "command", "engine", "table", "api", "config"),
           row("coordination", "api", "command", "raft", "routing", "store", "table"),
           row("table", "api", "engine"),
+          row("replay", "api", "engine", "raft.core", "store", "table"),
           row(
               "cli",
               "api",
