@@ -117,9 +117,11 @@ record PackageImports(String name, List<String> mayImport) {
           row("coordination", "api", "command", "raft", "routing", "store", "table"),
           row("table", "api", "engine"),
           row("replay", "api", "engine", "raft.core", "store", "table"),
+          row("archive.store", "api", "config"),
           row(
               "cli",
               "api",
+              "archive.store",
               "json",
               "access", // the file of users, which nodes read and the command writes
               "command", // an import finds the keys of commands

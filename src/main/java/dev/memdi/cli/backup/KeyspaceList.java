@@ -17,7 +17,7 @@ public final class KeyspaceList {
   private KeyspaceList() {}
 
   /** Returns the cluster's keyspaces by their first shards. */
-  static SortedMap<Integer, Part.Keyspace> read(NodeClient node) throws IOException {
+  public static SortedMap<Integer, Part.Keyspace> read(NodeClient node) throws IOException {
     String answer = node.send("GET", KeyspacesJson.ROUTE + "?timeout=15s");
     SortedMap<Integer, Part.Keyspace> keyspaces = new TreeMap<>();
     for (KeyspacesJson.Entry entry :

@@ -1,0 +1,224 @@
+package dev.memdi.cli.backup;
+
+import dev.memdi.api.Keyspaces;
+import dev.memdi.api.codec.CopyStream;
+import dev.memdi.api.codec.MalformedBytesException;
+import dev.memdi.cli.client.ClusterCommand;
+import dev.memdi.cli.client.NodeClient;
+import dev.memdi.cli.client.NodeUrl;
+import dev.memdi.cli.terminal.ProgressPrinter;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.function.Predicate;
+
+/** Copies keyspaces of a running cluster into a backup file. */
+public final class BackupDownload {
+  /** The number of attempts to download the snapshots of a keyspace, or of one shard. */
+  private static final int ATTEMPTS = 5;
+
+  /**
+   * A complete backup.
+   *
+   * @param begun by the node's clock
+   * @param copiedInTurn the keyspaces with leaders whose shards are from different moments
+   */
+  public record Downloaded(
+      List<Part.Keyspace> keyspaces,
+      long keys,
+      long bytes,
+      Instant begun,
+      List<String> copiedInTurn) {}
+
+  private final NodeClient node;
+  private final Path file;
+  private final ProgressPrinter progress;
+  private final Duration pause;
+  private Optional<BackupWriter> written = Optional.empty(); // created when a node has answered
+  private List<Part.Keyspace> keyspaces = List.of();
+  private final List<String> copiedInTurn = new ArrayList<>(); // names of keyspaces
+  private int copied;
+  private Instant begun = Instant.EPOCH;
+  private long keysOfShard;
+
+  private BackupDownload(NodeClient node, Path file, ProgressPrinter progress, Duration pause) {
+    this.node = node;
+    this.file = file;
+    this.progress = progress;
+    this.pause = pause;
+  }
+
+  /**
+   * Writes a backup of the chosen keyspaces. It replaces {@code file} when it is complete.
+   *
+   * @param pause between two attempts
+   */
+  public static Downloaded run(
+      NodeClient node,
+      Predicate<Part.Keyspace> chosen,
+      Path file,
+      ProgressPrinter progress,
+      Duration pause)
+      throws IOException, InterruptedException {
+    BackupDownload download = new BackupDownload(node, file, progress, pause);
+    try {
+      return download.all(chosen);
+    } catch (MalformedBytesException e) {
+      throw new IOException(e.getMessage(), e);
+    } finally {
+      if (download.written.isPresent()) {
+        download.written.get().close();
+      }
+    }
+  }
+
+  private Downloaded all(Predicate<Part.Keyspace> chosen) throws IOException, InterruptedException {
+    SortedMap<Integer, Part.Keyspace> found = KeyspaceList.read(node);
+    keyspaces = found.values().stream().filter(chosen).toList();
+    for (Map.Entry<Integer, Part.Keyspace> keyspace : found.entrySet()) {
+      if (keyspaces.contains(keyspace.getValue())) {
+        copyKeyspace(keyspace.getKey(), keyspace.getValue(), expectedShards(keyspace, found));
+      }
+    }
+    BackupWriter writer =
+        written.orElseThrow(() -> new IOException("the cluster has none of the chosen keyspaces"));
+    long bytes = writer.bytes();
+    writer.finish();
+    return new Downloaded(keyspaces, writer.keys(), bytes, begun, List.copyOf(copiedInTurn));
+  }
+
+  /** The shard count in each snapshot's header. Another count means that keyspaces changed. */
+  private static int expectedShards(
+      Map.Entry<Integer, Part.Keyspace> keyspace, SortedMap<Integer, Part.Keyspace> all) {
+    return keyspace.getKey() >= Keyspaces.FIRST_LEADERLESS
+        ? keyspace.getValue().shards()
+        : all.headMap(Keyspaces.FIRST_LEADERLESS).values().stream()
+            .mapToInt(Part.Keyspace::shards)
+            .sum();
+  }
+
+  private BackupWriter writer(CopyStream.Head head, int expected) throws IOException {
+    if (head.shards() != expected) {
+      throw new IOException(
+          "the number of shards has changed from %d to %d".formatted(expected, head.shards()));
+    }
+    if (written.isEmpty()) {
+      begun = Instant.ofEpochMilli(head.madeAtMillis());
+      written =
+          Optional.of(BackupWriter.create(file, new Part.Header(keyspaces, head.madeAtMillis())));
+    }
+    return written.get();
+  }
+
+  private void copyKeyspace(int first, Part.Keyspace keyspace, int expected)
+      throws IOException, InterruptedException {
+    if (first < Keyspaces.FIRST_LEADERLESS && keyspace.shards() > 1) {
+      String route = "/cluster/copy?timeout=5s&keyspace=" + ClusterCommand.escape(keyspace.name());
+      try {
+        copy("keyspace " + keyspace.name(), route, first, keyspace.shards(), expected);
+        return;
+      } catch (IOException | MalformedBytesException e) {
+        String why = NodeUrl.reason(e);
+        if (e instanceof NodeClient.RefusedException refused) {
+          if (refused.is("denied")) {
+            throw e;
+          } else if (refused.is("no-such-route") || refused.is("impossible")) {
+            why = "the cluster has a node of an earlier version";
+          }
+        }
+        // A single shard can be read without a commit, and so with a full disk.
+        progress.print(
+            "memdi: copying the shards of keyspace %s in turn: %s".formatted(keyspace.name(), why));
+        copiedInTurn.add(keyspace.name());
+      }
+    }
+    for (int shard = first; shard < first + keyspace.shards(); shard++) {
+      String route = "/cluster/shards/" + shard + "/copy?timeout=15s";
+      copy(BackupText.part(keyspaces, copied), route, shard, 1, expected);
+    }
+  }
+
+  /** Copies the shards that one route streams. If one of them is lost, all begin again. */
+  private void copy(String what, String route, int first, int count, int expected)
+      throws IOException, InterruptedException {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        copyOnce(route, first, count, expected);
+        return;
+      } catch (IOException | MalformedBytesException e) {
+        boolean isPermanent =
+            e instanceof NodeClient.RefusedException refused
+                ? !refused.isTransient()
+                : written.isEmpty(); // no node there, or one without this feature
+        if (isPermanent || attempt == ATTEMPTS) {
+          throw e;
+        }
+        progress.print("memdi: copying %s again: %s".formatted(what, NodeUrl.reason(e)));
+      }
+      Thread.sleep(pause);
+    }
+  }
+
+  private void copyOnce(String route, int first, int count, int expected) throws IOException {
+    int before = copied;
+    Optional<BackupWriter.Mark> start = Optional.empty();
+    try (InputStream in = node.stream(route)) {
+      for (int shard = first; shard < first + count; shard++) {
+        CopyStream.Decoder parts = new CopyStream.Decoder(in);
+        if (!(parts.next() instanceof CopyStream.Head head) || head.shard() != shard) {
+          throw new MalformedBytesException("the answer is not a snapshot of shard " + shard);
+        }
+        BackupWriter writer = writer(head, expected);
+        start = start.isPresent() ? start : Optional.of(writer.mark());
+        writer.beginShard(new Part.Shard(copied, head.revision(), head.madeAtMillis()));
+        keysOfShard = 0;
+        copyKeys(parts, writer);
+        writer.endShard();
+        progress.update(where(writer));
+        copied++;
+      }
+    } catch (IOException | MalformedBytesException e) {
+      copied = before;
+      if (start.isPresent()) {
+        written.orElseThrow().rewind(start.get());
+      }
+      throw e;
+    }
+  }
+
+  private String where(BackupWriter writer) throws IOException {
+    return "%s: %s; %s in total so far"
+        .formatted(
+            BackupText.part(keyspaces, copied),
+            ProgressPrinter.keys(keysOfShard),
+            ProgressPrinter.bytes(writer.bytes()));
+  }
+
+  private void copyKeys(CopyStream.Decoder parts, BackupWriter writer) throws IOException {
+    while (true) {
+      switch (parts.next()) {
+        case CopyStream.Head again ->
+            throw new MalformedBytesException("the snapshot has two headers");
+        case CopyStream.Page page -> {
+          writer.page(new Part.Page(page.entries(), page.collections()));
+          keysOfShard += page.keys();
+          progress.update(where(writer));
+        }
+        case CopyStream.End(long expected) -> {
+          if (expected != keysOfShard) {
+            throw new MalformedBytesException(
+                "received %s of %d".formatted(ProgressPrinter.keys(keysOfShard), expected));
+          }
+          return;
+        }
+      }
+    }
+  }
+}
