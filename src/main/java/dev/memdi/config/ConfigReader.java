@@ -45,6 +45,11 @@ final class ConfigReader {
     return config.hasPath(key);
   }
 
+  /** See {@link Problems#isSet}. */
+  boolean isSet(String key) {
+    return problems.isSet(key);
+  }
+
   /** Returns the number of sections below {@code key}, named 0, 1 and so on. It must have one. */
   int sections(String key) {
     if (config.hasPath(key)

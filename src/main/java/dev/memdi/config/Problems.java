@@ -73,6 +73,11 @@ final class Problems {
     expect(port >= 0 && port <= 65535, key, port, "must be a port from 0 (any free one) to 65535");
   }
 
+  /** Whether the user has set {@code key}, even if to its default. */
+  boolean isSet(String key) {
+    return value(key).filter(v -> !"reference.conf".equals(v.origin().resource())).isPresent();
+  }
+
   boolean none() {
     return found.isEmpty();
   }

@@ -20,7 +20,8 @@ public record RaftSettings(
     Snapshot snapshot,
     Flush flush,
     long caughtUpEntries) {
-  private static final Duration USUAL_LINGER = Duration.ofMillis(10);
+  private static final String LINGER = "memdi.raft.linger";
+  private static final String EARLIER_LINGER = "memdi.node.resp.linger";
   private static final Duration LONGEST_LINGER = Duration.ofMillis(100);
   private static final String MAX_FRAME = "pekko.remote.artery.advanced.maximum-frame-size";
 
@@ -78,8 +79,8 @@ public record RaftSettings(
   }
 
   static RaftSettings read(ConfigReader reader) {
-    Duration linger = reader.duration("memdi.raft.linger");
-    Duration byEarlierName = reader.duration("memdi.node.resp.linger");
+    Duration linger = reader.duration(LINGER);
+    Duration byEarlierName = reader.duration(EARLIER_LINGER);
     return new RaftSettings(
         reader.duration("memdi.raft.beat-interval"),
         reader.duration("memdi.raft.lease"),
@@ -90,7 +91,7 @@ public record RaftSettings(
         reader.fraction("memdi.raft.clock-drift"),
         reader.flag("memdi.raft.lease-reads"),
         reader.duration("memdi.raft.defer-for"),
-        linger.equals(USUAL_LINGER) ? byEarlierName : linger,
+        reader.isSet(LINGER) ? linger : byEarlierName,
         reader.arrayBytes("memdi.raft.batch-bytes"),
         reader.arrayBytes("memdi.raft.window-bytes"),
         reader.bytes("memdi.raft.pending-bytes"),
@@ -139,10 +140,9 @@ public record RaftSettings(
         !deferFor.isNegative(), "memdi.raft.defer-for", deferFor, "must not be negative");
     problems.expect(
         !linger.isNegative() && linger.compareTo(LONGEST_LINGER) <= 0,
-        "memdi.raft.linger",
+        problems.isSet(LINGER) ? LINGER : EARLIER_LINGER,
         linger,
-        "must be from 0 to 100ms",
-        "memdi.node.resp.linger");
+        "must be from 0 to 100ms");
     problems.expectPositive("memdi.raft.flush.after", flush.after);
     problems.expectPositive("memdi.raft.canvass-retry", electionRetry);
     problems.expect(

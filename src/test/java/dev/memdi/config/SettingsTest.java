@@ -53,6 +53,7 @@ class SettingsTest {
 
     assertEquals(Duration.ZERO, lingerOf(earlier));
     assertEquals(Duration.ofMillis(7), lingerOf(earlier + "memdi.raft.linger = 7ms"));
+    assertEquals(Duration.ofMillis(10), lingerOf(earlier + "memdi.raft.linger = 10ms"));
   }
 
   private static Duration lingerOf(String text) {
@@ -227,6 +228,7 @@ class SettingsTest {
               memdi.raft.beat-interval = 150 | memdi.raft.beat-interval = 150: must be less than half of memdi.raft.lease (300ms), or a single lost heartbeat ends a lease (node.conf: 1)
               memdi.raft.suspect-after.max = 1s | memdi.raft.suspect-after.min = "1s": must be less than memdi.raft.suspect-after.max (1000ms), or all followers start an election at once
               memdi.raft.linger = 1s         | memdi.raft.linger = "1s": must be from 0 to 100ms (node.conf: 1)
+              memdi.node.resp.linger = 1s    | memdi.node.resp.linger = "1s": must be from 0 to 100ms (node.conf: 1)
               memdi.raft.clock-drift = 0.21  | memdi.raft.clock-drift = 0.21: must be from 0 to 0.2 (node.conf: 1)
               memdi.raft.window-bytes = 1KiB | memdi.raft.window-bytes = "1KiB": must hold at least one batch (memdi.raft.batch-bytes = 131072) (node.conf: 1)
               memdi.raft.batch-bytes = 3GiB  | memdi.raft.batch-bytes: expected a size below 2GiB, such as 128KiB, got "3GiB" (node.conf: 1)
