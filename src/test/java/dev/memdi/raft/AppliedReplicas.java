@@ -2,9 +2,10 @@ package dev.memdi.raft;
 
 import dev.memdi.raft.core.Subject;
 import dev.memdi.raft.request.OfferedEntries;
+import dev.memdi.store.StateMachine;
 import dev.memdi.store.StateMachines;
 
-/** Empty replicas with an applied index. */
+/** Replicas with an applied index. */
 public final class AppliedReplicas {
   private AppliedReplicas() {}
 
@@ -15,7 +16,12 @@ public final class AppliedReplicas {
 
   /** It leads, and has a lease at the time of a new {@link Subject}. */
   public static void lead(DirectReads replica, long index) {
-    apply(replica, index);
+    lead(replica, StateMachines.emptyAt(index));
+  }
+
+  /** The same, with a table in that state. */
+  public static void lead(DirectReads replica, StateMachine state) {
+    replica.open(StateMachines.published(state));
     Subject leader = Subject.leader("b", "c");
     leader.persisted().acknowledged("c");
     replica.permit(DirectReads.Permit.of(leader.core, OfferedEntries.NONE, leader.now, leader.now));

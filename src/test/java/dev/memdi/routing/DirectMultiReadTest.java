@@ -8,9 +8,15 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Result;
+import dev.memdi.api.codec.BurstEncoder;
 import dev.memdi.raft.AppliedReplicas;
 import dev.memdi.raft.DirectReads;
 import dev.memdi.raft.core.Subject;
+import dev.memdi.store.StateMachine;
+import dev.memdi.store.StateMachines;
+import dev.memdi.store.transaction.BatchId;
+import dev.memdi.store.transaction.CommitMessage;
+import dev.memdi.store.transaction.TransactionCodec;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -52,6 +58,29 @@ final class DirectMultiReadTest {
     AppliedReplicas.lead(replicas.getFirst(), 11);
 
     assertThat(begun.read(OF_BOTH_SHARDS, ROUTING)).isNull();
+  }
+
+  @Test
+  void lockedKeyIsNotRead() {
+    lockOnItsShard(Key.utf8("b"));
+
+    assertThat(new DirectMultiRead(replicas).read(OF_BOTH_SHARDS, ROUTING)).isNull();
+  }
+
+  @Test
+  void lockOfAnotherKeyDoesNotMatter() {
+    lockOnItsShard(Key.utf8("{b}other"));
+
+    assertThat(new DirectMultiRead(replicas).read(OF_BOTH_SHARDS, ROUTING)).isNotNull();
+  }
+
+  private void lockOnItsShard(Key key) {
+    var lock = new CommitMessage.Lock(new BatchId(0, 1, 1), List.of(key), false);
+    StateMachine state = StateMachines.emptyAt(10);
+    BurstEncoder burst = new BurstEncoder(1);
+    burst.add(1, TransactionCodec.operation(lock));
+    state.apply(11, 0, List.of(burst.build(1)), StateMachines.NOBODY);
+    AppliedReplicas.lead(replicas.get(ROUTING.shardOf(key)), state);
   }
 
   @Test

@@ -13,6 +13,7 @@ import dev.memdi.api.Assurance;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Outcome;
+import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.routing.ForwardingRouter;
 import dev.memdi.routing.Router;
@@ -24,6 +25,7 @@ import io.netty.util.internal.ThreadExecutorMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -47,6 +49,12 @@ class LocalConnectionsTest {
     }
 
     @Override
+    public void submit(Request request, Consumer<Outcome> whenDone) {
+      submitter.complete(ThreadExecutorMap.currentExecutor());
+      var _ = maySubmit.thenRun(() -> router.submit(request, whenDone));
+    }
+
+    @Override
     public Glance glance(int shard, Consistency consistency) {
       return _ -> {
         duringRead.getAndSet(() -> {}).run();
@@ -57,6 +65,8 @@ class LocalConnectionsTest {
 
   private final Memdi node = SharedClusters.oneNode().node(0);
   private final AtomicReference<Runnable> duringRead = new AtomicReference<>(() -> {});
+  private final CompletableFuture<EventExecutor> submitter = new CompletableFuture<>();
+  private volatile CompletableFuture<Void> maySubmit = CompletableFuture.completedFuture(null);
   private final int port =
       RespNode.serve(node, "", node.routers().with(EmptyTable::new), FixedAccess.OPEN);
   private final RawRespClient other = new RawRespClient(port);
@@ -97,6 +107,24 @@ class LocalConnectionsTest {
     Await.value("a wait", () -> other.call("INFO"), info -> info.contains("blocked_clients:1"));
     close.run();
     Await.value("its end", () -> other.call("INFO"), info -> info.contains("connected_clients:1"));
+  }
+
+  /** A flush is a system call. */
+  @Test
+  void repliesOfAPipelinedTransactionGoOutInOneFlush() {
+    maySubmit = new CompletableFuture<>();
+    var _ = connect("MULTI\r\nSET {t}a 1\r\nDEL {t}a\r\nEXEC\r\nQUIT\r\n");
+    EventExecutor loop = submitter.orTimeout(60, TimeUnit.SECONDS).join();
+    for (int turn = 0; turn < 3; turn++) { // that of EXEC, of a flush, and of the client's read
+      var _ = loop.submit(() -> {}).syncUninterruptibly();
+    }
+    String beforeExecIsAnswered = replies.get();
+
+    maySubmit.complete(null);
+    closed.orTimeout(60, TimeUnit.SECONDS).join();
+
+    assertThat(beforeExecIsAnswered).isEmpty();
+    assertThat(replies.get()).startsWith("+OK\r\n+QUEUED\r\n+QUEUED\r\n*2\r\n+OK\r\n:1\r\n");
   }
 
   /** The reply fills the output, so QUIT runs during its flush. */

@@ -10,8 +10,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 final class GroupCommitTest {
+  private static final Duration LINGER = Duration.ofMillis(5);
+
   private final ManualScheduler scheduler = new ManualScheduler();
-  private GroupCommit groups = new GroupCommit(Duration.ofMillis(5), scheduler);
+  private GroupCommit groups = new GroupCommit(LINGER, scheduler);
   private final Leader a = new Leader();
   private final Leader b = new Leader();
   private final Leader c = new Leader();
@@ -21,10 +23,12 @@ final class GroupCommitTest {
     final GroupCommit.Member member = groups.join(() -> admitted = true);
     boolean admitted;
     int waiting;
+    Duration waitingSince = Duration.ZERO;
     long lastIndex;
     int entries;
 
     void write(int count) {
+      waitingSince = waiting == 0 ? scheduler.now() : waitingSince;
       waiting += count;
       flush();
     }
@@ -41,6 +45,16 @@ final class GroupCommitTest {
 
     void commit() {
       member.committed(lastIndex, true);
+    }
+
+    /** It returns the writes that wait. */
+    void loseLeadership() {
+      waiting = 0;
+      member.committed(0, false);
+    }
+
+    Duration waited() {
+      return waiting == 0 ? Duration.ZERO : scheduler.now().minus(waitingSince);
     }
   }
 
@@ -172,6 +186,35 @@ final class GroupCommitTest {
 
       assertThat(a.waiting + b.waiting + c.waiting).as("run %d", run).isZero();
     }
+  }
+
+  @Test
+  void noWriteWaitsBeyondTheLingerThoughLeadersAreDeposedAndEntriesNeverCommit() {
+    SplittableRandom random = new SplittableRandom(1);
+    List<Leader> all = List.of(a, b, c);
+    Duration tick = Duration.ofMillis(1);
+    Duration longest = Duration.ZERO;
+    for (int step = 0; step < 10_000; step++) {
+      Leader any = all.get(random.nextInt(3));
+      boolean commits = step / 100 % 4 > all.indexOf(any); // in turn none, one, two and all do
+      if (random.nextInt(30) == 0) {
+        any.loseLeadership();
+      }
+      switch (random.nextInt(8)) {
+        case 0, 1 -> any.member.committed(commits ? any.lastIndex : 0, true);
+        case 2 -> scheduler.endTurn();
+        case 3, 4 -> {
+          scheduler.pass(tick);
+          for (Leader leader : all) {
+            longest = leader.waited().compareTo(longest) > 0 ? leader.waited() : longest;
+          }
+          endTurn();
+        }
+        default -> any.write(1 + random.nextInt(BUSY_WRITES));
+      }
+    }
+
+    assertThat(longest).isEqualTo(LINGER);
   }
 
   /** Also runs the turn in which the admitted ones propose. */
