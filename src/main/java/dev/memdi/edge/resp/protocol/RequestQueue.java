@@ -29,8 +29,10 @@ public final class RequestQueue {
   private final AtomicLong unparsedOfAll;
   private final long maxUnparsedOfAll;
   private final InputBudget.Part budget;
-  private final InputBudget.Part
-      budgetOfTaken; // a request that waits for its shard keeps its words
+
+  /** A request that waits for its shard keeps its words, so it counts until it is answered. */
+  private final InputBudget.Part budgetOfTaken;
+
   private long taken; // the size of the requests that are being executed
   private Deque<WireRequest> queue = new ArrayDeque<>();
   private final InputBuffer unread = new InputBuffer();
