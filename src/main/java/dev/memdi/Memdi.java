@@ -41,6 +41,7 @@ import dev.memdi.routing.ClientMemory;
 import dev.memdi.routing.LeaderDirectory;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.Routers;
+import dev.memdi.routing.ShardRouter;
 import dev.memdi.routing.StoredData;
 import dev.memdi.statistics.NodeStatistics;
 import dev.memdi.store.StoreRules;
@@ -125,7 +126,7 @@ public final class Memdi implements Extension {
                 stored.records(onDisk, board::created, board::dropped),
                 engines);
     this.routers =
-        Routers.of(
+        ShardRouter.ofKeyspaces(
                 settings.cluster().keyspaces(),
                 parts.inOrder(),
                 parts.reads(),

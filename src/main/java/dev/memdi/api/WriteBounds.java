@@ -1,7 +1,5 @@
 package dev.memdi.api;
 
-import java.util.Optional;
-
 /**
  * The limits that a write must keep, whatever the current values are; otherwise it is refused. They
  * are part of the write, so that every replica decides alike.
@@ -16,9 +14,6 @@ import java.util.Optional;
 public record WriteBounds(long value, long operation, long memory, Room room, boolean nearlyFull) {
   /** In place of a bound on memory: the fixed limits on work of memdi 0.2 and before hold. */
   public static final long BY_WORK = 0;
-
-  /** A node holds about five copies of a large message at once, and leftovers of earlier ones. */
-  public static final int COPIES = 8;
 
   /** Whether there is room for more data. */
   public enum Room {
@@ -63,23 +58,6 @@ public record WriteBounds(long value, long operation, long memory, Room room, bo
 
   public WriteBounds with(Room other) {
     return other == room ? this : new WriteBounds(value, operation, memory, other, nearlyFull);
-  }
-
-  /**
-   * Refuses a large write or commit whose copies would fill the heap. It depends on the node, so
-   * only its sender may ask.
-   *
-   * @param freeBytes the unused memory for data, which the copies may take for a moment
-   */
-  public Optional<Refusal> refuseCopies(long bytes, long freeBytes) {
-    long heap = memory + freeBytes;
-    return allowsLargeData() && bytes > heap / COPIES
-        ? Optional.of(new Refusal.TooLarge(Refusal.TooLarge.MEMORY, COPIES * bytes, heap))
-        : Optional.empty();
-  }
-
-  public WriteBounds withLittleRoom() {
-    return new WriteBounds(value, operation, memory, room, true);
   }
 
   /** Why no write may add data; call it only without room. */

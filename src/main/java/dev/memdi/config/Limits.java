@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.WriteBounds;
+import dev.memdi.api.codec.MessageCopies;
 import dev.memdi.api.feature.Feature;
 
 /**
@@ -119,7 +120,7 @@ public record Limits(
               : Math.max(sessionPendingBytes, Math.min(LARGEST_MESSAGE, least / 3 / MIB * MIB));
     }
     // A restore must be able to write each value again, however much data it has written before.
-    long share = Math.min(largest / 2, least / WriteBounds.COPIES) / MIB * MIB;
+    long share = Math.min(largest / 2, least / MessageCopies.COUNT) / MIB * MIB;
     long longest =
         Math.min(
             Math.clamp(share, EARLIER_VALUE, LARGEST_VALUE), largest - Math.min(key, USUAL_KEY));

@@ -169,7 +169,12 @@ final class BatchRun implements MergedTable.Shards {
   private WriteBounds presentBounds() {
     WriteBounds present = room == WriteBounds.Room.FREE ? bounds : bounds.with(room);
     return present.allowsLargeData() && context.host().hasLittleRoom()
-        ? present.withLittleRoom()
+        ? new WriteBounds(
+            present.value(),
+            present.operation(),
+            present.memory(),
+            present.room(),
+            /* nearlyFull= */ true)
         : present;
   }
 

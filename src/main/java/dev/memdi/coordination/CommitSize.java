@@ -2,6 +2,7 @@ package dev.memdi.coordination;
 
 import dev.memdi.api.Refusal;
 import dev.memdi.api.WriteBounds;
+import dev.memdi.api.codec.MessageCopies;
 import java.util.Optional;
 
 /**
@@ -49,7 +50,7 @@ final class CommitSize {
     if (size > message) {
       throw new Exceeded(new Refusal.TooLarge("the transaction", size, message));
     }
-    Optional<Refusal> refusal = bounds.refuseCopies(size, freeBytes);
+    Optional<Refusal> refusal = MessageCopies.refusal(bounds, size, freeBytes);
     if (size > alwaysAllowed && refusal.isPresent()) {
       throw new Exceeded(refusal.get());
     }

@@ -13,6 +13,7 @@ import dev.memdi.api.Step;
 import dev.memdi.api.codec.Allowance;
 import dev.memdi.api.codec.BurstContent;
 import dev.memdi.api.codec.BurstEncoder;
+import dev.memdi.api.codec.MessageCopies;
 import dev.memdi.api.feature.Feature;
 import dev.memdi.command.Popped;
 import dev.memdi.config.Limits;
@@ -206,7 +207,7 @@ final class PendingRequests {
 
   private Optional<Refusal> refuseCopies(PendingOperation pending) {
     return pending.oversized && pending.request.operation() instanceof Operation.Write
-        ? limits.bounds(level).refuseCopies(pending.bytes, memory.freeForData())
+        ? MessageCopies.refusal(limits.bounds(level), pending.bytes, memory.freeForData())
         : Optional.empty();
   }
 

@@ -83,28 +83,7 @@ public record Routers(
       List<DirectReads> reads,
       long answerBytes,
       ClusterLimits limits) {
-    return of(keyspaces, sessions, reads, answerBytes, limits, Peers.none());
-  }
-
-  /** Creates the routers of keyspaces; the lists have an entry for each shard of the cluster. */
-  public static Routers of(
-      Keyspaces keyspaces,
-      List<ActorRef<ShardSession.Command>> sessions,
-      List<DirectReads> reads,
-      long answerBytes,
-      ClusterLimits limits,
-      Peers peers) {
-    return new Routers(
-        keyspaces.inOrder().stream()
-            .<Router>map(keyspace ->
-                ShardRouter.ofShards(
-                    keyspace,
-                    sessions.subList(keyspace.first(), keyspace.end()),
-                    reads.subList(keyspace.first(), keyspace.end()),
-                    answerBytes,
-                    limits,
-                    peers))
-            .toList());
+    return ShardRouter.ofKeyspaces(keyspaces, sessions, reads, answerBytes, limits, Peers.none());
   }
 
   /** These routers, and after them those that {@code created} has at the moment. */

@@ -10,6 +10,7 @@ import dev.memdi.api.Copies;
 import dev.memdi.api.HashSlot;
 import dev.memdi.api.Key;
 import dev.memdi.api.Keyspace;
+import dev.memdi.api.Keyspaces;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
@@ -77,6 +78,27 @@ public final class ShardRouter implements Router {
       ClusterLimits limits,
       Peers peers) {
     return new ShardRouter(keyspace, sessions, reads, answerBytes, limits, peers);
+  }
+
+  /** Creates the routers of keyspaces; the lists have an entry for each shard of the cluster. */
+  public static Routers ofKeyspaces(
+      Keyspaces keyspaces,
+      List<ActorRef<ShardSession.Command>> sessions,
+      List<DirectReads> reads,
+      long answerBytes,
+      ClusterLimits limits,
+      Peers peers) {
+    return new Routers(
+        keyspaces.inOrder().stream()
+            .<Router>map(keyspace ->
+                ofShards(
+                    keyspace,
+                    sessions.subList(keyspace.first(), keyspace.end()),
+                    reads.subList(keyspace.first(), keyspace.end()),
+                    answerBytes,
+                    limits,
+                    peers))
+            .toList());
   }
 
   /** A router of a keyspace with one shard. */
