@@ -49,6 +49,8 @@ class ArchiveIT {
     assertThat(home.resolve("lib"))
         .isDirectoryContaining("glob:**/grpc-netty-*")
         .isDirectoryContaining("glob:**/rocksdbjni-*-linux64.jar")
+        .isDirectoryContaining("glob:**/s3-*")
+        .isDirectoryContaining("glob:**/url-connection-client-*")
         .isDirectoryContaining("glob:**/logback-classic-*")
         .isDirectoryContaining("glob:**/jline-terminal-ffm-*")
         .isDirectoryContaining("glob:**/netty-tcnative-boringssl-static-*");

@@ -59,6 +59,7 @@ class MavenProjectIT {
             "/netty-tcnative",
             "/spring-",
             "/rocksdbjni",
+            "/awssdk/",
             "/grpc-");
   }
 

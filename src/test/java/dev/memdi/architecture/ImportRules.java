@@ -116,6 +116,9 @@ final class ImportRules {
   static final ArchRule ROCKSDB_ONLY_IN_ITS_ENGINE =
       only("org.rocksdb..", resideInAPackage("dev.memdi.engine.rocksdb.."));
 
+  static final ArchRule AWS_ONLY_IN_THE_ARCHIVE_STORE =
+      only("software.amazon..", resideInAPackage("dev.memdi.archive.store.."));
+
   /** It comes with the contract of journals and snapshot stores; all other tests are JUnit's. */
   static final ArchRule SCALATEST_ONLY_IN_THE_TCK_TESTS =
       only(

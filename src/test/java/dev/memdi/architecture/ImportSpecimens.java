@@ -124,6 +124,7 @@ final class ImportSpecimens {
             "dev.memdi.node",
             "picocli.CommandLine x;")
         .breaking("ROCKSDB_ONLY_IN_ITS_ENGINE", "dev.memdi.engine", "org.rocksdb.RocksDB x;")
+        .breaking("AWS_ONLY_IN_THE_ARCHIVE_STORE", "dev.memdi.cli", "software.amazon.Any x;")
         .breaking("GRPC_ONLY_IN_ITS_EDGE", "dev.memdi.node", "io.grpc.Status x;")
         .breaking(
             "SCALATEST_ONLY_IN_THE_TCK_TESTS", "dev.memdi.durable.journal", "org.scalatest.Any x;");

@@ -67,5 +67,9 @@ public interface ArchiveStore extends Closeable {
     public DeniedException(String message) {
       super(message);
     }
+
+    DeniedException(String message, Throwable cause) {
+      super(message, cause);
+    }
   }
 }

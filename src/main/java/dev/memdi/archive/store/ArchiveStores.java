@@ -14,15 +14,18 @@ public final class ArchiveStores {
   }
 
   /**
-   * Opens a directory, or {@code s3://bucket/prefix}. Creates nothing, and sends no request.
+   * Opens a directory, or {@code s3://bucket/prefix}. Creates nothing, and sends the store no
+   * request.
    *
    * @param environment has the {@code AWS_} variables
    */
   public static ArchiveStore open(String target, Map<String, String> environment)
       throws IOException {
-    if (isUrl(target)) {
-      throw new ArchiveStore.DeniedException(target + " is not a directory");
+    if (target.isEmpty()) {
+      throw new ArchiveStore.DeniedException("name a directory, or s3://BUCKET/PATH");
     }
-    return new DirectoryStore(Path.of(target));
+    return isUrl(target)
+        ? new S3Store(target, environment, S3Store.PATIENCE)
+        : new DirectoryStore(Path.of(target));
   }
 }

@@ -192,7 +192,11 @@ public final class DirectoryStore implements ArchiveStore {
                       .formatted(System.getProperty("user.name"), e.getFile()));
       case NotDirectoryException e ->
           new DeniedException(start + e.getFile() + " is not a directory");
-      default -> new IOException(start + cause.getMessage(), cause);
+      default -> {
+        String why = String.valueOf(cause.getMessage());
+        boolean isFull = why.contains("No space left") || why.contains("quota exceeded");
+        yield new IOException(start + why + (isFull ? ": make room there" : ""), cause);
+      }
     };
   }
 }
