@@ -20,6 +20,7 @@ import dev.memdi.cli.local.RehearseCommand;
 import dev.memdi.cli.local.TrainingCluster;
 import dev.memdi.cli.migration.ExportCommand;
 import dev.memdi.cli.migration.ImportCommand;
+import dev.memdi.cli.salvage.SalvageCommand;
 import dev.memdi.cli.security.CertsCommand;
 import dev.memdi.cli.security.UserCommand;
 import dev.memdi.cli.server.LogCommand;
@@ -29,6 +30,7 @@ import dev.memdi.cli.terminal.UndecodedText;
 import dev.memdi.config.InvalidConfigException;
 import dev.memdi.config.Settings;
 import dev.memdi.node.ProcessHalt;
+import dev.memdi.node.engine.NodeEngines;
 import dev.memdi.node.logging.GrpcLog;
 import dev.memdi.node.lookup.RegistryServer;
 import dev.memdi.node.parts.ProcessMemory;
@@ -37,6 +39,7 @@ import dev.memdi.node.startup.InitialAccess;
 import dev.memdi.node.startup.PreflightChecks;
 import dev.memdi.node.startup.WarmUp;
 import dev.memdi.node.storage.LogInspection;
+import dev.memdi.node.storage.StoppedNodes;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
@@ -191,6 +194,7 @@ public final class Main implements Runnable {
             .addSubcommand(new CatalogCommand())
             .addSubcommand(new BackupCommand())
             .addSubcommand(new RestoreCommand())
+            .addSubcommand(new SalvageCommand(StoppedNodes.opener(NodeEngines::open)))
             .addSubcommand(new ImportCommand())
             .addSubcommand(new ExportCommand())
             .addSubcommand(new CertsCommand())

@@ -100,6 +100,29 @@ public final class DataDirectory {
         .isPresent();
   }
 
+  /**
+   * The owner of a directory.
+   *
+   * @param keyspaces those with leaders in its configuration; empty before it was in a cluster
+   */
+  public record Owner(String node, Optional<KeyspaceLayout> keyspaces) {}
+
+  /**
+   * Empty if no node has claimed the directory.
+   *
+   * @throws IOException also if this version can't read the directory's format
+   */
+  public synchronized Optional<Owner> owner() throws IOException {
+    Optional<Properties> found = read();
+    Optional<String> refusal = found.flatMap(this::checkFormat);
+    if (refusal.isPresent()) {
+      throw new IOException(refusal.get());
+    }
+    return found.map(file ->
+        new Owner(
+            file.getProperty(NAME, "?"), KeyspaceLayout.parse(file.getProperty(KEYSPACES, ""))));
+  }
+
   /** The text that was last given to {@link #noteCreated}; empty if there is none. */
   public synchronized Optional<String> created() throws IOException {
     return read().map(found -> found.getProperty(CREATED));
@@ -137,19 +160,26 @@ public final class DataDirectory {
     write(node, found);
   }
 
-  private Optional<String> check(Properties found, String node, KeyspaceLayout keyspaces) {
+  private Optional<String> checkFormat(Properties found) {
     String format = found.getProperty(FORMAT, "?");
-    if (!List.of(FIRST, CONFIGURED, WITH_CREATED, CURRENT).contains(format)) {
-      return Optional.of(
-          "%s has format %s; this version reads formats up to %s"
-              .formatted(place, format, CURRENT));
+    return List.of(FIRST, CONFIGURED, WITH_CREATED, CURRENT).contains(format)
+        ? Optional.empty()
+        : Optional.of(
+            "%s has format %s; this version reads formats up to %s"
+                .formatted(place, format, CURRENT));
+  }
+
+  private Optional<String> check(Properties found, String node, KeyspaceLayout keyspaces) {
+    Optional<String> unreadable = checkFormat(found);
+    if (unreadable.isPresent()) {
+      return unreadable;
     }
     String owner = found.getProperty(NAME, "?");
     if (!owner.equals(node)) {
       return Optional.of(
           "%s holds the data of node '%s', not of '%s'".formatted(place, owner, node));
     }
-    if (format.equals(FIRST)) {
+    if (FIRST.equals(found.getProperty(FORMAT))) {
       return checkShards(found.getProperty(SHARDS, "?"), keyspaces.parts().getFirst());
     }
     Optional<String> noted = Optional.ofNullable(found.getProperty(KEYSPACES));

@@ -216,7 +216,7 @@ final class Quarantine implements LogQuarantine {
   }
 
   /** An owner has no hyphen, so these are not the names of another log. */
-  private List<String> names() {
+  List<String> names() {
     return IntStream.rangeClosed(1, MOST_LOGS)
         .mapToObj(number -> PREFIX + owner + (number == 1 ? "" : "-" + number))
         .toList();

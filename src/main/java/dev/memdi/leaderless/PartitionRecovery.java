@@ -204,7 +204,7 @@ public final class PartitionRecovery extends AbstractBehavior<PartitionCommand> 
   }
 
   private PartitionFlusher flusher(PartitionStorage.InEngine engine) {
-    return new PartitionFlusher(engine, this::flush, getContext().getSelf().narrow());
+    return new PartitionFlusher(engine, this::flush, getContext().getSelf()::tell);
   }
 
   /** The worker is a child, so a later recovery waits for its end. */

@@ -46,9 +46,13 @@ final class MissingLeaderMonitor {
 
   /** The catalog is the only shard that can be bootstrapped again while the cluster runs. */
   private String advice() {
-    return environment.keyspace().name().equals(Keyspace.SYSTEM)
-        ? ". This is the cluster's catalog: clients are served, but settings, moves and keyspaces"
-            + " can't change. If those nodes are lost for good: memdi catalog rebuild"
+    Keyspace keyspace = environment.keyspace();
+    if (keyspace.name().equals(Keyspace.SYSTEM)) {
+      return ". This is the cluster's catalog: clients are served, but settings, moves and keyspaces"
+          + " can't change. If those nodes are lost for good: memdi catalog rebuild";
+    }
+    return keyspace.isOnDisk() && !Keyspace.isInternal(keyspace.name())
+        ? ". If a majority of the disks is lost for good: memdi salvage"
         : "";
   }
 

@@ -1,7 +1,10 @@
 package dev.memdi.replay;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
+import dev.memdi.api.codec.BurstEncoder;
+import dev.memdi.command.Popped;
 import dev.memdi.engine.Engine;
 import dev.memdi.engine.EngineOptions;
 import dev.memdi.engine.rocksdb.RocksEngine;
@@ -11,6 +14,7 @@ import dev.memdi.store.ShardSnapshot;
 import dev.memdi.store.SnapshotAssembler;
 import dev.memdi.store.StateMachine;
 import dev.memdi.store.StoreRules;
+import dev.memdi.store.transaction.ParticipantState;
 import dev.memdi.table.MemoryTable;
 import dev.memdi.table.Table;
 import dev.memdi.table.layered.Delta;
@@ -32,6 +36,9 @@ public final class ShardReplay implements AutoCloseable {
   private static final int PAGE_BYTES = 1 << 20;
   private static final long FLUSH_BYTES = 16 << 20;
   private static final long ENGINE_MEMORY = 64 << 20;
+
+  /** The incarnations of nodes are random, so none has this one. */
+  private static final long OWN_SESSION = 0x7265706C6179L;
 
   private static final StateMachine.OutcomeListener NO_CLIENTS =
       new StateMachine.OutcomeListener() {
@@ -97,6 +104,11 @@ public final class ShardReplay implements AutoCloseable {
         });
   }
 
+  /** Keeps the rows in these stores, which it changes. A snapshot may name one of them. */
+  public static ShardReplay inStores(int shard, ReplicaStores stores) {
+    return new ShardReplay(shard, Optional.of(stores), () -> {});
+  }
+
   /** Adds the next chunk of a snapshot. The last one installs it, unless the state is newer. */
   public void addChunk(Bytes chunk) {
     assembler.add(chunk);
@@ -129,6 +141,30 @@ public final class ShardReplay implements AutoCloseable {
     if (stores.isPresent() && state.footprint() > FLUSH_BYTES) {
       flush();
     }
+  }
+
+  /**
+   * Applies a write that no log has, at the next index.
+   *
+   * @return whether it has removed a part of a flush, so that it must be repeated
+   */
+  public boolean applyNext(Operation.Write write) {
+    long index = state.appliedIndex() + 1;
+    long progress = state.lockProgress();
+    BurstEncoder burst = new BurstEncoder(OWN_SESSION);
+    burst.add(index, write);
+    apply(new Entry(0, index, stampMillis(), new Payload.Commands(List.of(burst.build(index)))));
+    return state.lockProgress() != progress;
+  }
+
+  /** The shard's part in two-phase commit. */
+  public ParticipantState transactions() {
+    return state.transactions();
+  }
+
+  /** The pops that no node has confirmed, in the order of the log. */
+  public List<Popped> unconfirmedPops() {
+    return state.unconfirmedPops();
   }
 
   /** The last index that the state includes; 0 if it is empty. */

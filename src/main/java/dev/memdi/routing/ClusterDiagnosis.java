@@ -157,9 +157,12 @@ public final class ClusterDiagnosis {
 
   /** A leader whose majority has just died still reports that it leads. */
   private boolean serves(Status.Shard shard) {
+    return shard.leader().isPresent() && hasMajority(shard);
+  }
+
+  private boolean hasMajority(Status.Shard shard) {
     List<Status.Peer> voters = shard.replicas().stream().filter(Status.Peer::voter).toList();
-    return shard.leader().isPresent()
-        && voters.stream().filter(voter -> works(shard, voter)).count() > voters.size() / 2;
+    return voters.stream().filter(voter -> works(shard, voter)).count() > voters.size() / 2;
   }
 
   /** A leader still lists a voter whose log has failed, or whose node has restarted empty. */
@@ -172,6 +175,12 @@ public final class ClusterDiagnosis {
     if (!stuck.isEmpty()) {
       problems.add(shards(stuck, "no leader"));
     }
+    if (stuck.stream().anyMatch(this::mayNeedSalvage)) {
+      warnings.add(
+          "a majority of the replicas is gone. Start the missing nodes. If their disks are lost"
+              + " for good, stop the other nodes, and make a backup from their data directories:"
+              + " memdi salvage DIR... FILE");
+    }
     for (Status.Shard shard : stuck) {
       evidence
           .keyspaceOf()
@@ -180,6 +189,17 @@ public final class ClusterDiagnosis {
               keyspace -> availability.add(Finding.Effect.REQUESTS_FAIL, List.of(keyspace.name())),
               availability::addUnknownKeyspace);
     }
+  }
+
+  /** A shard without members is not bootstrapped yet, and has no data. */
+  private boolean mayNeedSalvage(Status.Shard shard) {
+    return !shard.replicas().isEmpty()
+        && !hasMajority(shard)
+        && evidence
+            .keyspaceOf()
+            .apply(shard.shard())
+            .filter(keyspace -> keyspace.isOnDisk() && !Keyspace.isInternal(keyspace.name()))
+            .isPresent();
   }
 
   /** Nodes with the same finding share a line. */

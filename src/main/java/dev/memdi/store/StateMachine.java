@@ -225,6 +225,11 @@ public final class StateMachine implements WaitedKeys.Source {
     return outcome;
   }
 
+  /** The pops that no node has confirmed, in the order of the log. */
+  public List<Popped> unconfirmedPops() {
+    return pops.all();
+  }
+
   UnconfirmedPops pops() {
     return pops;
   }

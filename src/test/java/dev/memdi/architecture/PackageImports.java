@@ -116,7 +116,20 @@ record PackageImports(String name, List<String> mayImport) {
           row("store", "command", "engine", "table", "api", "config"),
           row("coordination", "api", "command", "raft", "routing", "store", "table"),
           row("table", "api", "engine"),
-          row("replay", "api", "engine", "raft.core", "store", "table"),
+          row("replay", "api", "command", "engine", "raft.core", "store", "table"),
+          row(
+              "salvage",
+              "api",
+              "catalog",
+              "command",
+              "durable",
+              "engine",
+              "leaderless",
+              "raft",
+              "raft.core",
+              "replay",
+              "store",
+              "table"),
           row("archive.store", "api", "config"),
           row(
               "cli",
@@ -125,6 +138,9 @@ record PackageImports(String name, List<String> mayImport) {
               "json",
               "access", // the file of users, which nodes read and the command writes
               "command", // an import finds the keys of commands
+              "salvage",
+              "replay",
+              "engine",
               "compression",
               "rdb",
               "config", // a backup is fsynced like the other files that must last
@@ -177,7 +193,9 @@ record PackageImports(String name, List<String> mayImport) {
               "placement.core",
               "raft",
               "raft.core",
+              "replay",
               "routing",
+              "salvage",
               "store",
               "table",
               "engine",

@@ -32,7 +32,7 @@ public final class KeyspaceList {
   }
 
   /** Returns the parameters of the route that creates the keyspace. */
-  private static SortedMap<String, String> settings(KeyspacesJson.Entry keyspace) {
+  public static SortedMap<String, String> settings(KeyspacesJson.Entry keyspace) {
     SortedMap<String, String> settings = new TreeMap<>();
     if (keyspace.keyspace().equals(Keyspace.DEFAULT)) {
       return settings;

@@ -6,6 +6,7 @@ import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import dev.memdi.config.DurableFile;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -76,6 +77,41 @@ public final class FileDisk implements Disk {
       throw new IOException("no permission to write to " + e.getFile(), e);
     } catch (FileAlreadyExistsException e) {
       throw new IOException(e.getFile() + " is not a directory", e);
+    }
+  }
+
+  /**
+   * Keeps nodes away from a directory until the result is closed. It writes nothing.
+   *
+   * @throws IOException if a node uses the directory
+   */
+  public static Closeable lockForReading(Path directory) throws IOException {
+    Path real = directory.toRealPath();
+    synchronized (OPEN) {
+      if (Files.notExists(real.resolve(LOCK))) {
+        return () -> {};
+      }
+      if (!OPEN.contains(real)) {
+        FileChannel lockFile = FileChannel.open(real.resolve(LOCK), READ);
+        try {
+          if (lockFile.tryLock(0, Long.MAX_VALUE, /* shared= */ true) != null) {
+            OPEN.add(real);
+            return () -> {
+              synchronized (OPEN) {
+                OPEN.remove(real);
+                lockFile.close();
+              }
+            };
+          }
+        } catch (OverlappingFileLockException e) {
+          // memdi of another class loader has it open: reported below
+        } catch (IOException e) {
+          lockFile.close();
+          throw new IOException("can't lock %s: %s".formatted(directory, e.getMessage()), e);
+        }
+        lockFile.close();
+      }
+      throw new IOException(directory + " is in use by a running node: stop that node first");
     }
   }
 

@@ -23,13 +23,15 @@ final class JournalRecovery {
 
   private final Disk disk;
   private final Consumer<String> log;
+  private final boolean deletesLeftovers;
   private final SegmentCatalog catalog = new SegmentCatalog();
   private final List<Damage> damages = new ArrayList<>();
   private @Nullable Tail tail;
   private @Nullable Seal seal;
   private long lastNumber;
 
-  private JournalRecovery(Disk disk, Consumer<String> log) {
+  private JournalRecovery(Disk disk, Consumer<String> log, boolean deletesLeftovers) {
+    this.deletesLeftovers = deletesLeftovers;
     this.disk = disk;
     this.log = log;
   }
@@ -41,7 +43,7 @@ final class JournalRecovery {
       Consumer<String> warnings,
       Consumer<SegmentCatalog> opened,
       SegmentFiles.Failed failed) {
-    var recovery = new JournalRecovery(disk, warnings);
+    var recovery = new JournalRecovery(disk, warnings, true);
     SegmentFiles.Failed discard =
         failure -> {
           SegmentFiles.step(failure::addSuppressed, recovery.catalog::close);
@@ -55,6 +57,19 @@ final class JournalRecovery {
           files.lastNumber(recovery.lastNumber);
           recovery.syncLast(files, () -> opened.accept(recovery.catalog), discard);
         });
+  }
+
+  /** Finds the records that {@link #open} would find, and changes no file. */
+  static SegmentCatalog read(Disk disk) throws IOException {
+    var recovery = new JournalRecovery(disk, _ -> {}, false);
+    recovery.readAll();
+    return recovery.catalog;
+  }
+
+  private void deleteLeftover(String name) throws IOException {
+    if (deletesLeftovers) {
+      disk.delete(name);
+    }
   }
 
   /** Makes the last segment durable, with its index. */
@@ -93,11 +108,11 @@ final class JournalRecovery {
     SortedMap<Long, String> names = new TreeMap<>();
     for (String name : disk.list()) {
       if (SegmentName.isUnfinished(name)) {
-        disk.delete(name);
+        deleteLeftover(name);
       } else if (SegmentName.isSegment(name)) {
         String other = names.putIfAbsent(SegmentName.number(name), name);
         if (other != null) { // a compressed file and its original, which have the same content
-          disk.delete(SegmentName.isPacked(name) ? name : other);
+          deleteLeftover(SegmentName.isPacked(name) ? name : other);
           names.put(SegmentName.number(name), SegmentName.isPacked(name) ? other : name);
         }
       }
@@ -139,7 +154,7 @@ final class JournalRecovery {
 
   /** If it is the last, the next segment gets its name: see {@link SegmentFiles#begin}. */
   private void deleteUnused(Source source) throws IOException {
-    disk.delete(source.name());
+    deleteLeftover(source.name());
     lastNumber--;
   }
 

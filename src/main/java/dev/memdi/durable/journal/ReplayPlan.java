@@ -23,11 +23,16 @@ record ReplayPlan(String id, long after, long to, List<Part> parts) {
   /** Locates the events, and keeps their segments open until {@link #release}. */
   static ReplayPlan of(JournalRequest.Plan plan, SegmentCatalog catalog) {
     long after = Math.max(plan.from() - 1, catalog.deletedTo(plan.id()));
+    return of(plan.id(), after, plan.to(), catalog);
+  }
+
+  /** Also locates deleted events, if their segments are still there. */
+  static ReplayPlan of(String id, long after, long to, SegmentCatalog catalog) {
     List<Part> parts = new ArrayList<>();
-    for (Segment segment : catalog.holding(plan.id(), after + 1, plan.to())) {
+    for (Segment segment : catalog.holding(id, after + 1, to)) {
       SegmentIndex live = segment.live();
-      SegmentIndex.Run run = live == null ? null : live.run(plan.id());
-      Footer.Summary summary = segment.summary(plan.id());
+      SegmentIndex.Run run = live == null ? null : live.run(id);
+      Footer.Summary summary = segment.summary(id);
       if (summary != null) {
         segment.retain();
         parts.add(
@@ -39,7 +44,7 @@ record ReplayPlan(String id, long after, long to, List<Part> parts) {
                 run == null ? null : run.entries.copy()));
       }
     }
-    return new ReplayPlan(plan.id(), after, plan.to(), parts);
+    return new ReplayPlan(id, after, to, parts);
   }
 
   void release() throws IOException {

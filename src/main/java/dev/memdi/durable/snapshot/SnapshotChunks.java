@@ -19,9 +19,14 @@ final class SnapshotChunks implements Chunked.Chunks {
   private @Nullable DiskFile file;
 
   SnapshotChunks(Disk disk, DiskFile file, long[] offsets) {
-    this.disk = disk;
-    this.name = file.name();
+    this(disk, file.name(), offsets);
     this.file = file;
+  }
+
+  /** Opens the file with the first chunk that is read. */
+  SnapshotChunks(Disk disk, String name, long[] offsets) {
+    this.disk = disk;
+    this.name = name;
     this.offsets = offsets;
   }
 

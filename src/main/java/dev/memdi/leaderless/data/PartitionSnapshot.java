@@ -48,7 +48,8 @@ public final class PartitionSnapshot {
    * @param pageBytes the size at which a page ends
    * @param showsSiblings see {@link VisibleVersions#of}
    */
-  PartitionSnapshot(KeyTable.View view, long madeAtMillis, long pageBytes, boolean showsSiblings) {
+  public PartitionSnapshot(
+      KeyTable.View view, long madeAtMillis, long pageBytes, boolean showsSiblings) {
     this.view = view;
     this.madeAtMillis = madeAtMillis;
     this.pageBytes = pageBytes;

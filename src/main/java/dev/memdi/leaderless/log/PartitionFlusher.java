@@ -10,7 +10,7 @@ import dev.memdi.table.layered.DeltaEncoder;
 import dev.memdi.table.layered.ReplicaStores;
 import java.util.Optional;
 import java.util.concurrent.Executor;
-import org.apache.pekko.actor.typed.ActorRef;
+import java.util.function.Consumer;
 
 /**
  * Moves the delta of a partition into its store: a snapshot saves it, a worker flushes it, and the
@@ -24,7 +24,7 @@ public final class PartitionFlusher {
 
   private final PartitionStorage.InEngine engine;
   private final Executor worker;
-  private final ActorRef<PartitionLogMessage> partition;
+  private final Consumer<PartitionLogMessage> partition;
   private Optional<Delta> saving = Optional.empty();
   private long index;
   private boolean owed;
@@ -34,7 +34,7 @@ public final class PartitionFlusher {
    * @param worker may wait for the disk
    */
   public PartitionFlusher(
-      PartitionStorage.InEngine engine, Executor worker, ActorRef<PartitionLogMessage> partition) {
+      PartitionStorage.InEngine engine, Executor worker, Consumer<PartitionLogMessage> partition) {
     this.engine = engine;
     this.worker = worker;
     this.partition = partition;
@@ -131,9 +131,9 @@ public final class PartitionFlusher {
     worker.execute(() -> {
       try {
         delta.flush();
-        partition.tell(new PartitionLogMessage.Flushed(delta));
+        partition.accept(new PartitionLogMessage.Flushed(delta));
       } catch (RuntimeException e) {
-        partition.tell(
+        partition.accept(
             new PartitionLogMessage.EngineFailed(
                 EngineException.in(e).orElseGet(() -> EngineException.failure(e.toString(), e))));
       }

@@ -92,6 +92,11 @@ public final class NodeEngines implements KeyspaceEngines {
     loadNeeded(settings, name -> loader.tryOut(name, settings.engines().memoryBytes()));
   }
 
+  /** Opens an engine by its name, for work without a node. */
+  public static Engine open(String name, EngineOptions options) {
+    return new EngineLoader(NodeEngines.class.getClassLoader()).create(name, options);
+  }
+
   private static void loadNeeded(Settings settings, Consumer<String> load) {
     List<String> problems =
         EngineNotes.needed(settings).stream()

@@ -18,6 +18,8 @@ import org.apache.pekko.actor.typed.ActorSystem;
  * @param generation which generation it takes part in
  */
 public record CatalogFiles(CatalogFile cached, CatalogFile generation) {
+  static final String CACHED = "catalog";
+
   /** Empty if the catalog is in memory. A directory must be {@linkplain DataClaim claimed}. */
   public static Optional<CatalogFiles> of(ActorSystem<?> system, Settings settings) {
     if (!settings.storesOnDisk() || !settings.cluster().keyspaces().areOnDisk()) {
@@ -28,7 +30,7 @@ public record CatalogFiles(CatalogFile cached, CatalogFile generation) {
       return Optional.of(
           settings.node().storage().isEmbedded()
               ? new CatalogFiles(
-                  new OnDisk(new SmallFile(storage.disk(), "catalog")),
+                  new OnDisk(new SmallFile(storage.disk(), CACHED)),
                   new OnDisk(new SmallFile(storage.disk(), "catalog-generation")))
               : new CatalogFiles(
                   new InJournal(storage.inJournal("catalog")),

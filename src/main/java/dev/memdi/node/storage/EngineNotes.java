@@ -51,7 +51,7 @@ public final class EngineNotes {
   public static String id(ClusterSettings cluster, String keyspace) {
     return cluster.keyspaces().named(keyspace).isEmpty()
         ? leaderlessId(keyspace)
-        : id("shard", keyspace);
+        : shardsId(keyspace);
   }
 
   public static String leaderlessId(String keyspace) {
@@ -60,6 +60,10 @@ public final class EngineNotes {
 
   public static String id(CreatedKeyspace created) {
     return CREATED + created.number();
+  }
+
+  static String shardsId(String keyspace) {
+    return id("shard", keyspace);
   }
 
   private static String id(String kind, String name) {

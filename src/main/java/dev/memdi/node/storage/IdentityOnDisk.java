@@ -63,6 +63,13 @@ public final class IdentityOnDisk implements IdentityFile {
     }
   }
 
+  /** The ID of a directory's cluster; empty if its identity lacks one, or is damaged. */
+  static Optional<String> cluster(Disk disk) throws IOException {
+    return decode(Note.inFile(disk, NAME).read())
+        .map(Identity::cluster)
+        .filter(id -> !id.isEmpty());
+  }
+
   /** The warning that a start would log about that directory's identity, if any. */
   static Optional<String> preview(Disk disk) throws IOException {
     String text = Note.inFile(disk, NAME).read();

@@ -101,7 +101,7 @@ record PluginPlaces(Path data, Optional<Path> journal, Optional<Path> snapshots)
     return Optional.empty();
   }
 
-  private static boolean has(Path directory, Predicate<String> isWanted) throws IOException {
+  static boolean has(Path directory, Predicate<String> isWanted) throws IOException {
     if (!Files.isDirectory(directory)) {
       return false;
     }

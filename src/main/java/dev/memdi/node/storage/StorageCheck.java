@@ -38,8 +38,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class StorageCheck {
   private static final Logger LOG = LoggerFactory.getLogger(StorageCheck.class);
-  private static final String LEADERLESS = "leaderless-keyspaces.txt";
-  private static final String PLACES = "plugin-directories.txt";
+  static final String LEADERLESS = "leaderless-keyspaces.txt";
+  static final String PLACES = "plugin-directories.txt";
   private static final String ORIGIN = "journal-of-snapshots.txt";
 
   /** The stores of leaderless keyspaces in storage engines. */

@@ -144,6 +144,13 @@ final class UnusedData implements StoredData.Source {
     return List.copyOf(noted.keySet());
   }
 
+  /** The keyspaces in a note whose logs may be read. */
+  static List<String> withLogs(Note note) throws IOException {
+    Map<String, State> noted = parse(note.read());
+    noted.values().removeIf(State.DROPPED::equals);
+    return List.copyOf(noted.keySet());
+  }
+
   /** A warning for each keyspace with unused data. */
   List<Finding> findings() {
     return stored().unused().stream()

@@ -86,11 +86,16 @@ public record ReplicaEnvironment(
    * catalog may have appended a number to the keyspace's name, while the log has kept its own.
    */
   public List<String> logNames(int shard) {
-    List<String> names = new ArrayList<>(List.of(logName(self.id(), keyspace, shard)));
+    return logNames(self.id(), keyspace, shard);
+  }
+
+  /** Like {@link #logNames(int)}, for any node. */
+  public static List<String> logNames(NodeId node, Keyspace keyspace, int shard) {
+    List<String> names = new ArrayList<>(List.of(logName(node, keyspace, shard)));
     String name = keyspace.name();
     while (keyspace.isCreated() && name.matches(".+-\\d{4,}")) {
       name = name.substring(0, name.lastIndexOf('-'));
-      names.add(logName(self.id(), name, shard));
+      names.add(logName(node, name, shard));
     }
     return names;
   }

@@ -1,0 +1,118 @@
+package dev.memdi.cli.salvage;
+
+import dev.memdi.api.Result;
+import dev.memdi.cli.backup.BackupText;
+import dev.memdi.cli.backup.BackupWriter;
+import dev.memdi.cli.backup.KeyspaceList;
+import dev.memdi.cli.backup.Part;
+import dev.memdi.cli.terminal.ProgressPrinter;
+import dev.memdi.json.KeyspacesJson;
+import dev.memdi.salvage.SalvageOutput;
+import dev.memdi.salvage.Survivors;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
+
+/** Writes what a salvage finds as an ordinary backup. */
+final class SalvagedBackup implements SalvageOutput, Closeable {
+  /** The settings of a keyspace that an operator can change while the cluster runs. */
+  private static final List<String> LIVE =
+      List.of("ack", "read", "on-majority-loss", "eviction", "redeliver");
+
+  private final Path file;
+  private final List<Part.Keyspace> keyspaces;
+  private final ProgressPrinter progress;
+  private @Nullable BackupWriter writer;
+  private BackupWriter.@Nullable Mark start; // of the present shard
+  private long madeAtMillis;
+  private String shard = "";
+  private long keysOfShard;
+
+  SalvagedBackup(Path file, Survivors survivors, ProgressPrinter progress) {
+    this.file = file;
+    this.keyspaces = survivors.keyspaces().stream().map(it -> part(it, survivors)).toList();
+    this.progress = progress;
+  }
+
+  private static Part.Keyspace part(Survivors.StoredKeyspace stored, Survivors survivors) {
+    SortedMap<String, String> settings =
+        KeyspaceList.settings(
+            KeyspacesJson.Entry.of(
+                stored.keyspace(), stored.leaderless(), Optional.empty(), stored.engine(), "", ""));
+    if (!settings.isEmpty()) {
+      settings.putIfAbsent("mode", "leader");
+      for (String name : LIVE) {
+        survivors.setting(stored, name).ifPresent(value -> settings.put(name, value));
+      }
+    }
+    return new Part.Keyspace(stored.name(), stored.keyspace().shards(), settings);
+  }
+
+  void begin(long timeMillis) throws IOException {
+    madeAtMillis = timeMillis;
+    writer = BackupWriter.create(file, new Part.Header(keyspaces, timeMillis));
+  }
+
+  @Override
+  public void beginShard(int number, long revision) throws IOException {
+    start = writer().mark();
+    shard = BackupText.part(keyspaces, number);
+    keysOfShard = 0;
+    writer().beginShard(new Part.Shard(number, revision, madeAtMillis));
+  }
+
+  @Override
+  public void page(List<Result.Entry> entries, boolean collections) throws IOException {
+    Part.Page page = new Part.Page(entries, collections);
+    writer().page(page);
+    keysOfShard += page.keys();
+    progress(
+        "%s: %s; %s in total so far"
+            .formatted(
+                shard, ProgressPrinter.keys(keysOfShard), ProgressPrinter.bytes(writer().bytes())));
+  }
+
+  @Override
+  public void discardShard() throws IOException {
+    writer().rewind(Objects.requireNonNull(start));
+  }
+
+  @Override
+  public long endShard() throws IOException {
+    writer().endShard();
+    return keysOfShard;
+  }
+
+  @Override
+  public void progress(String work) {
+    progress.update(work);
+  }
+
+  /** Gives the file its name, and describes it. */
+  String finish() throws IOException {
+    long bytes = writer().bytes();
+    writer().finish();
+    return "%s: %s of %s, %s"
+        .formatted(
+            file,
+            ProgressPrinter.keys(writer().keys()),
+            BackupText.contents(keyspaces),
+            ProgressPrinter.bytes(bytes));
+  }
+
+  @Override
+  public void close() throws IOException {
+    if (writer != null) {
+      writer.close();
+    }
+  }
+
+  private BackupWriter writer() {
+    return Objects.requireNonNull(writer);
+  }
+}

@@ -1,0 +1,144 @@
+package dev.memdi.node.storage;
+
+import dev.memdi.api.EngineNames;
+import dev.memdi.engine.Engine;
+import dev.memdi.engine.EngineException;
+import dev.memdi.engine.EngineOptions;
+import dev.memdi.engine.EngineStore;
+import dev.memdi.replay.ScratchDirectory;
+import dev.memdi.salvage.Survivors;
+import dev.memdi.table.layered.FlushRules;
+import dev.memdi.table.layered.ReplicaStores;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiFunction;
+import java.util.stream.Stream;
+
+/**
+ * An engine in a scratch directory, with copies of a stopped node's stores. Hard links would not
+ * do, since an engine may write to any of its files.
+ */
+final class CopiedStores implements Engine {
+  private static final long MEMORY_BYTES = 64 << 20;
+
+  private final Path source;
+  private final Path target;
+  private final Engine engine;
+
+  private CopiedStores(Path source, Path target, Engine engine) {
+    this.source = source;
+    this.target = target;
+    this.engine = engine;
+  }
+
+  /**
+   * @param source the engine's folder in the data directory
+   */
+  static Survivors.Copies of(
+      Path source, String name, Path parent, BiFunction<String, EngineOptions, Engine> engines)
+      throws IOException {
+    ScratchDirectory scratch = ScratchDirectory.below(parent);
+    try {
+      if (!name.equals(EngineNames.ROCKSDB)) {
+        copy(source, scratch.path()); // any of its files may belong to a store
+      }
+      Engine engine = engines.apply(name, new EngineOptions(scratch.path(), MEMORY_BYTES));
+      var stores =
+          new ReplicaStores(
+              name,
+              new CopiedStores(source, scratch.path(), engine),
+              "salvage",
+              new AtomicLong()::incrementAndGet,
+              FlushRules.SOUND);
+      return new Survivors.Copies(
+          Optional.of(stores),
+          () -> {
+            try (scratch) {
+              engine.close();
+            }
+          });
+    } catch (RuntimeException e) {
+      scratch.close();
+      throw e;
+    }
+  }
+
+  /** A store of RocksDB is a directory, so only the one that a snapshot names is copied. */
+  @Override
+  public EngineStore open(String name) {
+    if (name.matches("\\w[\\w.-]*") && Files.notExists(target.resolve(name))) {
+      copy(source.resolve(name), target.resolve(name));
+    }
+    return engine.open(name);
+  }
+
+  @Override
+  public List<String> names() {
+    return engine.names();
+  }
+
+  @Override
+  public void delete(String name) {
+    engine.delete(name);
+  }
+
+  @Override
+  public void close() {
+    engine.close();
+  }
+
+  /** A missing store is left out. The snapshot that needs it then reports the damage. */
+  private static void copy(Path from, Path to) {
+    if (Files.notExists(from)) {
+      return;
+    }
+    try {
+      if (!Files.isDirectory(from)) {
+        copyFile(from, to);
+        return;
+      }
+      Files.createDirectories(to);
+    } catch (IOException e) {
+      throw EngineException.failure("can't copy a store: " + e.getMessage(), e);
+    }
+    for (Path file : reading(from, () -> list(from))) {
+      copy(file, to.resolve(String.valueOf(file.getFileName())));
+    }
+  }
+
+  private static List<Path> list(Path directory) throws IOException {
+    try (Stream<Path> files = Files.list(directory)) {
+      return files.toList();
+    }
+  }
+
+  /** {@link Files#copy} would keep a read-only mode, and not tell which side has failed. */
+  private static void copyFile(Path from, Path to) throws IOException {
+    try (InputStream in = reading(from, () -> Files.newInputStream(from));
+        OutputStream out = Files.newOutputStream(to)) {
+      byte[] piece = new byte[1 << 18];
+      for (int length; (length = reading(from, () -> in.read(piece))) > 0; ) {
+        out.write(piece, 0, length);
+      }
+    }
+  }
+
+  private interface Read<T> {
+    T get() throws IOException;
+  }
+
+  private static <T> T reading(Path source, Read<T> read) {
+    try {
+      return read.get();
+    } catch (IOException | UncheckedIOException e) {
+      throw EngineException.damage("can't read %s: %s".formatted(source, e), e);
+    }
+  }
+}

@@ -1,0 +1,154 @@
+package dev.memdi.salvage;
+
+import static dev.memdi.salvage.SalvageReport.counted;
+
+import dev.memdi.api.Keyspace;
+import dev.memdi.salvage.Survivors.StoredKeyspace;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * One salvage. The constructor reads all logs once, so that missing shards are known before the
+ * long work begins. {@link #run} then replays one shard at a time.
+ */
+public final class Salvage {
+  private static final int MOST_NAMED = 10;
+
+  private final Survivors survivors;
+  private final SalvageRules rules;
+  private final SalvageOutput out;
+  private final Map<String, List<ShardLogs>> shards = new HashMap<>();
+  private final Map<String, List<PartitionSalvage>> partitions = new HashMap<>();
+  private final SalvageReport report = new SalvageReport();
+  private long shardTime;
+
+  /**
+   * @param out gets only progress until {@link #run}
+   * @throws IOException also if the logs are of different clusters
+   */
+  public Salvage(Survivors survivors, SalvageRules rules, SalvageOutput out) throws IOException {
+    this.survivors = survivors;
+    this.rules = rules;
+    this.out = out;
+    for (StoredKeyspace stored : survivors.keyspaces()) {
+      Keyspace keyspace = stored.keyspace();
+      List<ShardLogs> withLeaders = new ArrayList<>();
+      List<PartitionSalvage> without = new ArrayList<>();
+      for (int i = 0; keyspace.isOnDisk() && i < keyspace.shards(); i++) {
+        out.progress(
+            "%s: checking logs, %d of %d".formatted(stored.name(), i + 1, keyspace.shards()));
+        if (stored.leaderless().isPresent()) {
+          without.add(new PartitionSalvage(survivors, stored, i, out));
+        } else {
+          ShardLogs logs = new ShardLogs(survivors.nodes(), keyspace, keyspace.first() + i, rules);
+          shardTime = Math.max(shardTime, logs.best().map(ShardLogs.Replica::stamp).orElse(0L));
+          withLeaders.add(logs);
+        }
+      }
+      shards.put(stored.name(), withLeaders);
+      partitions.put(stored.name(), without);
+    }
+  }
+
+  /** The newest stamp of all shards, or 0. TTLs count from it, since an idle shard's is old. */
+  public long shardTime() {
+    return shardTime;
+  }
+
+  /** The shards and partitions that are missing or damaged, as far as that is known yet. */
+  public List<String> losses() {
+    SalvageReport known = new SalvageReport();
+    survivors.keyspaces().forEach(keyspace -> judge(keyspace, known));
+    return known.losses();
+  }
+
+  /**
+   * Passes on all keys. Call it once.
+   *
+   * @param nowMillis the wall clock, by which leaderless keys expire
+   * @throws dev.memdi.engine.EngineException if the copy of a store fails
+   */
+  public SalvageReport run(long nowMillis) throws IOException {
+    report.warnings.addAll(survivors.warnings());
+    int number = 0;
+    for (StoredKeyspace keyspace : survivors.keyspaces()) {
+      if (!keyspace.keyspace().isOnDisk()) {
+        for (int i = 0; i < keyspace.keyspace().shards(); i++) {
+          out.beginShard(number++, 0);
+          var _ = out.endShard();
+        }
+        report.warnings.add(
+            "keyspace %s was only in memory, so it is empty".formatted(keyspace.name()));
+      } else if (keyspace.leaderless().isPresent()) {
+        long keys = 0;
+        for (PartitionSalvage partition : partitionsOf(keyspace)) {
+          keys += partition.salvage(number++, nowMillis);
+        }
+        report.found.add("leaderless %s: %s".formatted(keyspace.name(), counted(keys, "key")));
+        report.warnings.add(
+            "keyspace %s is leaderless, so it may lack writes that only other nodes had"
+                .formatted(keyspace.name()));
+      } else {
+        ShardSalvage ofKeyspace = new ShardSalvage(keyspace, rules, shardTime, out, report);
+        for (ShardLogs logs : shardsOf(keyspace)) {
+          ofKeyspace.salvage(logs, number++);
+        }
+      }
+      judge(keyspace, report);
+    }
+    return report;
+  }
+
+  /** Whether each shard with leaders and a disk has every write that a quorum has acknowledged. */
+  public boolean hasMajorities() {
+    return shards.values().stream().flatMap(List::stream).allMatch(ShardLogs::hasMajority);
+  }
+
+  private List<ShardLogs> shardsOf(StoredKeyspace keyspace) {
+    return shards.getOrDefault(keyspace.name(), List.of());
+  }
+
+  private List<PartitionSalvage> partitionsOf(StoredKeyspace keyspace) {
+    return partitions.getOrDefault(keyspace.name(), List.of());
+  }
+
+  private void judge(StoredKeyspace keyspace, SalvageReport into) {
+    List<String> unsure = new ArrayList<>();
+    for (ShardLogs logs : shardsOf(keyspace)) {
+      judge(ShardSalvage.name(keyspace, logs.shard), logs.isLost(), logs.flaws(), into);
+      if (!logs.hasMajority()) {
+        unsure.add(Integer.toString(logs.shard));
+      }
+    }
+    for (PartitionSalvage partition : partitionsOf(keyspace)) {
+      judge(partition.name, partition.isLost(), partition.flaws(), into);
+    }
+    if (!unsure.isEmpty()) {
+      into.warnings.add(
+          ("keyspace %s may lack acknowledged writes, and parts of transactions: no majority of"
+                  + " complete logs is here for %s")
+              .formatted(
+                  keyspace.name(),
+                  unsure.size() == shardsOf(keyspace).size()
+                      ? "any shard"
+                      : (unsure.size() == 1 ? "shard " : "shards ")
+                          + String.join(", ", unsure.stream().limit(MOST_NAMED).toList())
+                          + (unsure.size() > MOST_NAMED ? ", …" : "")));
+    }
+  }
+
+  private static void judge(String name, boolean isLost, List<String> flaws, SalvageReport into) {
+    String details = String.join("; ", flaws);
+    if (isLost) {
+      into.losses.add(
+          flaws.isEmpty()
+              ? name + " is in none of these directories"
+              : "%s has no intact replica here (%s)".formatted(name, details));
+    } else if (!flaws.isEmpty()) {
+      into.warnings.add("%s has an intact replica, but not all are (%s)".formatted(name, details));
+    }
+  }
+}

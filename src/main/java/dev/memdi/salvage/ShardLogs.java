@@ -1,0 +1,128 @@
+package dev.memdi.salvage;
+
+import dev.memdi.api.Keyspace;
+import dev.memdi.api.NodeId;
+import dev.memdi.durable.ReadOnlyLogs;
+import dev.memdi.raft.core.DurableChange;
+import dev.memdi.raft.core.DurableState;
+import dev.memdi.raft.core.log.Configuration;
+import dev.memdi.raft.environment.ReplicaEnvironment;
+import dev.memdi.raft.storage.DurableFold;
+import dev.memdi.raft.storage.LogEvent;
+import dev.memdi.raft.wire.LogSerializer;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** The logs that are left of one shard, the most up-to-date first. It holds no entries. */
+final class ShardLogs {
+  static final ReadOnlyLogs.Format<LogEvent, DurableState> FORMAT =
+      new ReadOnlyLogs.Format<>(LogEvent.class, DurableFold.INSTANCE, new LogSerializer());
+
+  /**
+   * The outline of one log.
+   *
+   * @param isWhole whether it is a voter's log without damage
+   * @param exposed whether it may lack entries that it has acknowledged
+   */
+  record Replica(
+      Survivors.Node node,
+      ReadOnlyLogs.Copy copy,
+      DurableChange.Created created,
+      SalvageRules.LogEnd end,
+      long stamp,
+      Configuration members,
+      boolean isWhole,
+      boolean exposed) {}
+
+  final int shard;
+  private final List<Replica> replicas = new ArrayList<>();
+  private final Set<String> flaws = new LinkedHashSet<>();
+
+  /**
+   * @throws IOException also if the logs have different origins
+   */
+  ShardLogs(List<Survivors.Node> nodes, Keyspace keyspace, int shard, SalvageRules rules)
+      throws IOException {
+    this.shard = shard;
+    for (Survivors.Node node : nodes) {
+      for (String name : ReplicaEnvironment.logNames(new NodeId(node.name(), 0), keyspace, shard)) {
+        for (ReadOnlyLogs.Copy copy : node.logs().copiesOf(name)) {
+          add(node, copy);
+        }
+      }
+    }
+    replicas.sort(
+        Comparator.comparing(Replica::end, rules.upToDate())
+            .thenComparing(Replica::isWhole)
+            .reversed());
+    for (Replica other : replicas) {
+      if (other.end.index() > 0 && lineage(other) != lineage(replicas.getFirst())) {
+        throw new IOException(
+            "%s and %s are of different clusters: their logs of shard %d have different origins"
+                .formatted(replicas.getFirst().node.place(), other.node.place(), shard));
+      }
+    }
+  }
+
+  private static long lineage(Replica replica) {
+    return replica.created.initialVoters().lineage();
+  }
+
+  private void add(Survivors.Node node, ReadOnlyLogs.Copy copy) {
+    ReadOnlyLogs.Contents<DurableState> read = copy.read(FORMAT);
+    read.damage().ifPresent(why -> flaws.add(node.place() + ": " + why));
+    DurableState state = read.recovered().state();
+    if (state.created().isEmpty()) {
+      return;
+    }
+    DurableChange.Created created = state.created().get();
+    Configuration members = state.log().configuration();
+    boolean votes = members.isVoter(created.self());
+    if (!votes) {
+      flaws.add(node.place() + ": its replica is no voter, and may be far behind");
+    }
+    replicas.add(
+        new Replica(
+            node,
+            copy,
+            created,
+            new SalvageRules.LogEnd(state.log().lastTerm(), state.log().lastIndex()),
+            state.log().lastStamp(),
+            members,
+            votes && read.damage().isEmpty(),
+            state.exposed()));
+  }
+
+  Optional<Replica> best() {
+    return replicas.stream().findFirst();
+  }
+
+  /** The best replica has turned out to be damaged. */
+  void dropBest(String why) {
+    flaws.add(replicas.removeFirst().node.place() + ": " + why);
+  }
+
+  /** Whether all that is left is damaged or behind. */
+  boolean isLost() {
+    return replicas.stream().noneMatch(Replica::isWhole);
+  }
+
+  /** Whether a majority of the voters is here with all that they have acknowledged. */
+  boolean hasMajority() {
+    List<NodeId> intact =
+        replicas.stream()
+            .filter(replica -> replica.isWhole && !replica.exposed)
+            .map(replica -> replica.created.self())
+            .toList();
+    return !intact.isEmpty() && replicas.getFirst().members.majority(intact::contains);
+  }
+
+  List<String> flaws() {
+    return List.copyOf(flaws);
+  }
+}

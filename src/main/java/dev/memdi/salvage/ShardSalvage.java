@@ -1,0 +1,181 @@
+package dev.memdi.salvage;
+
+import static dev.memdi.salvage.SalvageReport.counted;
+
+import dev.memdi.api.HashSlot;
+import dev.memdi.api.Operation;
+import dev.memdi.api.feature.Feature;
+import dev.memdi.command.Popped;
+import dev.memdi.durable.DurableLog;
+import dev.memdi.durable.journal.Chunked;
+import dev.memdi.raft.core.DurableState;
+import dev.memdi.raft.core.log.Entry;
+import dev.memdi.raft.core.log.Log;
+import dev.memdi.replay.ShardReplay;
+import dev.memdi.salvage.Survivors.StoredKeyspace;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Replays the shards of one keyspace with leaders. The first shard must come first. */
+final class ShardSalvage {
+  private final StoredKeyspace keyspace;
+  private final SalvageRules rules;
+  private final long shardTime;
+  private final SalvageOutput out;
+  private final SalvageReport report;
+
+  private Optional<KnownCommits> commits = Optional.empty(); // until the first shard is replayed
+  private List<Popped> popsOfFirst = List.of(); // a transaction may have popped from any shard
+  private boolean begun; // the output's present shard
+
+  ShardSalvage(
+      StoredKeyspace keyspace,
+      SalvageRules rules,
+      long shardTime,
+      SalvageOutput out,
+      SalvageReport report) {
+    this.keyspace = keyspace;
+    this.rules = rules;
+    this.shardTime = shardTime;
+    this.out = out;
+    this.report = report;
+  }
+
+  static String name(StoredKeyspace keyspace, int shard) {
+    return "shard %d of %s".formatted(shard, keyspace.name());
+  }
+
+  /**
+   * Passes on the keys of the best log. If its store is damaged, the next one follows. The keys
+   * before the damage stay only if there is no other log.
+   */
+  void salvage(ShardLogs logs, int number) throws IOException {
+    String name = name(keyspace, logs.shard);
+    begun = false;
+    while (logs.best().isPresent()) {
+      ShardLogs.Replica replica = logs.best().get();
+      if (begun) {
+        out.discardShard();
+        begun = false;
+      }
+      try (Survivors.Copies copies = replica.node().stores().of(keyspace);
+          ShardReplay replay =
+              copies
+                  .stores()
+                  .map(stores -> ShardReplay.inStores(logs.shard, stores))
+                  .orElseGet(() -> ShardReplay.inHeap(logs.shard))) {
+        export(replica, replay, logs.shard, number);
+        report.found.add(
+            "%s: %s from %s; %s"
+                .formatted(
+                    name,
+                    counted(out.endShard(), "key"),
+                    replica.node().place(),
+                    replica.stamp() == 0
+                        ? "its log is empty"
+                        : "its log ends at " + Instant.ofEpochMilli(replica.stamp())));
+        return;
+      } catch (RuntimeException e) {
+        logs.dropBest(ReplicaDamage.describe(e));
+      }
+    }
+    if (!begun) {
+      out.beginShard(number, 0);
+    }
+    report.found.add("%s: %s".formatted(name, counted(out.endShard(), "key")));
+  }
+
+  private void export(ShardLogs.Replica replica, ShardReplay replay, int shard, int number)
+      throws IOException {
+    String name = name(keyspace, shard);
+    String work = "%s: replaying the log in %s".formatted(name, replica.node().place());
+    Runnable progress = () -> out.progress(work);
+    int own = shard - keyspace.keyspace().first();
+    if (own == 0) {
+      commits = Optional.empty();
+    }
+    KnownCommits known = commits.orElseGet(KnownCommits::new);
+    Runnable stepped =
+        () -> {
+          if (own == 0) {
+            known.note(replay.transactions());
+          }
+          progress.run();
+        };
+    List<Entry> entries =
+        replay(replica.copy().read(ShardLogs.FORMAT).recovered(), replay, stepped);
+    long revision = replay.appliedIndex();
+    if (own == 0) {
+      commits = Optional.of(known);
+      popsOfFirst = replay.unconfirmedPops();
+    }
+    List<String> torn = new ArrayList<>();
+    if (rules.completesDecisions()) {
+      known.release(own, replay, progress);
+      if (own > 0 && commits.isPresent()) {
+        known.lackedBy(own, replay.transactions()).ifPresent(torn::add);
+        known.aheadIn(replay.transactions(), entries).ifPresent(torn::add);
+      }
+    }
+    int returned = returnPops(own, replay);
+
+    out.beginShard(number, revision);
+    begun = true;
+    replay.export(shardTime, page -> out.page(page.entries(), page.collections()));
+    torn.forEach(what -> report.losses.add(name + " " + what));
+    if (returned > 0) {
+      report.warnings.add(
+          "%s has %s again whose delivery was not confirmed"
+              .formatted(name, counted(returned, "popped element")));
+    }
+  }
+
+  /** Applies the whole log, since it has no commit index. Returns its entries. */
+  private static List<Entry> replay(
+      DurableLog.Recovered<DurableState> stored, ShardReplay replay, Runnable stepped) {
+    if (stored.chunks().isPresent()) {
+      Chunked.Chunks chunks = stored.chunks().get();
+      try {
+        for (int i = 0; i < chunks.count(); i++) {
+          replay.addChunk(chunks.chunk(i));
+          stepped.run();
+        }
+      } finally {
+        chunks.release();
+      }
+    }
+    Log log = stored.state().log();
+    if (replay.appliedIndex() < log.baseIndex()) {
+      throw new IllegalStateException(
+          "its snapshot up to index " + log.baseIndex() + " is missing");
+    }
+    List<Entry> entries = log.between(log.baseIndex(), log.lastIndex());
+    for (Entry entry : entries) {
+      replay.apply(entry);
+      stepped.run();
+    }
+    return entries;
+  }
+
+  /** Puts unconfirmed pops back, as the shard's next leader would. Returns their elements. */
+  private int returnPops(int own, ShardReplay replay) {
+    List<Popped> pops = new ArrayList<>(popsOfFirst);
+    if (own > 0) {
+      pops.addAll(replay.unconfirmedPops());
+    }
+    int shards = keyspace.keyspace().shards();
+    int elements = 0;
+    for (Popped pop : pops.reversed()) {
+      if (HashSlot.shardOf(HashSlot.of(pop.key()), shards) == own) {
+        var _ =
+            replay.applyNext(
+                new Operation.Steps(List.of(), List.of(pop.step(Feature.REDELIVERY.level()))));
+        elements += pop.size();
+      }
+    }
+    return elements;
+  }
+}
