@@ -306,6 +306,8 @@ paths:
       responses:
         '200':
           description: The key exists; `ttlMillis` is missing if it does not expire
+          headers:
+            Memdi-Revision: {$ref: '#/components/headers/Memdi-Revision'}
           content:
             application/json:
               schema:
@@ -884,12 +886,14 @@ paths:
       summary: Write collections from a backup
       description: >
         For memdi restore. A key is replaced by its first part; later parts add to it. Programs read and
-        write collections with Redis commands.
+        write collections with Redis commands. A condition needs a body with one key, and leaders.
       parameters:
         - $ref: '#/components/parameters/keyspace'
         - $ref: '#/components/parameters/databases'
         - $ref: '#/components/parameters/ack'
         - $ref: '#/components/parameters/timeout'
+        - $ref: '#/components/parameters/ifMatch'
+        - $ref: '#/components/parameters/ifNoneMatchWrite'
       requestBody:
         required: true
         content:
@@ -901,6 +905,7 @@ paths:
         '400': {$ref: '#/components/responses/invalid'}
         '408': {$ref: '#/components/responses/bodyTimeout'}
         '409': {$ref: '#/components/responses/impossible'}
+        '412': {$ref: '#/components/responses/conditionFailed'}
         '413': {$ref: '#/components/responses/tooLarge'}
         '415': {$ref: '#/components/responses/unsupportedEncoding'}
         '422': {$ref: '#/components/responses/unprocessable'}
@@ -2180,7 +2185,7 @@ components:
       description: The ack that the write has reached
       schema: {type: string, enum: [leader, quorum, disk, one, all]}
     Memdi-Revision:
-      description: The revision of the deletion, as in the events of a watch
+      description: The revision of the key or of its deletion, as in the events of a watch
       schema: {type: integer, format: int64}
     Memdi-Ttl-Millis:
       description: The remaining TTL of the key; absent if the key does not expire

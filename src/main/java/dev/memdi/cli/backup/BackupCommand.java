@@ -1,15 +1,24 @@
 package dev.memdi.cli.backup;
 
+import dev.memdi.archive.store.ArchiveStore;
+import dev.memdi.archive.store.ArchiveStores;
+import dev.memdi.archive.store.S3File;
 import dev.memdi.cli.client.ClusterCa;
+import dev.memdi.cli.client.CommandEnvironment;
+import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.client.NodeSignIn;
 import dev.memdi.cli.client.NodeUrl;
 import dev.memdi.cli.client.NodesOption;
+import dev.memdi.cli.terminal.NotEmpty;
 import dev.memdi.cli.terminal.ProgressPrinter;
+import dev.memdi.cli.terminal.StandardStreams;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -24,12 +33,14 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "backup",
     description = {
-      "Copies all keys of a running cluster into a file, with their values and TTLs. The cluster"
+      "Copies all keys of a running cluster into a file, a bucket or a pipe, with their values and TTLs. The cluster"
           + " keeps serving.",
       "",
       "The file holds each keyspace with leaders at one point in time. Its requests pause for a"
           + " moment when its copy begins. If its shards can't pause together, they are copied in"
           + " turn, and the command warns.",
+      "",
+      BackupCommand.S3_HELP,
       "",
       NodeSignIn.HELP + " A backup takes the role operator.",
       "",
@@ -39,11 +50,18 @@ import picocli.CommandLine.Spec;
       "",
       "Exit codes: 0 the backup is complete, 1 there is none, 2 the command line is wrong.",
       "",
-      "  memdi backup --at http://127.0.0.1:3001 monday.backup"
+      "  memdi backup --at http://127.0.0.1:3001 monday.backup",
+      "  memdi backup s3://backups/shop/monday.backup",
+      "  memdi backup - | gpg --encrypt --recipient ops > monday.backup.gpg"
     },
     mixinStandardHelpOptions = true,
     sortOptions = false)
 public final class BackupCommand implements Callable<Integer> {
+  static final String S3_HELP =
+      "For S3, set AWS_REGION and the usual credentials, such as AWS_ACCESS_KEY_ID and"
+          + " AWS_SECRET_ACCESS_KEY. AWS_ENDPOINT_URL names a compatible store. With S3 or a pipe,"
+          + " the backup passes through a temporary file in TMPDIR.";
+
   private final Duration pause;
 
   @Spec private CommandSpec spec;
@@ -55,11 +73,15 @@ public final class BackupCommand implements Callable<Integer> {
 
   @Option(
       names = "--overwrite",
-      description = "Replace FILE if it exists. For a symbolic link, replace its target.")
+      description = "Replace TARGET if it exists. For a symbolic link, replace its target.")
   private boolean overwrite;
 
-  @Parameters(paramLabel = "FILE", description = "The backup. It appears when it is complete.")
-  private Path file = Path.of("");
+  @Parameters(
+      paramLabel = "TARGET",
+      converter = NotEmpty.class,
+      description =
+          "A file, s3://BUCKET/PATH, or - for standard output. The backup appears when it is complete.")
+  private String target = "";
 
   public BackupCommand() {
     this(Duration.ofSeconds(1));
@@ -75,25 +97,78 @@ public final class BackupCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     NodesOption.Nodes nodes = at.nodes("--from", from);
-    PrintWriter err = spec.commandLine().getErr();
-    try {
-      if (Files.exists(BackupWriter.target(file)) && !overwrite) {
-        throw new IOException(file + " exists; choose another name, or add --overwrite");
+    CommandEnvironment environment = CommandEnvironment.of(spec);
+    ProgressPrinter progress = new ProgressPrinter(spec.commandLine().getErr());
+    try (ScratchFile scratch = new ScratchFile(environment.variables())) {
+      if (target.equals(BackupSource.PIPE)) {
+        toPipe(nodes.client(), scratch, environment.streams(), progress);
+      } else if (ArchiveStores.isUrl(target)) {
+        try (S3File object = S3File.open(target, environment.variables())) {
+          object.checkUpload(overwrite);
+          BackupDownload.Downloaded backup = download(nodes.client(), scratch, progress);
+          object.upload(
+              scratch.path(), overwrite, new TransferProgress(target, "uploaded", progress));
+          report(backup, spec.commandLine().getOut(), progress);
+        }
+      } else {
+        Path file = Path.of(target);
+        if (Files.exists(BackupWriter.target(file)) && !overwrite) {
+          throw new ArchiveStore.ExistsException(target);
+        }
+        var backup = BackupDownload.run(nodes.client(), _ -> true, file, progress, pause);
+        report(backup, spec.commandLine().getOut(), progress);
       }
-      ProgressPrinter progress = new ProgressPrinter(err);
-      report(BackupDownload.run(nodes.client(), _ -> true, file, progress, pause), progress);
       return ExitCode.OK;
     } catch (IOException e) {
-      err.println("memdi: no backup was made of " + nodes + ": " + NodeUrl.reason(e));
+      String advice =
+          e instanceof ArchiveStore.ExistsException
+              ? "; choose another name, or add --overwrite"
+              : "";
+      progress.print("memdi: no backup was made of " + nodes + ": " + NodeUrl.reason(e) + advice);
       return ExitCode.SOFTWARE;
     }
   }
 
-  private void report(BackupDownload.Downloaded backup, ProgressPrinter progress) {
-    PrintWriter out = spec.commandLine().getOut();
+  /** A shard that is copied again cuts the file back. So only a complete one is passed on. */
+  private BackupDownload.Downloaded download(
+      NodeClient node, ScratchFile scratch, ProgressPrinter progress)
+      throws IOException, InterruptedException {
+    try {
+      return BackupDownload.run(node, _ -> true, scratch.path(), progress, pause);
+    } catch (BackupWriter.WriteException e) {
+      throw scratch.failure(Objects.requireNonNull(e.getCause()));
+    }
+  }
+
+  private void toPipe(
+      NodeClient node, ScratchFile scratch, StandardStreams streams, ProgressPrinter progress)
+      throws IOException, InterruptedException {
+    if (streams.isTerminal().getAsBoolean()) {
+      throw new IOException("standard output is a terminal: redirect it, or name a file");
+    }
+    BackupDownload.Downloaded backup = download(node, scratch, progress);
+    TransferProgress transfer = new TransferProgress(target, "written", progress);
+    long total = Files.size(scratch.path());
+    try (InputStream in = Files.newInputStream(scratch.path())) {
+      byte[] buffer = new byte[1 << 16];
+      long done = 0;
+      for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
+        streams.out().write(buffer, 0, count);
+        if (streams.out().checkError()) { // flushes too
+          throw new IOException(
+              "can't write to standard output: its reader has ended, or its disk is full");
+        }
+        done += count;
+        transfer.transferred(done, total);
+      }
+    }
+    report(backup, spec.commandLine().getErr(), progress);
+  }
+
+  private void report(BackupDownload.Downloaded backup, PrintWriter out, ProgressPrinter progress) {
     out.printf(
         "%s: %s of %s, %s, started at %s by the node's clock%n",
-        file,
+        target,
         ProgressPrinter.keys(backup.keys()),
         BackupText.contents(backup.keyspaces()),
         ProgressPrinter.bytes(backup.bytes()),

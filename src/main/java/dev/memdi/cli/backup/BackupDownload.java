@@ -124,6 +124,8 @@ public final class BackupDownload {
       try {
         copy("keyspace " + keyspace.name(), route, first, keyspace.shards(), expected);
         return;
+      } catch (BackupWriter.WriteException e) {
+        throw e;
       } catch (IOException | MalformedBytesException e) {
         String why = NodeUrl.reason(e);
         if (e instanceof NodeClient.RefusedException refused) {
@@ -157,7 +159,7 @@ public final class BackupDownload {
             e instanceof NodeClient.RefusedException refused
                 ? !refused.isTransient()
                 : written.isEmpty(); // no node there, or one without this feature
-        if (isPermanent || attempt == ATTEMPTS) {
+        if (isPermanent || e instanceof BackupWriter.WriteException || attempt == ATTEMPTS) {
           throw e;
         }
         progress.print("memdi: copying %s again: %s".formatted(what, NodeUrl.reason(e)));

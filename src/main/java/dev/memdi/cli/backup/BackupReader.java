@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntPredicate;
 
 /** Reads and checks a backup file, with at most one page of keys in memory. */
 public final class BackupReader {
@@ -35,14 +36,16 @@ public final class BackupReader {
     }
   }
 
-  private final Path file;
+  private final String name;
+  private final IntPredicate wanted;
   private final CheckedRecords.Reader records;
   private final Visitor visitor;
   private final List<ShardSummary> shards = new ArrayList<>();
   private long keys;
 
-  private BackupReader(Path file, InputStream in, Visitor visitor) {
-    this.file = file;
+  private BackupReader(String name, InputStream in, IntPredicate wanted, Visitor visitor) {
+    this.name = name;
+    this.wanted = wanted;
     this.records = new CheckedRecords.Reader(in);
     this.visitor = visitor;
   }
@@ -54,44 +57,55 @@ public final class BackupReader {
    *     by a newer memdi; the keys that the visitor received before are correct
    */
   public static Summary read(Path file, Visitor visitor) throws IOException {
+    return read(file, file.toString(), _ -> true, visitor);
+  }
+
+  /**
+   * Decodes only the pages of the wanted shards.
+   *
+   * @param name of the backup, for messages
+   */
+  static Summary read(Path file, String name, IntPredicate wanted, Visitor visitor)
+      throws IOException {
     try (InputStream in = new BufferedInputStream(Files.newInputStream(file), BUFFER)) {
-      checkVersion(file, in);
+      checkVersion(name, in);
       Zstandard.loadBeside(file);
-      return new BackupReader(file, in, visitor).read();
+      return new BackupReader(name, in, wanted, visitor).read();
     } catch (NoSuchFileException e) {
       throw new IOException("no such file: " + file, e);
     }
   }
 
-  private static void checkVersion(Path file, InputStream in) throws IOException {
+  private static void checkVersion(String name, InputStream in) throws IOException {
     byte[] magic = in.readNBytes(PartCodec.MAGIC.length);
     if (!Arrays.equals(magic, PartCodec.MAGIC)) {
       boolean isOfRedis = RdbReader.isRdb(Arrays.copyOf(magic, 6));
       throw new DamagedException(
-          file,
+          name,
           "not a memdi backup" + (isOfRedis ? ", but a file of Redis: use memdi import" : ""));
     }
     byte[] version = in.readNBytes(Short.BYTES);
     if (version.length < Short.BYTES) {
-      throw new DamagedException(file, "cut short before its first record");
+      throw new DamagedException(name, "cut short before its first record");
     }
     int number = ((version[0] & 0xFF) << 8) | (version[1] & 0xFF);
     if (number < PartCodec.OLDEST || number > PartCodec.WITH_PARTS) {
       throw new DamagedException(
-          file,
+          name,
           "a backup of format version %d; this memdi reads versions %d to %d: use a newer one"
               .formatted(number, PartCodec.OLDEST, PartCodec.WITH_PARTS));
     }
   }
 
   private Summary read() throws IOException {
-    if (!(next() instanceof Part.Header header)) {
+    if (!(next(false) instanceof Part.Header header)) {
       throw damaged("it does not start with a header");
     }
     Optional<Part.Shard> shard = Optional.empty();
     long inShard = 0;
     while (true) {
-      switch (next()) {
+      boolean skips = shard.isPresent() && !wanted.test(shard.get().number());
+      switch (next(skips)) {
         case Part.Header again -> throw damaged("it has a second header");
         case Part.Shard begun -> {
           if (shard.isPresent()
@@ -109,6 +123,7 @@ public final class BackupReader {
         }
         case Part.ShardEnd(long expected) -> {
           Part.Shard ended = shard.orElseThrow(() -> damaged("a shard ends without a start"));
+          inShard = skips ? expected : inShard;
           expect("shard " + ended.number(), expected, inShard);
           shards.add(new ShardSummary(ended, inShard));
           keys += inShard;
@@ -129,9 +144,13 @@ public final class BackupReader {
     }
   }
 
-  private Part next() throws IOException {
+  private Part next(boolean skipsPages) throws IOException {
     try {
-      return PartCodec.decode(records.next());
+      CheckedRecords.One record = records.next();
+      while (skipsPages && PartCodec.isPage(record)) {
+        record = records.next();
+      }
+      return PartCodec.decode(record);
     } catch (EOFException e) {
       throw damaged(e.getMessage() + ": the backup was not finished, or not copied completely");
     } catch (MalformedBytesException e) {
@@ -146,15 +165,15 @@ public final class BackupReader {
   }
 
   private DamagedException damaged(String what) {
-    return new DamagedException(file, what);
+    return new DamagedException(name, what);
   }
 
   /** The file is not a backup, or it is damaged or incomplete. */
   public static final class DamagedException extends IOException {
     private static final long serialVersionUID = 1L;
 
-    DamagedException(Path file, String what) {
-      super(file + ": " + what);
+    DamagedException(String name, String what) {
+      super(name + ": " + what);
     }
   }
 }

@@ -170,8 +170,24 @@ public final class BackupWriter implements Closeable {
   }
 
   private void writeWhole(ByteBuffer bytes) throws IOException {
-    while (bytes.hasRemaining()) {
-      channel.write(bytes);
+    try {
+      while (bytes.hasRemaining()) {
+        channel.write(bytes);
+      }
+    } catch (IOException e) {
+      throw new WriteException(file, e);
+    }
+  }
+
+  /** The disk has refused a write. */
+  static final class WriteException extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    WriteException(Path file, IOException cause) {
+      super(
+          "can't write %s: %s. Make room there, or choose another place"
+              .formatted(file, cause.getMessage()),
+          cause);
     }
   }
 }

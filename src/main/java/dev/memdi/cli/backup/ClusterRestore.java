@@ -1,211 +1,171 @@
 package dev.memdi.cli.backup;
 
 import dev.memdi.api.Keyspaces;
-import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
-import dev.memdi.api.SizeEstimate;
 import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.client.NodeUrl;
 import dev.memdi.cli.client.Retry;
 import dev.memdi.cli.terminal.ProgressPrinter;
 import java.io.IOException;
-import java.io.InterruptedIOException;
-import java.io.PrintWriter;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.SortedMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
-import picocli.CommandLine.ExitCode;
 
-/** Writes a checked backup file into a cluster. */
+/** Prepares the keyspaces of a cluster for a checked backup, and writes its keys. */
 final class ClusterRestore {
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final Retry RETRY = new Retry(Duration.ofMinutes(1));
 
-  /** The size of one request: small enough that other clients do not wait long behind it. */
-  private static final int MAX_KEYS = 256;
+  /** The shards that are written at a time. The JDK keeps five idle connections to a node. */
+  private static final int LANES = 4;
 
-  private static final long MAX_BYTES = 1 << 20;
+  /** A backup with a larger page gets one lane, since each holds a page in memory. */
+  private static final long LARGE_PAGE = 16 << 20;
 
-  private final Path file;
-  private final Set<String> needLeaders;
-  private final boolean intoExisting;
-  private final boolean createKeyspaces;
-  private final Optional<String> engine;
-
-  ClusterRestore(
-      Path file,
-      Set<String> needLeaders,
+  /**
+   * What the user has asked for.
+   *
+   * @param names the keyspaces to restore, from their names in the backup to those in the cluster
+   */
+  record Plan(
+      Map<String, String> names,
       boolean intoExisting,
       boolean createKeyspaces,
-      Optional<String> engine) {
-    this.file = file;
-    this.needLeaders = needLeaders;
-    this.intoExisting = intoExisting;
-    this.createKeyspaces = createKeyspaces;
-    this.engine = engine;
+      Optional<String> engine) {}
+
+  private final NodeClient node;
+  private final CheckedBackup backup;
+  private final Plan plan;
+  private final ProgressPrinter progress;
+  private final AtomicReference<IOException> failure = new AtomicReference<>();
+  private long written; // guarded by this
+
+  ClusterRestore(NodeClient node, CheckedBackup backup, Plan plan, ProgressPrinter progress) {
+    this.node = node;
+    this.backup = backup;
+    this.plan = plan;
+    this.progress = progress;
   }
 
-  int restore(NodeClient node, BackupReader.Summary summary, PrintWriter out, PrintWriter err)
-      throws InterruptedException {
-    Run run = new Run(node, summary.keys(), new ProgressPrinter(err));
+  /** Returns the number of keys. The message of an exception says how many were written. */
+  long run() throws IOException, InterruptedException {
     try {
+      for (Part.Keyspace missing : check()) {
+        KeyspaceList.create(
+            node,
+            plan.engine.map(it -> KeyspaceList.withEngine(missing, it)).orElse(missing),
+            RETRY);
+      }
       SortedMap<Integer, Part.Keyspace> there = KeyspaceList.read(node);
-      List<String> names = there.values().stream().map(Part.Keyspace::name).toList();
-      List<Part.Keyspace> missing =
-          summary.header().keyspaces().stream().filter(it -> !names.contains(it.name())).toList();
-      boolean known = missing.stream().noneMatch(keyspace -> keyspace.settings().isEmpty());
-      if (!missing.isEmpty() && !(createKeyspaces && known)) {
-        err.printf(
-            "memdi: %s has no keyspace %s: nothing was written. Create it with memdi keyspace"
-                + " create%s%n",
-            node.reached(),
-            missing.stream().map(Part.Keyspace::name).collect(Collectors.joining(", ")),
-            known ? ", or add --create-keyspaces" : "; the backup does not have its settings");
-        return ExitCode.SOFTWARE;
-      }
-      for (Part.Keyspace keyspace : there.tailMap(Keyspaces.FIRST_LEADERLESS).values()) {
-        if (needLeaders.contains(keyspace.name())) {
-          err.printf(
-              "memdi: the leaderless keyspace %s can't hold the backup's lists, sorted sets, streams or TTLs of fields: nothing was written. Give it leaders%n",
-              keyspace.name());
-          return ExitCode.SOFTWARE;
-        }
-      }
-      long present = 0;
-      for (Map.Entry<Integer, Part.Keyspace> keyspace : there.entrySet()) {
-        String name = keyspace.getValue().name();
-        if (summary.header().names().contains(name)) {
-          present += KeyspaceList.count(node, name, keyspace.getKey());
-        }
-      }
-      if (present > 0 && !intoExisting) {
-        err.printf(
-            "memdi: %s has %s already: nothing was written. To overwrite those that are in the"
-                + " backup, add --into-existing%n",
-            node.reached(), ProgressPrinter.keys(present));
-        return ExitCode.SOFTWARE;
-      }
-      for (Part.Keyspace keyspace : missing) {
-        Part.Keyspace wanted =
-            engine.map(name -> KeyspaceList.withEngine(keyspace, name)).orElse(keyspace);
-        KeyspaceList.create(node, wanted, new Retry(PATIENCE));
-      }
-      raiseRevisions(node, summary, new Retry(PATIENCE), err);
-      run.all();
+      raiseRevisions(there);
+      write(there);
+      return written();
+    } catch (UnfitException e) {
+      throw e;
     } catch (IOException e) {
-      err.printf(
-          "memdi: %d of %s were written to %s, then: %s%n",
-          run.written, ProgressPrinter.keys(summary.keys()), node.reached(), NodeUrl.reason(e));
-      if (run.written > 0) {
-        err.println("memdi: run it again with --into-existing to write all of them");
-      }
-      return ExitCode.SOFTWARE;
+      throw new IOException(
+          "%d of %s were written to %s, then: %s%s"
+              .formatted(
+                  written(),
+                  ProgressPrinter.keys(keys()),
+                  node.reached(),
+                  NodeUrl.reason(e),
+                  written() > 0
+                      ? "%nmemdi: run it again with --into-existing to write all of them"
+                          .formatted()
+                      : ""),
+          e);
     }
-    out.printf("%s were written to %s%n", ProgressPrinter.keys(run.written), node.reached());
-    out.flush();
-    return ExitCode.OK;
   }
 
-  /** One restore. */
-  private final class Run {
-    private final NodeClient node;
-    private final RestoredKeys restored;
-    private final Set<String> withContexts = new HashSet<>(); // keyspaces
-    private final long keys;
-    private final ProgressPrinter progress;
-    private final Retry retry = new Retry(PATIENCE);
-    private long written;
+  /** The cluster can't take the backup. Nothing was changed. */
+  private static final class UnfitException extends IOException {
+    private static final long serialVersionUID = 1L;
 
-    Run(NodeClient node, long keys, ProgressPrinter progress) {
-      this.node = node;
-      this.restored = new RestoredKeys(node);
-      this.keys = keys;
-      this.progress = progress;
+    UnfitException(String what, String advice) {
+      super(what + ": nothing was written. " + advice);
     }
+  }
 
-    void all() throws IOException {
-      for (Part.Keyspace keyspace : KeyspaceList.read(node).values()) {
-        if (KeyspaceList.wantsContexts(keyspace)) {
-          withContexts.add(keyspace.name());
-        }
+  /** Returns the keyspaces to create. */
+  private List<Part.Keyspace> check() throws IOException {
+    SortedMap<Integer, Part.Keyspace> there = KeyspaceList.read(node);
+    List<Part.Keyspace> missing = new ArrayList<>();
+    long present = 0;
+    for (Part.Keyspace old : backup.summary().header().keyspaces()) {
+      String name = plan.names.get(old.name());
+      if (name == null) {
+        continue;
       }
-      BackupReader.read(file, this::write);
-    }
-
-    private void write(String keyspace, int shard, Part.Page page) throws IOException {
-      List<Result.Entry> burst = new ArrayList<>();
-      long bytes = 0;
-      for (Result.Entry entry : page.entries()) {
-        long size = SizeEstimate.of(entry);
-        if (burst.size() == MAX_KEYS || (!burst.isEmpty() && bytes + size > MAX_BYTES)) {
-          write(keyspace, burst, page.collections());
-          burst.clear();
-          bytes = 0;
-        }
-        burst.add(entry);
-        bytes += size;
-      }
-      write(keyspace, burst, page.collections());
-      progress.update(
-          "%s: %d of %s written".formatted(keyspace, written, ProgressPrinter.keys(keys)));
-    }
-
-    private void write(String keyspace, List<Result.Entry> burst, boolean collections)
-        throws IOException {
-      try {
-        retry.run(() -> {
-          if (collections) {
-            restored.setCollections(keyspace, burst);
-          } else if (withContexts.contains(keyspace)) {
-            restored.replace(keyspace, burst);
-          } else {
-            restored.set(keyspace, burst);
-          }
-        });
-        written += new Part.Page(burst, collections).keys();
-      } catch (NodeClient.RefusedException e) {
-        if (!e.isSizeRelated() || burst.size() == 1) {
-          throw new IOException(burst.getFirst().key() + ": " + e.getMessage(), e);
-        }
-        int half = burst.size() / 2; // this node has smaller limits
-        write(keyspace, burst.subList(0, half), collections);
-        write(keyspace, burst.subList(half, burst.size()), collections);
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        throw new InterruptedIOException("interrupted");
+      Optional<Integer> first = firstShard(there, name);
+      if (first.isEmpty()) {
+        missing.add(KeyspaceList.copyOf(node, old, name));
+      } else if (first.get() >= Keyspaces.FIRST_LEADERLESS
+          && backup.needLeaders().contains(old.name())) {
+        throw new UnfitException(
+            "the leaderless keyspace %s can't hold the backup's lists, sorted sets, streams or TTLs of fields"
+                .formatted(name),
+            "Give it leaders");
+      } else if (!plan.intoExisting) {
+        present += KeyspaceList.count(node, name, first.get());
       }
     }
+    boolean known = missing.stream().noneMatch(keyspace -> keyspace.settings().isEmpty());
+    if (!missing.isEmpty() && !(plan.createKeyspaces && known)) {
+      throw new UnfitException(
+          node.reached()
+              + " has no keyspace "
+              + missing.stream().map(Part.Keyspace::name).collect(Collectors.joining(", ")),
+          "Create it with memdi keyspace create"
+              + (known
+                  ? ", or add --create-keyspaces"
+                  : "; the backup does not have its settings"));
+    } else if (present > 0) {
+      throw new UnfitException(
+          "%s has %s already".formatted(node.reached(), ProgressPrinter.keys(present)),
+          "To overwrite those that are in the backup, add --into-existing. To put the backup"
+              + " beside them, add --keyspace NAME --as OTHER --create-keyspaces");
+    }
+    return missing;
+  }
+
+  private static Optional<Integer> firstShard(Map<Integer, Part.Keyspace> all, String name) {
+    return all.entrySet().stream()
+        .filter(it -> it.getValue().name().equals(name))
+        .map(Map.Entry::getKey)
+        .findFirst();
   }
 
   /**
    * Raises the cluster's revisions above those of the backup, so that fences keep growing. Only
    * warns if the cluster refuses: earlier releases can't do it, and still take the keys.
    */
-  private static void raiseRevisions(
-      NodeClient node, BackupReader.Summary backup, Retry retry, PrintWriter err)
+  private void raiseRevisions(SortedMap<Integer, Part.Keyspace> there)
       throws IOException, InterruptedException {
-    for (Part.Keyspace keyspace :
-        KeyspaceList.read(node).headMap(Keyspaces.FIRST_LEADERLESS).values()) {
-      String name = keyspace.name();
-      if (!backup.header().names().contains(name)) {
+    for (Map.Entry<String, String> names : plan.names.entrySet()) {
+      String name = names.getValue();
+      if (firstShard(there.headMap(Keyspaces.FIRST_LEADERLESS), name).isEmpty()) {
         continue;
       }
-      String target = "/revisions?timeout=15s&keyspace=" + name + "&above=" + floor(backup, name);
+      String target = "/revisions?timeout=15s&keyspace=" + name + "&above=" + floor(names.getKey());
       try {
-        retry.run(() -> node.send("POST", target, ""));
+        RETRY.run(() -> node.send("POST", target, ""));
       } catch (NodeClient.RefusedException e) {
         if (e.isTransient()) {
           throw e;
         }
-        err.printf(
-            "memdi: warning: revisions and fences of keyspace %s may be lower than before the backup: %s%n",
-            name, e.getMessage());
+        progress.print(
+            "memdi: warning: revisions and fences of keyspace %s may be lower than before the backup: %s"
+                .formatted(name, e.getMessage()));
       }
     }
   }
@@ -214,13 +174,79 @@ final class ClusterRestore {
    * The highest revision of all shards, since keys may belong to other shards now. The time of the
    * backup also covers the writes that followed it under the same leaders.
    */
-  private static long floor(BackupReader.Summary backup, String keyspace) {
-    return backup.shards().stream()
+  private long floor(String keyspace) {
+    return backup.shardsOf(keyspace).stream()
         .map(BackupReader.ShardSummary::shard)
-        .filter(shard -> backup.header().keyspaceOf(shard.number()).equals(keyspace))
         .mapToLong(
             shard -> Math.max(shard.revision(), Revision.floorAt(shard.madeAtMillis()).index()))
         .max()
         .orElse(0);
+  }
+
+  /** Each lane reads the file for its own shards, so several leaders work at a time. */
+  private void write(SortedMap<Integer, Part.Keyspace> there)
+      throws IOException, InterruptedException {
+    Map<String, RestoredKeys> targets = new HashMap<>();
+    for (Map.Entry<String, String> names : plan.names.entrySet()) {
+      int first =
+          firstShard(there, names.getValue())
+              .orElseThrow(() -> new IOException("keyspace " + names.getValue() + " was dropped"));
+      targets.put(
+          names.getKey(),
+          new RestoredKeys(
+              node, Objects.requireNonNull(there.get(first)), first < Keyspaces.FIRST_LEADERLESS));
+    }
+    Part.Header header = backup.summary().header();
+    int lanes = backup.largestPage() > LARGE_PAGE ? 1 : Math.min(LANES, header.shards());
+    try (ExecutorService threads = Executors.newFixedThreadPool(lanes)) {
+      for (int i = 0; i < lanes; i++) {
+        int lane = i;
+        IntPredicate shards =
+            it -> it % lanes == lane && targets.containsKey(header.keyspaceOf(it));
+        threads.execute(() -> writeShards(targets, shards));
+      }
+    }
+    if (Thread.interrupted()) {
+      throw new InterruptedException();
+    }
+    IOException first = failure.get();
+    if (first != null) {
+      throw first;
+    }
+  }
+
+  private void writeShards(Map<String, RestoredKeys> targets, IntPredicate shards) {
+    try (RestoreBatches batches = new RestoreBatches(this::count)) {
+      backup.read(
+          shards,
+          (keyspace, _, page) -> {
+            if (failure.get() != null) {
+              throw new IOException("another lane has failed");
+            }
+            batches.add(Objects.requireNonNull(targets.get(keyspace)), page);
+          });
+      batches.finish();
+    } catch (IOException e) {
+      failure.compareAndSet(null, e);
+    } catch (RuntimeException | Error e) { // a lane must not end unnoticed
+      failure.compareAndSet(null, new IOException(e.toString(), e));
+    }
+  }
+
+  private synchronized void count(RestoredKeys target, int more) {
+    written += more;
+    progress.update(
+        "%s: %d of %s written".formatted(target.name(), written, ProgressPrinter.keys(keys())));
+  }
+
+  private synchronized long written() {
+    return written;
+  }
+
+  private long keys() {
+    return plan.names.keySet().stream()
+        .flatMap(name -> backup.shardsOf(name).stream())
+        .mapToLong(BackupReader.ShardSummary::keys)
+        .sum();
   }
 }

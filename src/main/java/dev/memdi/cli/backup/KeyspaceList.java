@@ -22,8 +22,12 @@ public final class KeyspaceList {
     SortedMap<Integer, Part.Keyspace> keyspaces = new TreeMap<>();
     for (KeyspacesJson.Entry entry :
         ClusterCommand.parse(answer, KeyspacesJson.class).keyspaces()) {
+      // Every cluster has the default keyspace, and earlier releases read no file with settings.
+      boolean isDefault = entry.keyspace().equals(Keyspace.DEFAULT);
       keyspaces.put(
-          entry.firstShard(), new Part.Keyspace(entry.keyspace(), entry.shards(), settings(entry)));
+          entry.firstShard(),
+          new Part.Keyspace(
+              entry.keyspace(), entry.shards(), isDefault ? new TreeMap<>() : settings(entry)));
     }
     if (keyspaces.isEmpty()) {
       throw new IOException("this is no answer of a memdi node: " + answer.strip());
@@ -34,9 +38,6 @@ public final class KeyspaceList {
   /** Returns the parameters of the route that creates the keyspace. */
   public static SortedMap<String, String> settings(KeyspacesJson.Entry keyspace) {
     SortedMap<String, String> settings = new TreeMap<>();
-    if (keyspace.keyspace().equals(Keyspace.DEFAULT)) {
-      return settings;
-    }
     settings.put("mode", keyspace.mode());
     settings.put("durability", keyspace.durability());
     settings.put("engine", keyspace.engine());
@@ -63,6 +64,21 @@ public final class KeyspaceList {
         });
     settings.values().removeIf(String::isEmpty);
     return settings;
+  }
+
+  /**
+   * Returns a keyspace of a backup under another name. If the backup lacks its settings, as for
+   * {@code default}, they are those that it has in the cluster.
+   */
+  static Part.Keyspace copyOf(NodeClient node, Part.Keyspace old, String name) throws IOException {
+    SortedMap<String, String> settings = new TreeMap<>(old.settings());
+    if (settings.isEmpty()) {
+      node.get(KeyspacesJson.ROUTE + "?timeout=15s", KeyspacesJson.class).keyspaces().stream()
+          .filter(it -> it.keyspace().equals(old.name()))
+          .forEach(it -> settings.putAll(settings(it)));
+      settings.replace("shards", Integer.toString(old.shards()));
+    }
+    return new Part.Keyspace(name, old.shards(), settings);
   }
 
   /** Returns the number of keys in the keyspace with that first shard. */

@@ -91,6 +91,10 @@ final class PartCodec {
   }
 
   /** Decodes a record. Throws a {@link MalformedBytesException} if it is invalid. */
+  static boolean isPage(CheckedRecords.One record) {
+    return record.kind() == PAGE || record.kind() == COLLECTIONS;
+  }
+
   static Part decode(CheckedRecords.One record) throws IOException {
     ByteReader in = new ByteReader(record.payload());
     Part part =

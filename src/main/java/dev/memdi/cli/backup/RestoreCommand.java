@@ -5,14 +5,17 @@ import dev.memdi.cli.client.CommandEnvironment;
 import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.client.NodeSignIn;
 import dev.memdi.cli.client.NodesOption;
+import dev.memdi.cli.terminal.NotEmpty;
 import dev.memdi.cli.terminal.ProgressPrinter;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.HashSet;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -32,9 +35,11 @@ import picocli.CommandLine.Spec;
           + " and shards. It needs the keyspaces of the backup; --create-keyspaces creates those that"
           + " are missing.",
       "",
-      "The whole file is checked before the first key is written. Each key gets the TTL that it had"
+      "The whole backup is checked before the first key is written. Each key gets the TTL that it had"
           + " left when the backup was made. An interrupted restore can be repeated with"
           + " --into-existing.",
+      "",
+      BackupCommand.S3_HELP,
       "",
       NodeSignIn.HELP
           + " A restore takes the roles writer and monitor, and operator to create keyspaces.",
@@ -46,7 +51,8 @@ import picocli.CommandLine.Spec;
       "Exit codes: 0 all keys were written, 1 some or all were not, 2 the command line is wrong.",
       "",
       "  memdi restore --at http://127.0.0.1:3001 monday.backup",
-      "  memdi restore --check monday.backup"
+      "  memdi restore --check s3://backups/shop/monday.backup",
+      "  memdi restore --keyspace default --as old --create-keyspaces monday.backup"
     },
     mixinStandardHelpOptions = true,
     sortOptions = false)
@@ -77,60 +83,96 @@ public final class RestoreCommand implements Callable<Integer> {
           "With --create-keyspaces: the storage engine of those that are on disk, in place of the one they had: memory, rocksdb or the name of a class.")
   private Optional<String> engine = Optional.empty();
 
+  @Option(
+      names = "--keyspace",
+      paramLabel = "NAME",
+      split = ",",
+      description = "Restore only these keyspaces (default: all of the backup).")
+  private List<String> keyspaces = new ArrayList<>();
+
+  @Option(
+      names = "--as",
+      paramLabel = "NAME",
+      description =
+          "With one --keyspace: the keyspace that gets its keys, so that old data lies beside the present data.")
+  private Optional<String> as = Optional.empty();
+
   @Option(names = "--check", description = "Check the file and list what is in it. Write nothing.")
   private boolean check;
 
-  @Parameters(paramLabel = "FILE", description = "A file that memdi backup wrote.")
+  @Parameters(
+      paramLabel = "SOURCE",
+      converter = NotEmpty.class,
+      description = "What memdi backup wrote: a file, s3://BUCKET/PATH, or - for standard input.")
   private String source = "";
-
-  private final Set<String> needLeaders = new HashSet<>(); // keyspaces of the backup
 
   @Override
   public Integer call() throws InterruptedException {
-    if (check && (to.isPresent() || at.given().isPresent())) {
-      throw new ParameterException(
-          spec.commandLine(), "--check reads only the file: give either a node or --check");
-    }
-    if (engine.isPresent() && !createKeyspaces) {
-      throw new ParameterException(
-          spec.commandLine(), "--engine needs --create-keyspaces: existing keyspaces keep theirs");
-    }
-    PrintWriter err = spec.commandLine().getErr();
+    require(
+        !check || (to.isEmpty() && at.given().isEmpty()),
+        "--check reads only the file: give either a node or --check");
+    require(
+        engine.isEmpty() || createKeyspaces,
+        "--engine needs --create-keyspaces: existing keyspaces keep theirs");
+    require(as.isEmpty() || keyspaces.size() == 1, "--as needs exactly one --keyspace");
+    ProgressPrinter progress = new ProgressPrinter(spec.commandLine().getErr());
     try (ScratchFile scratch = new ScratchFile(CommandEnvironment.of(spec).variables())) {
-      if (check) {
-        read(localFile(scratch));
-        return ExitCode.OK;
+      Optional<NodeClient> node =
+          check ? Optional.empty() : Optional.of(at.nodes("--to", to).client());
+      CheckedBackup backup = CheckedBackup.check(localFile(scratch, progress), source, progress);
+      describe(backup.summary());
+      Map<String, String> names = names(backup.summary().header());
+      if (node.isPresent()) {
+        restore(node.get(), backup, names, progress);
       }
-      NodeClient node = at.nodes("--to", to).client();
-      node.useAllDatabases();
-      Path file = localFile(scratch);
-      return new ClusterRestore(file, needLeaders, intoExisting, createKeyspaces, engine)
-          .restore(node, read(file), spec.commandLine().getOut(), err);
+      return ExitCode.OK;
     } catch (IOException e) {
-      err.println("memdi: " + e.getMessage());
+      progress.print("memdi: " + e.getMessage());
       return ExitCode.SOFTWARE;
+    }
+  }
+
+  private void require(boolean holds, String otherwise) {
+    if (!holds) {
+      throw new ParameterException(spec.commandLine(), otherwise);
     }
   }
 
   /**
    * Returns the backup as a file of this machine. Any other source is copied to {@code scratch}.
    */
-  private Path localFile(ScratchFile scratch) throws IOException, InterruptedException {
-    return Path.of(source);
+  private Path localFile(ScratchFile scratch, ProgressPrinter progress)
+      throws IOException, InterruptedException {
+    return BackupSource.fetch(source, CommandEnvironment.of(spec), scratch, progress);
   }
 
-  /** Checks the whole file, and prints what is in it. */
-  private BackupReader.Summary read(Path file) throws IOException {
-    BackupReader.Summary summary =
-        BackupReader.read(
-            file,
-            (keyspace, _, page) -> {
-              if (page.needsCommands()) {
-                needLeaders.add(keyspace);
-              }
-            });
-    describe(summary);
-    return summary;
+  /** The chosen keyspaces, from their names in the backup to those in the cluster. */
+  private Map<String, String> names(Part.Header header) throws IOException {
+    Map<String, String> names = new LinkedHashMap<>();
+    for (String name : keyspaces.isEmpty() ? header.names() : keyspaces) {
+      if (!header.names().contains(name)) {
+        throw new IOException(
+            "%s has no keyspace %s, only %s"
+                .formatted(source, name, String.join(", ", header.names())));
+      }
+      names.put(name, as.orElse(name));
+    }
+    return names;
+  }
+
+  private void restore(
+      NodeClient node, CheckedBackup backup, Map<String, String> names, ProgressPrinter progress)
+      throws IOException, InterruptedException {
+    node.useAllDatabases();
+    var plan = new ClusterRestore.Plan(names, intoExisting, createKeyspaces, engine);
+    long written = new ClusterRestore(node, backup, plan, progress).run();
+    PrintWriter out = spec.commandLine().getOut();
+    out.printf("%s were written to %s%n", ProgressPrinter.keys(written), node.reached());
+    as.ifPresent(name ->
+        out.printf(
+            "They are in keyspace %s. A Redis client gets there with CLIENT KEYSPACE %s%n",
+            name, name));
+    out.flush();
   }
 
   private void describe(BackupReader.Summary summary) {

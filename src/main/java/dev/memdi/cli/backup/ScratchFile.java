@@ -1,7 +1,10 @@
 package dev.memdi.cli.backup;
 
 import java.io.Closeable;
+import java.io.FilterOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -28,7 +31,7 @@ public final class ScratchFile implements Closeable {
       try {
         directory = Files.createTempDirectory(parent, "memdi-");
       } catch (IOException e) {
-        throw new IOException("can't create a file in " + parent + advice(), e);
+        throw failure(e);
       }
       directory.toFile().deleteOnExit(); // if the process is stopped
       directory.resolve("backup").toFile().deleteOnExit();
@@ -36,9 +39,27 @@ public final class ScratchFile implements Closeable {
     return directory.resolve("backup");
   }
 
-  /** The end of a message about a failed write. */
-  static String advice() {
-    return "; set TMPDIR to a directory that has room for the backup";
+  /** Explains a failed write of the file. */
+  IOException failure(Throwable cause) {
+    String why = cause instanceof FileSystemException ? "" : " (" + cause.getMessage() + ")";
+    return new IOException(
+        "can't write a temporary file in %s%s: set TMPDIR to a directory with room for the backup"
+            .formatted(parent, why),
+        cause);
+  }
+
+  /** Creates the file. Its failures name the directory. */
+  OutputStream open() throws IOException {
+    return new FilterOutputStream(Files.newOutputStream(path())) {
+      @Override
+      public void write(byte[] bytes, int at, int length) throws IOException {
+        try {
+          out.write(bytes, at, length);
+        } catch (IOException e) {
+          throw failure(e);
+        }
+      }
+    };
   }
 
   @Override

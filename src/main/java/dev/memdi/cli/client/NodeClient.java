@@ -38,7 +38,7 @@ public final class NodeClient {
   private final ClusterCa ca;
   private boolean allDatabases;
   private int readMillis = READ_MILLIS;
-  private int current; // the node that was reached last
+  private volatile int current; // the node that was reached last
 
   /**
    * @param nodes of one cluster; the first one that can be reached gets the requests
@@ -178,6 +178,13 @@ public final class NodeClient {
     return context;
   }
 
+  /** Reads a route, and returns one header of its answer. */
+  public Optional<String> header(String target, String name) throws IOException {
+    HttpURLConnection connection = open("GET", target);
+    answer(connection);
+    return Optional.ofNullable(connection.getHeaderField(name));
+  }
+
   /** Opens a response that is a stream, such as a watch or the snapshot of a shard. */
   public InputStream stream(String target) throws IOException {
     HttpURLConnection connection = open("GET", target);
@@ -213,13 +220,14 @@ public final class NodeClient {
       String method, String target, Map<String, String> headers, OptionalInt length)
       throws IOException {
     @Nullable IOException first = null;
+    int start = current; // other threads may move it
     for (int tried = 0; tried < nodes.size(); tried++) {
-      URI node = nodes.get(current);
+      int index = (start + tried) % nodes.size();
       try {
-        return connect(node, method, target, headers, length);
+        return connect(nodes.get(index), method, target, headers, length);
       } catch (ConnectException | UnknownHostException | SocketTimeoutException e) {
         first = first == null ? e : first;
-        current = (current + 1) % nodes.size();
+        current = (index + 1) % nodes.size();
       }
     }
     throw Objects.requireNonNull(first);

@@ -1,6 +1,7 @@
 package dev.memdi.cli.admin;
 
 import dev.memdi.cli.client.CommandEnvironment;
+import dev.memdi.cli.terminal.StandardStreams;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.Map;
@@ -16,6 +17,16 @@ public record Ended(int code, String out, String err) {
 
   @CommandLine.Command(name = "memdi")
   private record Parent(Map<String, String> variables) implements CommandEnvironment {}
+
+  @CommandLine.Command(name = "memdi")
+  private record Piped(Map<String, String> variables, StandardStreams streams)
+      implements CommandEnvironment {}
+
+  /** Gives a command these variables, and these streams for bytes. */
+  public static CommandLine with(
+      Map<String, String> variables, StandardStreams streams, Object command) {
+    return new CommandLine(new Piped(variables, streams)).addSubcommand(command);
+  }
 
   /** Gives a command these environment variables. Otherwise it runs without any. */
   public static CommandLine with(Map<String, String> variables, Object command) {

@@ -12,6 +12,7 @@ import dev.memdi.api.Revision;
 import dev.memdi.cli.admin.Ended;
 import dev.memdi.cli.admin.HttpOf;
 import dev.memdi.cli.backup.BackupCommand;
+import dev.memdi.cli.backup.Part;
 import dev.memdi.cli.backup.RestoreCommand;
 import dev.memdi.cli.backup.RestoredKeys;
 import dev.memdi.testkit.MemdiTestKit;
@@ -130,7 +131,8 @@ class NodeSignInTest {
     Result.Entry entry =
         new Result.Entry(Key.utf8("k"), Bytes.utf8("v"), new Revision(1), Optional.empty());
     for (List<Result.Entry> entries : List.of(List.of(entry), List.of(entry, entry))) {
-      assertThatThrownBy(() -> new RestoredKeys(client).set("default", entries))
+      assertThatThrownBy(() ->
+              new RestoredKeys(client, new Part.Keyspace("default", 1), true).writeStrings(entries))
           .isInstanceOf(IOException.class)
           .hasMessageContaining("set MEMDI_USER and MEMDI_SECRET");
     }

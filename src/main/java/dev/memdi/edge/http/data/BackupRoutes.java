@@ -41,7 +41,7 @@ import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.stream.javadsl.Source;
 
-/** Routes for backup and restore. A restore writes plain values with {@code /mset}. */
+/** Routes for backup and restore. A restore writes plain values with {@code /import}. */
 public final class BackupRoutes {
   private static final Route RAISE =
       new Route(
@@ -167,19 +167,25 @@ public final class BackupRoutes {
 
   /**
    * Writes the collections of a backup, as {@link #copy} sends them. The first part of a key
-   * replaces it; later parts add to it.
+   * replaces it; later parts add to it. The parts of a single key may have a condition.
    */
   private static CompletionStage<HttpResponse> restore(RequestContext context) {
     Sending sending = context.sending();
+    Conditions conditions = Conditions.of(context);
     return context
         .body()
         .read("the body", context.limits().message())
         .thenCompose(body -> {
           List<CompletableFuture<?>> writes = new ArrayList<>();
-          for (Operation write : writes(context, sending, body)) {
+          List<Operation.Steps> all = writes(context, sending, body);
+          if (sending.router().keyspace().isLeaderless()
+              || all.stream().flatMap(it -> it.keys().stream()).distinct().limit(2).count() > 1) {
+            context.refuseHeaders("If-Match", "If-None-Match");
+          }
+          for (Operation.Steps write : all) {
             writes.add(
-                sending
-                    .submit(write)
+                conditions
+                    .submit(sending, condition -> onlyIf(condition, write))
                     .thenAccept(done -> check(context, done))
                     .toCompletableFuture());
           }
@@ -188,8 +194,15 @@ public final class BackupRoutes {
         .thenApply(_ -> Responses.empty(204));
   }
 
+  private static Operation onlyIf(Condition condition, Operation.Steps write) {
+    return condition.equals(Condition.ALWAYS)
+        ? write
+        : new Operation.Steps(
+            List.of(new Operation.Check(write.keys().getFirst(), condition)), write.steps());
+  }
+
   /** One write for each shard. */
-  private static List<Operation> writes(RequestContext context, Sending sending, Bytes body) {
+  private static List<Operation.Steps> writes(RequestContext context, Sending sending, Bytes body) {
     if (!body.isEmpty() && !sending.router().has(Feature.COLLECTIONS)) {
       throw new Rejection(ProblemType.IMPOSSIBLE, Feature.COLLECTIONS.refusal().message());
     }
@@ -206,10 +219,8 @@ public final class BackupRoutes {
     } catch (MalformedBytesException e) {
       throw Rejection.invalid("the body is not a page of a backup: " + e.getMessage());
     }
-    List<Operation> writes =
-        shards.values().stream()
-            .<Operation>map(steps -> new Operation.Steps(List.of(), steps))
-            .toList();
+    List<Operation.Steps> writes =
+        shards.values().stream().map(steps -> new Operation.Steps(List.of(), steps)).toList();
     // before the first write, since a refused request must have changed nothing
     for (Operation write : writes) {
       if (sending.router().keyspace().isLeaderless() && FeatureCheck.needsLeader(write)) {

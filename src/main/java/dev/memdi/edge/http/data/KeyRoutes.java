@@ -238,7 +238,8 @@ public final class KeyRoutes {
         .submit(new Operation.Contains(key))
         .thenApply(done -> {
           Result.Found found = found(key, done);
-          return typeAndTtl(done, Optional.of(found.value()), found.ttl());
+          return typeAndTtl(done, Optional.of(found.value()), found.ttl())
+              .addHeader(RawHeader.create("Memdi-Revision", found.revision().toString()));
         });
   }
 

@@ -1,0 +1,23 @@
+package dev.memdi.cli.backup;
+
+import dev.memdi.archive.store.S3File;
+import dev.memdi.cli.terminal.ProgressPrinter;
+import java.io.IOException;
+
+/** Prints how much of a backup has reached a bucket or a pipe, or has come from one. */
+record TransferProgress(String name, String verb, ProgressPrinter printer)
+    implements S3File.Progress {
+  /**
+   * @param total 0 if it is not known
+   */
+  @Override
+  public void transferred(long bytes, long total) {
+    String ofTotal = total == 0 ? "" : " of " + ProgressPrinter.bytes(total);
+    printer.update(name + ": " + ProgressPrinter.bytes(bytes) + ofTotal + " " + verb);
+  }
+
+  @Override
+  public void retrying(IOException failure) {
+    printer.print("memdi: trying again: " + failure.getMessage());
+  }
+}

@@ -1,0 +1,303 @@
+package dev.memdi.cli.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import com.typesafe.config.ConfigFactory;
+import dev.memdi.api.Bytes;
+import dev.memdi.api.CollectionType;
+import dev.memdi.api.Element;
+import dev.memdi.api.Key;
+import dev.memdi.api.Result;
+import dev.memdi.api.Revision;
+import dev.memdi.api.codec.CollectionPart;
+import dev.memdi.archive.store.ArchiveStore;
+import dev.memdi.archive.store.ArchiveStores;
+import dev.memdi.archive.store.S3Server;
+import dev.memdi.cli.admin.Ended;
+import dev.memdi.cli.admin.HttpOf;
+import dev.memdi.cli.client.NodeClient;
+import dev.memdi.cli.client.NodesOption;
+import dev.memdi.cli.terminal.StandardStreams;
+import dev.memdi.testkit.MemdiTestKit;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BiFunction;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Backups go through buckets and pipes, and come back beside the present data. */
+@Timeout(300)
+@Tag("cluster")
+@Tag("long")
+class BackupPlacesTest {
+  private static final HttpClient HTTP =
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
+  private static MemdiTestKit cluster;
+  private static String url;
+  private static NodeClient node;
+
+  @TempDir private Path directory;
+
+  @BeforeAll
+  static void start() throws Exception {
+    cluster =
+        MemdiTestKit.start(
+            1,
+            ConfigFactory.parseString(
+                "memdi { requests.timeout = 1m, cluster.shards = 2, keyspaces = ["
+                    + " { name = default, ack = leader }, { name = cache, shards = 3 } ] }"));
+    url = HttpOf.url(cluster.node(0));
+    node = NodesOption.Nodes.anonymous(List.of(URI.create(url))).client();
+    node.send("PUT", "/kv/k", "of default");
+    node.send("PUT", "/kv/k?keyspace=cache", "of cache");
+  }
+
+  @AfterAll
+  static void stop() {
+    cluster.close();
+  }
+
+  private Map<String, String> environment(Map<String, String> more) throws IOException {
+    Map<String, String> all = new HashMap<>(more);
+    all.put("MEMDI_URL", url);
+    all.put("TMPDIR", Files.createDirectories(directory.resolve("tmp")).toString());
+    return all;
+  }
+
+  private Ended run(Map<String, String> variables, Object command, String line) throws IOException {
+    Ended ended = Ended.run(Ended.with(environment(variables), command), line.split(" "));
+    assertThat(directory.resolve("tmp")).isEmptyDirectory();
+    return ended;
+  }
+
+  private Ended piped(byte[] in, OutputStream out, boolean isTerminal, Object command, String line)
+      throws IOException {
+    StandardStreams streams =
+        new StandardStreams(
+            Optional.of(new ByteArrayInputStream(in)), new PrintStream(out), () -> isTerminal);
+    return Ended.run(Ended.with(environment(Map.of()), streams, command), line.split(" "));
+  }
+
+  private static void assertFails(Ended ended, String... words) {
+    assertThat(ended.err()).contains(words);
+    assertThat(ended.code()).isEqualTo(1);
+  }
+
+  private static void assertSucceeds(Ended ended) {
+    assertThat(ended.code()).as(ended.err()).isZero();
+  }
+
+  @Test
+  void backupGoesThroughABucket() throws IOException {
+    try (S3Server server = S3Server.start(directory.resolve("s3"));
+        ArchiveStore store = ArchiveStores.open(server.url("shop"), server.environment())) {
+      Map<String, String> s3 = server.environment();
+      String object = server.url("shop/monday.backup");
+      store.create("monday.backup", Bytes.utf8("precious"));
+
+      assertFails(run(s3, new BackupCommand(), object), object + " exists", "--overwrite");
+      assertFails(run(s3, new RestoreCommand(), object), object + ": not a memdi backup");
+      assertFails(run(s3, new RestoreCommand(), object + "x"), object + "x does not exist");
+      assertFails(run(s3, new BackupCommand(), "s3://absent/x"), "no such bucket");
+      assertFails(run(s3, new BackupCommand(), server.url("shop/")), "s3://BUCKET/PATH/");
+      assertSucceeds(run(s3, new BackupCommand(), "--overwrite " + object));
+      assertSucceeds(run(s3, new BackupCommand(), server.url("top.backup")));
+      assertThat(run(s3, new RestoreCommand(), "--check " + object).out())
+          .startsWith(object + ": complete");
+
+      assertSucceeds(
+          run(s3, new RestoreCommand(), "--keyspace cache --as old --create-keyspaces " + object));
+      assertThat(node.send("GET", "/kv/k?keyspace=old")).isEqualTo("of cache");
+      assertThat(store.list("")).hasSize(1);
+    }
+  }
+
+  @Test
+  void backupGoesThroughAPipe() throws IOException {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    OutputStream closed = OutputStream.nullOutputStream();
+    closed.close();
+    assertFails(piped(new byte[0], out, true, new BackupCommand(), "-"), "terminal");
+    assertFails(piped(new byte[0], closed, false, new BackupCommand(), "-"), "standard output");
+    Ended backup = piped(new byte[0], out, false, new BackupCommand(), "-");
+    assertSucceeds(backup);
+    assertThat(backup.out()).isEmpty();
+
+    String beside = "--keyspace default --as piped --create-keyspaces -";
+    byte[] cut = Arrays.copyOf(out.toByteArray(), out.size() - 1);
+    assertFails(piped(cut, closed, false, new RestoreCommand(), beside), "cut short");
+    assertThat(node.send("GET", "/cluster/keyspaces")).doesNotContain("piped");
+    Ended restore = piped(out.toByteArray(), closed, false, new RestoreCommand(), beside);
+
+    assertThat(restore.out()).as(restore.err()).contains("1 key", "CLIENT KEYSPACE piped");
+    assertThat(node.send("GET", "/kv/k?keyspace=piped")).isEqualTo("of default");
+    assertThat(KeyspaceList.read(node).values())
+        .filteredOn(it -> it.name().equals("piped"))
+        .singleElement()
+        .satisfies(it ->
+            assertThat(it.settings()).containsEntry("shards", "2").containsEntry("ack", "leader"));
+  }
+
+  @Test
+  void onlyChosenKeyspacesAreRestored() throws IOException {
+    String file = directory.resolve("backup").toString();
+    assertSucceeds(run(Map.of(), new BackupCommand(), file));
+    node.send("PUT", "/kv/k", "newer");
+    node.send("DELETE", "/kv/k?keyspace=cache");
+
+    assertFails(run(Map.of(), new RestoreCommand(), "--keyspace none " + file), "no keyspace none");
+    assertFails(
+        run(Map.of(), new RestoreCommand(), "--keyspace cache --as other " + file),
+        "no keyspace other",
+        "--create-keyspaces");
+    assertThat(run(Map.of(), new RestoreCommand(), "--as other " + file).code()).isEqualTo(2);
+    assertSucceeds(run(Map.of(), new RestoreCommand(), "--keyspace cache " + file));
+
+    assertThat(node.send("GET", "/kv/k?keyspace=cache")).isEqualTo("of cache");
+    assertThat(node.send("GET", "/kv/k")).isEqualTo("newer");
+    node.send("PUT", "/kv/k", "of default");
+  }
+
+  @Test
+  void lateDuplicateDoesNotCutALargeCollection() throws Exception {
+    List<Result.Entry> parts = new ArrayList<>();
+    for (int i = 0; i < 6; i++) {
+      Element field = new Element(Bytes.utf8("f" + i), Bytes.wrap(new byte[400_000]));
+      Bytes part = new CollectionPart(CollectionType.HASH, i == 0, List.of(field)).toBytes();
+      parts.add(new Result.Entry(Key.utf8("h"), part, new Revision(1), Optional.empty()));
+    }
+    List<HttpRequest> late = new CopyOnWriteArrayList<>();
+
+    // Each piece is first held back with an unknown outcome, and arrives after the restore.
+    int[] seen = {0};
+    restoreThrough(
+        "late",
+        new Part.Page(parts, true),
+        (path, request) ->
+            path.equals("/collections") && seen[0]++ % 2 == 0 && late.add(request) ? 504 : 0);
+    assertThat(late).hasSize(3);
+    for (HttpRequest request : late.reversed()) {
+      HTTP.send(request, HttpResponse.BodyHandlers.discarding());
+    }
+
+    for (int i = 0; i < 6; i++) {
+      assertThat(node.send("GET", "/kv/h/fields/f" + i + "?keyspace=late")).hasSize(400_000);
+    }
+  }
+
+  @Test
+  void clusterWithoutTheBinaryRouteGetsAllKeys() throws Exception {
+    List<Result.Entry> entries =
+        IntStream.range(0, 5000)
+            .mapToObj(i ->
+                new Result.Entry(
+                    Key.utf8("k%04d".formatted(i)),
+                    Bytes.utf8("v"),
+                    new Revision(1),
+                    Optional.of(Duration.ofHours(1))))
+            .toList();
+    List<String> paths = new CopyOnWriteArrayList<>();
+
+    restoreThrough(
+        "earlier",
+        new Part.Page(entries, false),
+        (path, _) -> paths.add(path) && path.equals("/import") ? 404 : 0);
+    assertThat(paths).containsOnlyOnce("/import");
+    restoreThrough(
+        "today", new Part.Page(entries, false), (path, _) -> path.equals("/mset") ? 404 : 0);
+
+    for (String name : List.of("earlier", "today")) {
+      assertThat(KeyspaceList.count(node, name, 0)).isEqualTo(5000);
+      assertThat(node.send("GET", "/kv/k4999/type?keyspace=" + name)).contains("ttlMillis");
+    }
+  }
+
+  /**
+   * Restores a page into a new keyspace through a proxy.
+   *
+   * @param fault returns the proxy's own status for a request, or 0 to pass it on
+   */
+  private void restoreThrough(
+      String keyspace, Part.Page page, BiFunction<String, HttpRequest, Integer> fault)
+      throws IOException {
+    Path file = directory.resolve(keyspace);
+    try (BackupWriter writer =
+        BackupWriter.create(file, new Part.Header(List.of(new Part.Keyspace("default", 1)), 0))) {
+      writer.beginShard(new Part.Shard(0, 1, 0));
+      writer.page(page);
+      writer.endShard();
+      writer.finish();
+    }
+    HttpServer proxy =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    proxy.createContext("/", exchange -> forward(exchange, fault));
+    proxy.start();
+    try {
+      assertSucceeds(
+          run(
+              Map.of(),
+              new RestoreCommand(),
+              "--at http://127.0.0.1:%d --keyspace default --as %s --create-keyspaces %s"
+                  .formatted(proxy.getAddress().getPort(), keyspace, file)));
+    } finally {
+      proxy.stop(0);
+    }
+  }
+
+  private static void forward(HttpExchange exchange, BiFunction<String, HttpRequest, Integer> fault)
+      throws IOException {
+    try (exchange) {
+      HttpRequest.Builder request =
+          HttpRequest.newBuilder(URI.create(url + exchange.getRequestURI()))
+              .method(
+                  exchange.getRequestMethod(),
+                  HttpRequest.BodyPublishers.ofByteArray(exchange.getRequestBody().readAllBytes()));
+      for (String name : List.of("If-Match", "If-None-Match", "Memdi-Databases")) {
+        Optional.ofNullable(exchange.getRequestHeaders().getFirst(name))
+            .ifPresent(value -> request.header(name, value));
+      }
+      int status = fault.apply(exchange.getRequestURI().getPath(), request.build());
+      if (status != 0) {
+        exchange.sendResponseHeaders(status, -1);
+        return;
+      }
+      var answer = HTTP.send(request.build(), HttpResponse.BodyHandlers.ofByteArray());
+      answer
+          .headers()
+          .firstValue("Memdi-Revision")
+          .ifPresent(value -> exchange.getResponseHeaders().add("Memdi-Revision", value));
+      int length = answer.body().length;
+      exchange.sendResponseHeaders(answer.statusCode(), length == 0 ? -1 : length);
+      exchange.getResponseBody().write(answer.body());
+    } catch (InterruptedException e) {
+      throw new IOException(e);
+    }
+  }
+}
