@@ -1520,6 +1520,48 @@ paths:
         '409': {$ref: '#/components/responses/impossible'}
         '504': {$ref: '#/components/responses/unknown'}
 
+  /cluster/keyspaces/{name}/freeze:
+    put:
+      operationId: freezeKeyspace
+      tags: [cluster]
+      summary: Freeze a keyspace with leaders
+      parameters:
+        - {name: name, in: path, required: true, description: The name of the keyspace, schema: {type: string}}
+        - $ref: '#/components/parameters/timeout'
+      responses:
+        '202':
+          description: All shards refuse reads and writes with 423 (frozen). A backup has all acknowledged writes
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [message]
+                properties:
+                  message: {type: string}
+        '404': {$ref: '#/components/responses/notFound'}
+        '409': {$ref: '#/components/responses/impossible'}
+        '504': {$ref: '#/components/responses/unknown'}
+    delete:
+      operationId: thawKeyspace
+      tags: [cluster]
+      summary: Thaw a keyspace
+      parameters:
+        - {name: name, in: path, required: true, description: The name of the keyspace, schema: {type: string}}
+        - $ref: '#/components/parameters/timeout'
+      responses:
+        '202':
+          description: All shards serve clients again
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [message]
+                properties:
+                  message: {type: string}
+        '404': {$ref: '#/components/responses/notFound'}
+        '409': {$ref: '#/components/responses/impossible'}
+        '504': {$ref: '#/components/responses/unknown'}
+
   /cluster/keyspaces/{name}/quota:
     put:
       operationId: limitKeyspace
@@ -2339,6 +2381,7 @@ components:
             - urn:memdi:overflow
             - urn:memdi:ack-unavailable
             - urn:memdi:needs-leader
+            - urn:memdi:frozen
             - urn:memdi:busy
             - urn:memdi:full
             - urn:memdi:disk-full
@@ -2743,6 +2786,7 @@ components:
               engine: {type: string, description: The storage engine on this node; missing for memory}
               eviction: {type: string, description: "The eviction policy, such as allkeys-lru; missing for noeviction, unless that was set at run time"}
               redeliver: {type: string, enum: ["on", "off"], description: "Missing for off, unless that was set at run time"}
+              state: {type: string, enum: [frozen, paused, writes-paused], description: "Missing if it serves all requests, or if no replica answers"}
               onMajorityLoss: {type: string, enum: [wait, continue]}
               ack: {type: string, enum: [one, leader, quorum, disk, all], description: The default for requests}
               read: {type: string, enum: [linearizable, local, one, quorum, all], description: The default for requests}

@@ -146,7 +146,7 @@ public final class Memdi implements Extension {
       live.users().begin(new TreeMap<>());
     }
     Administration own = new AdministratorClient(parts.administrator());
-    this.administration = parts.catalog().map(catalog -> catalog.addTo(own)).orElse(own);
+    this.administration = parts.catalog().map(catalog -> catalog.addTo(own, routers)).orElse(own);
     ReadinessMonitor.start(system, administration, board.findings(), meters);
     LeaderlessMeters.start(system, routers, meters);
     this.channels = parts.channels();

@@ -23,7 +23,7 @@ record CommandRules(List<String> rules, List<RuledCommand> table) {
       Set.of(
           ("asking bgrewriteaof bgsave debug failover lastsave lolwut migrate module pfdebug"
                   + " pfselftest psync replconf replicaof restore-asking role save shutdown slaveof"
-                  + " swapdb sync client|pause client|unpause script|debug")
+                  + " swapdb sync script|debug")
               .split(" "));
 
   /** Whether a rule can have this name. */

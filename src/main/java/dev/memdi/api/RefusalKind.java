@@ -12,6 +12,7 @@ public enum RefusalKind {
   COMMAND_ERROR("the command failed: ", ""),
   DENIED("access denied: ", ""),
   NO_KEYSPACE("there is no keyspace ", ""),
+  FROZEN("the keyspace is frozen", ""),
   WRONG_TYPE("wrong type", ""),
   NEEDS_LEADER("", " needs a leader: use a keyspace that is not leaderless"),
   SIBLINGS("", " versions: read them all, and write with their context"),

@@ -129,6 +129,7 @@ public final class CommandException extends RuntimeException {
       case WRONG_TYPE -> "WRONGTYPE Operation against a key holding the wrong kind of value";
       case DENIED -> "NOPERM " + invalid.message();
       case NEEDS_LEADER -> "NEEDLEADER " + invalid.message();
+      case FROZEN -> "FROZEN " + invalid.message();
       case SIBLINGS -> "SIBLINGS " + invalid.message();
       case NEEDS_CONTEXT -> "NEEDCONTEXT " + invalid.message();
       case NO_KEYSPACE, NOT_A_DECIMAL, LARGE_VALUE, OTHER -> "ERR " + invalid.message();

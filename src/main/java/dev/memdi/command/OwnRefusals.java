@@ -65,7 +65,8 @@ public final class OwnRefusals {
           switch (RefusalKind.of(invalid)) {
             case COMMAND_ERROR -> isOwnError(invalid.commandError().orElseThrow());
             case WRONG_TYPE, DENIED, NOT_A_DECIMAL -> false;
-            case NO_KEYSPACE, NEEDS_LEADER, SIBLINGS, NEEDS_CONTEXT, LARGE_VALUE, OTHER -> true;
+            case NO_KEYSPACE, FROZEN, NEEDS_LEADER, SIBLINGS, NEEDS_CONTEXT, LARGE_VALUE, OTHER ->
+                true;
           };
       default -> !refusal.isOfTheData();
     };

@@ -15,6 +15,8 @@ import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
 import dev.memdi.api.SizeEstimate;
 import dev.memdi.api.codec.BurstDecoder;
+import dev.memdi.api.codec.Freeze;
+import dev.memdi.api.codec.FreezeChange;
 import dev.memdi.api.codec.LoggedCommand;
 import dev.memdi.command.Scripts;
 import dev.memdi.raft.environment.CoordinatorEvent;
@@ -62,6 +64,8 @@ final class TransactionCoordinator {
   private final ExecQueue queue;
   private long epoch; // 0 until it has begun
   private long count;
+  private Freeze freeze = Freeze.NONE; // of the home, in this epoch
+  private long homeTime = Long.MIN_VALUE; // at the latest arrival
   private boolean busy;
   private boolean pausing;
   private boolean suspectsLock; // a shard may have a lock of an earlier batch
@@ -91,6 +95,7 @@ final class TransactionCoordinator {
   /** Takes the requests of a burst, which arrived when the home had that time. */
   void add(Burst burst, long shardTime, long arrivedMillis, ActorRef<Answers> replyTo) {
     context.clocks().arrived(shardTime, arrivedMillis);
+    homeTime = Math.max(homeTime, shardTime);
     for (BurstDecoder writes = new BurstDecoder(burst); writes.hasNext(); ) {
       if (writes.next() instanceof LoggedCommand.Client write
           && write.write() instanceof Operation.Exec exec) {
@@ -133,6 +138,7 @@ final class TransactionCoordinator {
       dropOldLocks();
     }
     List<WaitingExec> requests = queue.next(messenger.silent(), context.host().millis());
+    requests.forEach(request -> request.meet(freeze.at(homeTime)));
     List<WaitingExec> blind = requests.stream().filter(this::isBlind).toList();
     if (!blind.isEmpty() && isBlind(requests.getFirst()) && blind.size() >= expectedBlind) {
       busy = true;
@@ -142,12 +148,12 @@ final class TransactionCoordinator {
     }
     requests = requests.stream().filter(request -> !isBlind(request)).toList();
     int others = 0;
-    while (others < requests.size() && !requests.get(others).opensSnapshots()) {
+    while (others < requests.size() && !requests.get(others).needsOwnBatch()) {
       others++;
     }
     if (others == 0 && !requests.isEmpty()) {
       busy = true;
-      new Backup(new BatchId(context.home(), epoch, ++count), requests.getFirst()).run();
+      runAlone(requests.getFirst());
     } else if (!requests.isEmpty()) {
       busy = true;
       new Attempt(
@@ -163,6 +169,43 @@ final class TransactionCoordinator {
             proceed();
           });
     }
+  }
+
+  private void runAlone(WaitingExec request) {
+    var id = new BatchId(context.home(), epoch, ++count);
+    Optional<FreezeChange> change = FreezeChange.of(request.exec);
+    request.awaited = messenger.silent().stream().findFirst();
+    if (request.awaited.isPresent()) {
+      next(); // the other shards would pause in vain
+    } else if (change.isPresent()) {
+      var batch = new FreezeBatch(context, id);
+      Runnable abort =
+          () -> {
+            batch.abort();
+            next();
+          };
+      batch.lock(
+          () -> freeze(batch.commit(request, change.get(), amended), abort), abort, this::begin);
+    } else {
+      new BackupPause(context, id, new Backup(id, request)::paused).run();
+    }
+  }
+
+  /** Answers only when all shards have applied the change. That has ended this epoch too. */
+  private void freeze(CommitMessage.Commit commit, Runnable abort) {
+    messenger.send(
+        context.home(),
+        commit,
+        reply -> {
+          if (reply instanceof CommitReply.Applied(long index)) {
+            release(commit.decisionAt(index), () -> answer(commit.answers()), () -> begin(0));
+          } else if (reply instanceof CommitReply.Fenced(long byEpoch)) {
+            begin(byEpoch);
+          } else {
+            answer(((CommitReply.Rejected) reply).settled());
+            abort.run();
+          }
+        });
   }
 
   /** The two kinds of batches take turns. Only a run deals with refusals and silent shards. */
@@ -209,6 +252,7 @@ final class TransactionCoordinator {
         reply -> {
           CommitReply.Begun begun = (CommitReply.Begun) reply;
           epoch = begun.epoch();
+          freeze = begun.freeze();
           count = 0;
           amended = List.of();
           suspectsLock = true;
@@ -333,15 +377,6 @@ final class TransactionCoordinator {
     Backup(BatchId id, WaitingExec request) {
       this.id = id;
       this.request = request;
-    }
-
-    void run() {
-      request.awaited = messenger.silent().stream().findFirst();
-      if (request.awaited.isPresent()) {
-        next(); // the other shards would pause in vain
-      } else {
-        new BackupPause(context, id, this::paused).run();
-      }
     }
 
     private void paused(BackupPause.End end) {

@@ -7,11 +7,14 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Step;
 import dev.memdi.api.WriteBounds;
+import dev.memdi.api.codec.Freeze;
+import dev.memdi.api.codec.FreezeChange;
 import dev.memdi.api.codec.LoggedCommand;
 import dev.memdi.routing.BlindSets;
 import dev.memdi.routing.ShardCopy;
 import dev.memdi.routing.command.CommandBatch;
 import dev.memdi.store.transaction.BatchAnswer;
+import dev.memdi.store.transaction.FrozenOperations;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 
@@ -27,6 +30,7 @@ final class WaitingExec {
   final int bytes;
   final long arrivedMillis;
   private final long floor;
+  private boolean stopped; // its refusal is that of a freeze or a pause
   ActorRef<Answers> replyTo; // of the latest repetition
 
   /** Its edge has sent it again, so the follower there may have stalled. */
@@ -61,9 +65,21 @@ final class WaitingExec {
     this.blind = BlindSets.isMarked(exec);
   }
 
-  /** Whether it needs a {@link BackupPause}. */
-  boolean opensSnapshots() {
-    return refusal.isEmpty() && exec.equals(ShardCopy.Transferable.OPEN_ALL);
+  /** Whether it needs a {@link BackupPause} or a {@link FreezeBatch}. */
+  boolean needsOwnBatch() {
+    return refusal.isEmpty()
+        && (exec.equals(ShardCopy.Transferable.OPEN_ALL) || FreezeChange.of(exec).isPresent());
+  }
+
+  /** Refuses it, or takes that back, by the present freeze of its home. */
+  void meet(Freeze.State state) {
+    if (stopped) {
+      refusal = late ? Optional.of(Refusal.Busy.TRANSACTIONS) : Optional.empty();
+    }
+    stopped = refusal.isEmpty() && FrozenOperations.stops(state, exec) && !needsOwnBatch();
+    if (stopped) {
+      refusal = Optional.of(state.refusal());
+    }
   }
 
   boolean onlyReads() {

@@ -5,6 +5,7 @@ import dev.memdi.api.Keyspace;
 import dev.memdi.api.KeyspaceSize;
 import dev.memdi.api.LeaderlessKeyspace;
 import dev.memdi.api.Quota;
+import dev.memdi.api.codec.Freeze;
 import dev.memdi.json.RecordJson.Named;
 import dev.memdi.json.RecordJson.OmitIfEmpty;
 import java.util.List;
@@ -40,14 +41,16 @@ public record KeyspacesJson(List<Entry> keyspaces, @OmitIfEmpty List<Unused> unu
       @OmitIfEmpty Optional<Limits> quota,
       @OmitIfEmpty String engine,
       @OmitIfEmpty String eviction,
-      @OmitIfEmpty String redeliver) {
+      @OmitIfEmpty String redeliver,
+      @OmitIfEmpty String state) {
     public static Entry of(
         Keyspace keyspace,
         Optional<LeaderlessKeyspace> leaderless,
         Optional<KeyspaceSize> size,
         String engine,
         String eviction,
-        String redeliver) {
+        String redeliver,
+        Freeze.State state) {
       var siblings = leaderless.map(LeaderlessKeyspace::siblings);
       return new Entry(
           keyspace.name(),
@@ -69,7 +72,8 @@ public record KeyspacesJson(List<Entry> keyspaces, @OmitIfEmpty List<Unused> unu
           Optional.of(keyspace.quota()).filter(quota -> !quota.equals(Quota.NONE)).map(Limits::of),
           engine.equals(EngineNames.MEMORY) ? "" : engine,
           eviction,
-          redeliver);
+          redeliver,
+          state == Freeze.State.OPEN ? "" : word(state).replace('_', '-'));
     }
 
     public boolean isLeaderless() {

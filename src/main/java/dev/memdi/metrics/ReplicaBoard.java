@@ -80,6 +80,7 @@ final class ReplicaBoard implements StoreListener {
   private final int shard;
   private final Clock clock;
   private volatile @Nullable Locked locked;
+  private volatile boolean frozen;
   private volatile boolean appliesUnderLock; // which may take long
   private volatile @Nullable Seen seen;
   private volatile @Nullable RequestCounter requests;
@@ -192,6 +193,7 @@ final class ReplicaBoard implements StoreListener {
   void becameBlank() {
     seen = null;
     locked = null;
+    frozen = false;
     persistedIndex = 0;
     appliedIndex = 0;
     keys = 0;
@@ -250,6 +252,9 @@ final class ReplicaBoard implements StoreListener {
   }
 
   private void look(StateMachine state) {
+    if (frozen != state.freeze().frozen()) {
+      frozen = state.freeze().frozen();
+    }
     appliedIndex = state.appliedIndex();
     keys = state.keys();
     ttls = state.ttls();
@@ -274,6 +279,10 @@ final class ReplicaBoard implements StoreListener {
   int lockHome(Keyspace keyspace) {
     Locked last = locked;
     return last == null ? shard : keyspace.first() + last.by.home();
+  }
+
+  boolean isFrozen() {
+    return frozen;
   }
 
   /** How long one batch has held the shard's lock; zero if none does. */

@@ -144,6 +144,7 @@ final class ShardMeters {
         "memdi.store.bytes",
         "Size of the keys and values of the replica, before compression",
         ReplicaBoard::bytes);
+    flag("memdi.store.frozen", "1 while the keyspace is frozen", ReplicaBoard::isFrozen);
     gauge(
         "memdi.store.lock.seconds",
         "Time for which a batch of transactions has locked keys, or 0",

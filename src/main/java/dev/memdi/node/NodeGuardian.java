@@ -35,6 +35,7 @@ import dev.memdi.raft.DirectReads;
 import dev.memdi.raft.ShardReplica;
 import dev.memdi.routing.LeaderDirectory;
 import dev.memdi.routing.Router;
+import dev.memdi.routing.Routers;
 import dev.memdi.routing.ShardSession;
 import dev.memdi.routing.command.NodeCursors;
 import dev.memdi.store.capacity.KeyspaceUse;
@@ -233,7 +234,9 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
             : Optional.empty();
     catalog.ifPresent(present ->
         leaderless.agree(
-            present.router(), present.addTo(client), () -> created.routers().sequencer()));
+            present.router(),
+            present.addTo(client, new Routers(List.of())),
+            () -> created.routers().sequencer()));
   }
 
   public static Behavior<Command> create(NodeParts parts) {

@@ -14,10 +14,13 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.Revision;
 import dev.memdi.api.WriteBounds.Room;
+import dev.memdi.api.codec.Freeze;
+import dev.memdi.api.codec.FreezeChange;
 import dev.memdi.command.Popped;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -143,5 +146,15 @@ public abstract class ForwardingRouter implements Router {
   public void copyAll(
       Duration timeout, Consumer<List<ShardCopy>> whenOpen, Consumer<Refusal> whenRefused) {
     delegate().copyAll(timeout, whenOpen, whenRefused);
+  }
+
+  @Override
+  public void freeze(FreezeChange change, Duration timeout, Consumer<Outcome> whenDone) {
+    delegate().freeze(change, timeout, whenDone);
+  }
+
+  @Override
+  public CompletionStage<Optional<Freeze.State>> freezeState() {
+    return delegate().freezeState();
   }
 }

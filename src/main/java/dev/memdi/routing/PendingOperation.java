@@ -38,6 +38,9 @@ final class PendingOperation {
   ClientMemory.@Nullable Reservation room; // for the answer, if that has proved large
   @Nullable Refusal withdrawn; // the reason, if it is repeated without its steps
   boolean needsRoom; // the reservation is not granted yet
+  boolean paused; // it waits for the end of a pause, and is tried again at resumesAt
+  long resumesAt;
+  boolean holdsOrder; // it has met a pause, and later writes must not overtake it
 
   PendingOperation(Request request, Consumer<Outcome> whenDone, long deadline, int bytes) {
     this.request = request;
@@ -68,7 +71,7 @@ final class PendingOperation {
   }
 
   boolean isDue() {
-    return waiting && !needsView && !needsRoom;
+    return waiting && !needsView && !needsRoom && !paused;
   }
 
   /** The session of the client that numbered it, or {@link #OWN}. */
@@ -97,6 +100,14 @@ final class PendingOperation {
       case Operation.Steps _ -> whenDone instanceof PacedCallback;
       default -> false;
     };
+  }
+
+  /** Whether it is a write whose sender may rely on its order, as in the Java API. */
+  boolean isOrdered() {
+    return !request.patient()
+        && !mayWait()
+        && request.operation() instanceof Operation.Write
+        && !(request.operation() instanceof Operation.Coordination);
   }
 
   /** Whether it reserves its own size first, so that few such writes are in the heap at once. */

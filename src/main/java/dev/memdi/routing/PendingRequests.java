@@ -13,12 +13,15 @@ import dev.memdi.api.Step;
 import dev.memdi.api.codec.Allowance;
 import dev.memdi.api.codec.BurstContent;
 import dev.memdi.api.codec.BurstEncoder;
+import dev.memdi.api.codec.Freeze;
+import dev.memdi.api.codec.FreezeChange;
 import dev.memdi.api.codec.MessageCopies;
 import dev.memdi.api.feature.Feature;
 import dev.memdi.command.Popped;
 import dev.memdi.config.Limits;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -56,6 +59,9 @@ final class PendingRequests {
   /** With more bytes pending, repetitions would slow down a leader that holds writes back. */
   private static final long MANY_BYTES = 32 << 10;
 
+  /** How often an operation is tried during a pause of the clients, unless many bytes wait. */
+  private static final long PAUSE_NANOS = 200_000_000L;
+
   /** The timeout of a write whose outcome must be known, since it may hold an element. */
   static final Duration FOREVER = Duration.ofDays(36_500);
 
@@ -77,12 +83,14 @@ final class PendingRequests {
   private final WriteBursts bursts;
   private final SequencedMap<Long, PendingOperation> writes = new LinkedHashMap<>(); // as arrived
   private final SequencedMap<Long, PendingOperation> reads = new LinkedHashMap<>();
-  private final Map<Long, PendingOperation> refusedWrites = new LinkedHashMap<>(); // wait for room
+  private final Map<Long, PendingOperation> refusedWrites =
+      new LinkedHashMap<>(); // for room, or for a pause
   private Consumer<Popped> whenTicketed = _ -> {};
   private Consumer<List<Popped>> whenLate = _ -> {};
   private int level = ClusterLimits.UNKNOWN;
   private long lastSequence;
   private long lastBurst;
+  private int holdingOrder; // the number of such writes
   private long bytes;
   private long coordinatorBytes; // a part of these
   private long oversizedBytes; // another part: the others have the limit beside it
@@ -187,6 +195,8 @@ final class PendingRequests {
       same.join(pending);
     } else if (pending.takesTurn()) {
       reserve(pending, size);
+    } else if (holdingOrder > 0 && pending.isOrdered()) {
+      pause(pending, now);
     }
     bytes += size;
     oversizedBytes += pending.oversized ? size : 0;
@@ -258,7 +268,8 @@ final class PendingRequests {
    */
   private static boolean isOfCoordinator(Request request) {
     return request.operation() instanceof Operation.Coordination
-        || request.operation() instanceof Operation.Fetch;
+        || request.operation() instanceof Operation.Fetch
+        || FreezeChange.of(request.operation()).isPresent();
   }
 
   /** The operation that was added last, unless its client has numbered it. */
@@ -278,6 +289,7 @@ final class PendingRequests {
       pending.request = pending.request.of(NO_STEPS);
       pending.withdrawn = refusal;
       pending.waiting = true; // the original may still wait for a coordinator or a lock
+      pending.paused = false;
     } else if (writes.remove(pending.sequence, pending)
         || refusedWrites.remove(pending.sequence, pending)
         || reads.remove(pending.sequence, pending)) {
@@ -370,6 +382,15 @@ final class PendingRequests {
       if (!(answer.outcome() instanceof Outcome.Refused(Refusal.Busy _))) {
         progressOf(pending).answered(pending.arrivedAt, now);
       }
+      if (Freeze.isPaused(answer.outcome())) {
+        ofLock.answered(now, now); // so the backlog waits too
+        if (!pending.holdsOrder && pending.isOrdered()) {
+          pending.holdsOrder = true;
+          holdingOrder++;
+        }
+        pause(pending, now);
+        continue;
+      }
       Refusal.TooLarge excess = Allowance.excess(answer.outcome());
       Outcome outcome = answer.outcome();
       if (excess != null && !pending.isDivisible()) {
@@ -432,15 +453,55 @@ final class PendingRequests {
     reserve(pending, excess.size());
   }
 
-  private void reserve(PendingOperation pending, long size) {
-    long sequence = pending.sequence;
-    if (pending.session() == PendingOperation.OWN && writes.remove(sequence, pending)) {
+  /** Gives up the number of a refused write of this node. Returns false if the write has ended. */
+  private boolean setAside(PendingOperation pending) {
+    if (pending.session() == PendingOperation.OWN && writes.remove(pending.sequence, pending)) {
       pending.unresolved = 0;
       if (pending.withdrawn != null) {
         conclude(pending, new Outcome.Refused(pending.withdrawn));
-        return;
+        return false;
       }
-      refusedWrites.put(sequence, pending);
+      refusedWrites.put(pending.sequence, pending);
+    }
+    return true;
+  }
+
+  /** The pause does not count as a timeout, unless the client has chosen one. */
+  private void pause(PendingOperation pending, long now) {
+    if (setAside(pending)) {
+      pending.waiting = true;
+      pending.paused = true;
+      pending.resumesAt = now + Math.clamp(bytes * NANOS_PER_BYTE, PAUSE_NANOS, 10 * PAUSE_NANOS);
+      if (pending.request.patience() != Request.Patience.NONE) {
+        pending.deadline = pending.resumesAt + pending.request.timeout().toNanos();
+      }
+    }
+  }
+
+  /** Tries the paused operations again when the first one is due, so that they keep their order. */
+  void resumePaused(long now) {
+    if (all().stream().anyMatch(each -> each.paused && now - each.resumesAt >= 0)) {
+      resumePaused();
+    }
+  }
+
+  private void resumePaused() {
+    List<PendingOperation> paused =
+        new ArrayList<>(all().stream().filter(it -> it.paused).toList());
+    paused.sort(Comparator.comparingLong(each -> each.sequence));
+    for (PendingOperation pending : paused) {
+      pending.paused = false;
+      if (refusedWrites.remove(pending.sequence, pending)) {
+        pending.sequence = ++lastSequence;
+        writes.put(pending.sequence, pending);
+      }
+    }
+  }
+
+  private void reserve(PendingOperation pending, long size) {
+    long sequence = pending.sequence;
+    if (!setAside(pending)) {
+      return;
     }
     pending.releaseRoom();
     pending.waiting = true;
@@ -453,6 +514,9 @@ final class PendingRequests {
     oversizedBytes -= pending.oversized ? pending.bytes : 0;
     coordinatorBytes -= isOfCoordinator(pending.request) ? pending.bytes : 0;
     Popped.withTickets(pending.steps, outcome).forEach(whenTicketed);
+    if (pending.holdsOrder && --holdingOrder == 0) {
+      resumePaused();
+    }
     pending.end(outcome);
   }
 
@@ -540,10 +604,8 @@ final class PendingRequests {
       String why =
           "shard %d did not answer within %d ms"
               .formatted(shard, pending.request.timeout().toMillis());
-      giveUp(
-          pending,
-          pending.needsView ? ClusterLimits.NOT_JOINED : new Refusal.Unavailable(why),
-          why);
+      Refusal late = pending.paused ? Freeze.PAUSED : new Refusal.Unavailable(why);
+      giveUp(pending, pending.needsView ? ClusterLimits.NOT_JOINED : late, why);
     }
   }
 

@@ -6,6 +6,7 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
+import dev.memdi.api.codec.Freeze;
 import dev.memdi.command.Popped;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -90,7 +91,8 @@ final class PopReturns {
               ? new Outcome.Refused(refusal)
               : outcome;
       if (own instanceof Outcome.Refused(Refusal.Busy _)
-          || own instanceof Outcome.Refused(Refusal.Unavailable _)) {
+          || own instanceof Outcome.Refused(Refusal.Unavailable _)
+          || own.equals(new Outcome.Refused(Freeze.FROZEN))) {
         again.add(sent.get(i));
         continue;
       }

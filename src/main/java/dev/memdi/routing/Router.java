@@ -15,11 +15,15 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.Revision;
 import dev.memdi.api.WriteBounds.Room;
+import dev.memdi.api.codec.Freeze;
+import dev.memdi.api.codec.FreezeChange;
 import dev.memdi.api.feature.Feature;
 import dev.memdi.command.Popped;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -206,5 +210,20 @@ public interface Router {
   default void copyAll(
       Duration timeout, Consumer<List<ShardCopy>> whenOpen, Consumer<Refusal> whenRefused) {
     whenRefused.accept(new Refusal.CrossShard());
+  }
+
+  /**
+   * Changes whether all shards serve clients. If the outcome is done, each shard has applied the
+   * change. Only the node's own routers can do this, and not those that clients get.
+   */
+  default void freeze(FreezeChange change, Duration timeout, Consumer<Outcome> whenDone) {
+    whenDone.accept(new Outcome.Refused(Refusal.Invalid.needsLeader("a freeze")));
+  }
+
+  /**
+   * Whether the keyspace serves clients, by a replica of its first shard. Empty if none answers.
+   */
+  default CompletionStage<Optional<Freeze.State>> freezeState() {
+    return CompletableFuture.completedFuture(Optional.of(Freeze.State.OPEN));
   }
 }

@@ -19,6 +19,8 @@ import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
 import dev.memdi.api.SetRun;
 import dev.memdi.api.WriteBounds.Room;
+import dev.memdi.api.codec.Freeze;
+import dev.memdi.api.codec.FreezeChange;
 import dev.memdi.api.feature.Feature;
 import dev.memdi.cluster.peer.Peers;
 import dev.memdi.command.OwnRefusals;
@@ -30,6 +32,8 @@ import dev.memdi.routing.OutcomeCollector.Part;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +43,9 @@ import org.jspecify.annotations.Nullable;
  * shards is split. A read that this node may answer from its own table skips the session.
  */
 public final class ShardRouter implements Router {
+  /** Short, since the status must also work while a shard has no replica. */
+  private static final Duration STATE_TIMEOUT = Duration.ofMillis(500);
+
   private final List<ActorRef<ShardSession.Command>> sessions;
   private final List<DirectReads> reads;
   private final Keyspace keyspace;
@@ -123,6 +130,8 @@ public final class ShardRouter implements Router {
     if (refusal.isEmpty() && coordinators.isNeededFor(operation) && hasCoordinators()) {
       if (ScriptKills.isKill(operation)) {
         kills.kill(whenDone);
+      } else if (FreezeChange.of(operation).isPresent()) {
+        whenDone.accept(new Outcome.Refused(new Refusal.Invalid("a script needs words")));
       } else if (DoubleRead.takes(operation, shards())) {
         readAcrossShards(request, whenDone);
       } else {
@@ -383,5 +392,23 @@ public final class ShardRouter implements Router {
   public @Nullable Glance glance(int shard, Consistency consistency) {
     DirectReads.Glance glance = reads.get(shard).glance(consistency);
     return glance == null ? null : glance::read;
+  }
+
+  @Override
+  public void freeze(FreezeChange change, Duration timeout, Consumer<Outcome> whenDone) {
+    send(0, new Request(change.request(), Ack.QUORUM, Consistency.LINEARIZABLE, timeout), whenDone);
+  }
+
+  @Override
+  public CompletionStage<Optional<Freeze.State>> freezeState() {
+    if (!knowsCluster() || !has(Feature.FREEZES)) {
+      return CompletableFuture.completedFuture(Optional.empty());
+    }
+    CompletableFuture<Outcome> answer = new CompletableFuture<>();
+    send(
+        0,
+        new Request(Freeze.QUESTION, Ack.QUORUM, Consistency.LOCAL, STATE_TIMEOUT),
+        answer::complete);
+    return answer.thenApply(Freeze::stateIn);
   }
 }

@@ -560,6 +560,7 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
       pending.inTransit(now);
     }
     pending.expire(now);
+    pending.resumePaused(now);
     var _ = backlog.admit();
     if (pending.isEmpty() && backlog.isEmpty()) {
       ticking = false;

@@ -151,7 +151,7 @@ final class ExpiryScheduler {
     return inFlight.getFirst().proposedAt + LOST_AFTER_MILLIS;
   }
 
-  private long shardTime() {
+  long shardTime() {
     return rules.shardTime(clock.nanos() / 1_000_000, offset);
   }
 }

@@ -6,6 +6,8 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.SetRun;
 import dev.memdi.api.WriteBounds;
+import dev.memdi.api.codec.Freeze;
+import dev.memdi.api.codec.FreezeChange;
 import dev.memdi.store.history.Causes;
 import dev.memdi.store.transaction.BatchAnswer;
 import dev.memdi.store.transaction.BatchId;
@@ -39,6 +41,7 @@ final class Participant {
   private final WriteExecutor executor;
   private final WriteTransaction transaction;
   private ParticipantState state = ParticipantState.UNUSED;
+  private Freeze freeze = Freeze.NONE;
   private @Nullable FlushSweep sweep;
   private long lockProgress;
 
@@ -63,6 +66,14 @@ final class Participant {
   void restore(ParticipantState restored) {
     state = restored;
     sweep = null;
+  }
+
+  Freeze freeze() {
+    return freeze;
+  }
+
+  void restore(Freeze restored) {
+    freeze = restored;
   }
 
   long lockProgress() {
@@ -108,7 +119,7 @@ final class Participant {
     if (held != null && awaitsRelease(held.id()) && rules.keepsLockUntilFlushed()) {
       state = state.with(held);
     }
-    return new CommitReply.Begun(epoch, state.decision());
+    return new CommitReply.Begun(epoch, state.decision(), freeze);
   }
 
   /** Whether that is this home's last decision, and it has a flush to apply like other shards. */
@@ -247,7 +258,16 @@ final class Participant {
     }
   }
 
+  /** The shard's coordinator must begin again. So it commits nothing by an outdated freeze. */
+  private void apply(FreezeChange change) {
+    freeze = freeze.after(change, transaction.stamp());
+    if (rules.freezesEndEpochs()) {
+      state = state.withEpoch(state.epoch() + 1);
+    }
+  }
+
   private void apply(ShardEffects effects) {
+    effects.freeze().ifPresent(this::apply);
     effects.sets().ifPresent(this::apply);
     // All keys give up their collections first, since others may have got them by a rename.
     effects.writes().forEach(write -> clear(write, effects.shardTime()));

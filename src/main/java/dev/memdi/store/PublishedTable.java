@@ -7,6 +7,7 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Result;
 import dev.memdi.api.codec.Allowance;
+import dev.memdi.api.codec.Freeze;
 import dev.memdi.store.eviction.Evictor;
 import dev.memdi.store.eviction.KeyAccesses;
 import dev.memdi.store.transaction.BatchId;
@@ -69,6 +70,7 @@ public final class PublishedTable {
     private final long lastRemoval;
     private final Table.Cached table;
     private final @Nullable ShardLock lock;
+    private final Freeze freeze;
     private final StoreBounds bounds;
     private final StoreRules rules;
     private final KeyAccesses accesses;
@@ -79,6 +81,7 @@ public final class PublishedTable {
       this.lastRemoval = state.lastRemoval();
       this.table = state.cached();
       this.lock = state.transactions().lock().orElse(null);
+      this.freeze = state.freeze();
       this.bounds = bounds;
       this.rules = state.rules();
       this.accesses = state.accesses();
@@ -105,7 +108,8 @@ public final class PublishedTable {
         boolean hidesDue,
         Assurance assurance,
         LoopBudget budget) {
-      if (lock != null && !hidesDue && lock.blocks(read) && rules.waitsForLock(read)) {
+      if (freeze.at(shardTime).stopsReads()
+          || (lock != null && !hidesDue && lock.blocks(read) && rules.waitsForLock(read))) {
         return null;
       }
       Result result;
@@ -259,7 +263,7 @@ public final class PublishedTable {
     return Optional.ofNullable(lockedBy);
   }
 
-  /** Whether a write may meet a lock, at {@link #appliedIndex} or later. */
+  /** Whether a write may meet a lock or a freeze, at {@link #appliedIndex} or later. */
   public boolean delaysAcks() {
     return delaysAcks;
   }
@@ -350,7 +354,10 @@ public final class PublishedTable {
   void changed(StateMachine state, StoreBounds bounds) {
     footprint = state.footprint();
     lockedBy = state.transactions().lock().map(ShardLock::id).orElse(null); // before the index
-    delaysAcks = lockedBy != null && state.rules().locksDelayAcks();
+    boolean isOpen = state.freeze().at(state.stamp()) == Freeze.State.OPEN;
+    delaysAcks =
+        (lockedBy != null && state.rules().locksDelayAcks())
+            || (!isOpen && state.rules().freezesDelayAcks());
     appliedIndex = state.appliedIndex();
     int further = wantedFor;
     if (further > 0) {

@@ -7,6 +7,8 @@ import dev.memdi.api.NumberedRead;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.codec.Allowance;
+import dev.memdi.api.codec.Freeze;
+import dev.memdi.store.transaction.FrozenOperations;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -59,7 +61,7 @@ final class ReadExecutor {
     return new InTurn<>(
         read.reads(),
         one -> {
-          if (needless.contains(read.replyTo(), one)) {
+          if (needless.contains(read.replyTo(), one) || refuses(read.replyTo(), one, now)) {
             return;
           }
           if (!state.isLocked(one.read())
@@ -80,11 +82,22 @@ final class ReadExecutor {
     return new InTurn<>(
         read.reads(),
         one -> {
-          if (!needless.contains(read.replyTo(), one)) {
+          if (!needless.contains(read.replyTo(), one)
+              && !refuses(read.replyTo(), one, read.shardTime())) {
             Outcome outcome = outcome(one, read.shardTime(), stale);
             answer(read.replyTo(), one, outcome, read.arrivedNanos(), late);
           }
         });
+  }
+
+  /** Answers a read that a freeze or a pause stops. Returns whether it is one. */
+  private boolean refuses(ActorRef<Answers> replyTo, NumberedRead one, long shardTime) {
+    Freeze.State present = state.freeze().at(shardTime);
+    boolean stops = FrozenOperations.stops(present, one.read());
+    if (stops) {
+      replies.add(replyTo, one.sequence(), new Outcome.Refused(present.refusal()));
+    }
+    return stops;
   }
 
   /** Returns whether reads that arrived at that time have waited long. */
@@ -171,7 +184,8 @@ final class ReadExecutor {
   }
 
   private void answer(Waiting one) {
-    if (!needless.contains(one.replyTo, one.read)) {
+    if (!needless.contains(one.replyTo, one.read)
+        && !refuses(one.replyTo, one.read, one.shardTime)) {
       Outcome outcome = outcome(one.read, one.shardTime, LINEARIZABLE);
       answer(one.replyTo, one.read, outcome, one.arrivedNanos, true);
     }

@@ -3,6 +3,7 @@ package dev.memdi.store;
 import dev.memdi.api.ClientSession;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.codec.Allowance;
+import dev.memdi.api.codec.Freeze;
 import dev.memdi.store.transaction.BatchAnswer;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -112,7 +113,8 @@ final class Sessions {
       return kept;
     }
     Outcome outcome = apply.get();
-    if (ClientSession.is(incarnation) && Allowance.excess(outcome) != null) {
+    if (ClientSession.is(incarnation)
+        && (Allowance.excess(outcome) != null || Freeze.isPaused(outcome))) {
       return outcome; // the edge has no other number with which it could repeat the write
     }
     if (rules.keepsRefusals() || !(outcome instanceof Outcome.Refused)) {

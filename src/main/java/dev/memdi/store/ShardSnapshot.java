@@ -5,6 +5,7 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Result;
 import dev.memdi.api.codec.ByteWriter;
 import dev.memdi.api.codec.CollectionPart;
+import dev.memdi.api.codec.Freeze;
 import dev.memdi.api.codec.OperationCodec;
 import dev.memdi.api.codec.OutcomeCodec;
 import dev.memdi.command.Popped;
@@ -57,11 +58,14 @@ public final class ShardSnapshot {
   static final int ROW_DELTA = 7;
   static final int ROW_TRANSACTIONS = 8;
   static final int ROW_UNCONFIRMED = 9;
+  static final int ROW_FREEZE = 10;
 
   /** A row of the session data. */
   sealed interface Row {}
 
   record Transactions(ParticipantState state) implements Row {}
+
+  record Frozen(Freeze freeze) implements Row {}
 
   record Unconfirmed(Popped popped) implements Row {}
 
@@ -226,6 +230,10 @@ public final class ShardSnapshot {
       case Transactions(ParticipantState state) -> {
         out.putByte(ROW_TRANSACTIONS);
         TransactionCodec.write(state, out);
+      }
+      case Frozen(Freeze freeze) -> {
+        out.putByte(ROW_FREEZE);
+        freeze.write(out);
       }
       case Unconfirmed(Popped popped) -> {
         out.putByte(ROW_UNCONFIRMED);

@@ -2,6 +2,7 @@ package dev.memdi.store;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.codec.ByteReader;
+import dev.memdi.api.codec.Freeze;
 import dev.memdi.api.codec.MalformedBytesException;
 import dev.memdi.api.codec.OperationCodec;
 import dev.memdi.api.codec.OutcomeCodec;
@@ -183,6 +184,7 @@ public final class SnapshotAssembler {
           new ShardSnapshot.Transactions(TransactionCodec.readState(in));
       case ShardSnapshot.ROW_UNCONFIRMED ->
           new ShardSnapshot.Unconfirmed(new Popped(OperationCodec.readCall(in)));
+      case ShardSnapshot.ROW_FREEZE -> new ShardSnapshot.Frozen(Freeze.read(in));
       case ShardSnapshot.ROW_CLOSED -> new ShardSnapshot.Closed(in.takeLong());
       case ShardSnapshot.ROW_SESSION -> new ShardSnapshot.Session(in.takeLong(), in.takeSigned());
       case ShardSnapshot.ROW_KEPT -> new ShardSnapshot.Kept(in.takeSigned(), OutcomeCodec.read(in));

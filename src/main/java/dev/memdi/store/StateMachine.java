@@ -12,12 +12,14 @@ import dev.memdi.api.Revision;
 import dev.memdi.api.SetRun;
 import dev.memdi.api.Step;
 import dev.memdi.api.codec.BurstDecoder;
+import dev.memdi.api.codec.Freeze;
 import dev.memdi.api.codec.LoggedCommand;
 import dev.memdi.command.PopReceipt;
 import dev.memdi.command.Popped;
 import dev.memdi.store.eviction.KeyAccesses;
 import dev.memdi.store.history.HistoryRecord;
 import dev.memdi.store.transaction.CommitMessage;
+import dev.memdi.store.transaction.FrozenOperations;
 import dev.memdi.store.transaction.ParticipantState;
 import dev.memdi.store.transaction.ShardLock;
 import dev.memdi.store.waiting.WaitedKeys;
@@ -197,13 +199,19 @@ public final class StateMachine implements WaitedKeys.Source {
       }
       case LoggedCommand.Evict(Map<Key, Long> revisions) -> {
         evictions++;
-        evicted += executor.evict(revisions, index, stamp, this::isLocked);
+        if (freeze().at(stamp) == Freeze.State.OPEN) {
+          evicted += executor.evict(revisions, index, stamp, this::isLocked);
+        }
       }
       case LoggedCommand.Forget(long incarnation) -> sessions.forget(incarnation);
     }
   }
 
   private Outcome execute(LoggedCommand.Client client, long index, OutcomeListener outcomes) {
+    Freeze.State present = freeze().at(stamp);
+    if (FrozenOperations.stops(present, client.write())) {
+      return new Outcome.Refused(present.refusal());
+    }
     if (client.write() instanceof SetRun run) {
       return client.indices() > 1 && isLocked(run)
           ? WriteTransaction.done(SetRun.LOCKED)
@@ -237,6 +245,11 @@ public final class StateMachine implements WaitedKeys.Source {
   /** The shard's part in two-phase commit. */
   public ParticipantState transactions() {
     return participant.state();
+  }
+
+  @Override
+  public Freeze freeze() {
+    return participant.freeze();
   }
 
   /** Grows whenever a batch goes on with its work and keeps its lock. It is not replicated. */
@@ -347,6 +360,9 @@ public final class StateMachine implements WaitedKeys.Source {
   }
 
   Result read(Operation.Read read, long shardTime, long pageBytes, long answerBytes, long allowed) {
+    if (Freeze.QUESTION.equals(read)) {
+      return freeze().answer(shardTime);
+    }
     Result result = reader.read(read, shardTime, pageBytes, answerBytes, allowed);
     if (accesses().isOn()) {
       accesses().read(read, result, table.keys(), shardTime);
@@ -428,6 +444,9 @@ public final class StateMachine implements WaitedKeys.Source {
     if (participant.state().isUsed()) {
       sessionRows.add(new ShardSnapshot.Transactions(rules.inSnapshot(participant.state())));
     }
+    if (!freeze().equals(Freeze.NONE) && rules.snapshotsIncludeFreeze()) {
+      sessionRows.add(new ShardSnapshot.Frozen(freeze()));
+    }
     if (rules.snapshotsIncludeSessions()) {
       pops.all().forEach(popped -> sessionRows.add(new ShardSnapshot.Unconfirmed(popped)));
       for (long incarnation : sessions.closed()) {
@@ -474,11 +493,13 @@ public final class StateMachine implements WaitedKeys.Source {
     sessions.clear();
     pops.clear();
     participant.restore(ParticipantState.UNUSED);
+    participant.restore(Freeze.NONE);
     Sessions.Session session = null;
     long edge = 0;
     for (ShardSnapshot.Row row : snapshot.sessions()) {
       switch (row) {
         case ShardSnapshot.Transactions(ParticipantState state) -> participant.restore(state);
+        case ShardSnapshot.Frozen(Freeze freeze) -> participant.restore(freeze);
         case ShardSnapshot.Unconfirmed(Popped popped) -> pops.add(List.of(popped));
         case ShardSnapshot.Closed(long incarnation) -> sessions.forget(incarnation);
         case ShardSnapshot.Session(long incarnation, long floor) -> {

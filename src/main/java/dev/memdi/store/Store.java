@@ -7,6 +7,7 @@ import dev.memdi.api.Changes;
 import dev.memdi.api.Clock;
 import dev.memdi.api.Key;
 import dev.memdi.api.NumberedRead;
+import dev.memdi.api.codec.Freeze;
 import dev.memdi.command.Popped;
 import dev.memdi.engine.EngineException;
 import dev.memdi.store.eviction.Evictor;
@@ -237,7 +238,7 @@ public final class Store extends AbstractBehavior<Store.Command> {
         new Evictor(
             table,
             state.accesses(),
-            publishedTable::demand,
+            () -> isOpen() ? publishedTable.demand() : null,
             proposer,
             this::reviewEvictionSoon,
             clock);
@@ -494,13 +495,18 @@ public final class Store extends AbstractBehavior<Store.Command> {
 
   private void agePops() {
     boolean holdsReceipts = state.transactions().lock().filter(ShardLock::isWhole).isPresent();
-    if (leadingSince.isPresent() && !holdsReceipts) {
+    if (leadingSince.isPresent() && !holdsReceipts && isOpen()) {
       List<Popped> overdue = state.pops().tick();
       if (!overdue.isEmpty()) {
         session.ifPresent(own -> own.overdue().accept(overdue));
       }
     }
     armPopTimer();
+  }
+
+  /** Whether the leader may evict keys and return popped elements. */
+  private boolean isOpen() {
+    return state.freeze().at(expiry.shardTime()) == Freeze.State.OPEN;
   }
 
   private void reviewEvictionSoon() {

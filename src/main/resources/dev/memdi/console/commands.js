@@ -68,6 +68,25 @@ export const remove = (node) =>
     insist: `memdi remove ${node} --gone`,
   });
 
+export const freeze = (keyspace) =>
+  submit({
+    title: `Freeze ${keyspace}?`,
+    text: 'It refuses all reads and writes of clients, until you thaw it. Backups still work.',
+    action: 'Freeze',
+    mustType: keyspace,
+    method: 'PUT',
+    path: `cluster/keyspaces/${encode(keyspace)}/freeze?timeout=15s`,
+  });
+
+export const thaw = (keyspace) =>
+  submit({
+    title: `Thaw ${keyspace}?`,
+    text: 'It serves its clients again. A backup from the freeze lacks their new writes.',
+    action: 'Thaw',
+    method: 'DELETE',
+    path: `cluster/keyspaces/${encode(keyspace)}/freeze?timeout=15s`,
+  });
+
 async function submit({ method, path, insist, ...question }) {
   if (!(await confirmed(question))) {
     return;

@@ -1,26 +1,43 @@
 // The table of keyspaces, and the form that creates one.
 
 import { json } from './api.js';
-import { report } from './commands.js';
-import { byId, list, row, say } from './dom.js';
+import { freeze, report, thaw } from './commands.js';
+import { byId, element, list, row, say } from './dom.js';
 import { encode } from './names.js';
+import { may } from './rights.js';
 import { newsOf } from './store.js';
 import { bytes, whole } from './units.js';
 
 const form = byId('keyspace-form');
-const showRows = list(byId('keyspace-rows'), () => row('', '', 'roomy', 'roomy', 'roomy', 'number', 'number'));
+const showRows = list(byId('keyspace-rows'), ({ texts: [keyspace] }) => {
+  const { root, update } = row('', '', 'roomy', 'roomy', 'roomy', 'number', 'number');
+  let frozen;
+  const button = element('button', { type: 'button', click: () => (frozen ? thaw : freeze)(keyspace) });
+  root.append(element('td', { class: 'roomy number' }, button));
+  return {
+    root,
+    update(item) {
+      update(item);
+      frozen = item.state === 'frozen';
+      button.hidden = item.mode === 'leaderless' || !may('operate');
+      say(button, frozen ? 'Thaw' : 'Freeze');
+      button.setAttribute('aria-label', `${button.textContent} ${keyspace}`);
+    },
+  };
+});
 
 /** @param shards the size of each shard, as far as it is known */
 export function showKeyspaces(keyspaces, shards) {
   const rows = keyspaces.map((one) => {
-    const { keyspace, mode, durability, engine = 'memory', eviction = 'noeviction', redeliver, quota } = one;
+    const { keyspace, mode, durability, engine = 'memory', eviction = 'noeviction', redeliver, quota, state } = one;
     const parts = mode === 'leaderless' ? [one] : shards.filter((shard) => shard.keyspace === keyspace);
     const isKnown = parts.length > 0 && parts.every(({ keys }) => Number.isFinite(keys));
     const size = (field, write) =>
       (isKnown ? write(parts.reduce((sum, part) => sum + part[field], 0)) : '–') +
       (quota?.[field] ? ` of ${write(quota[field])}` : '');
-    const kind = redeliver === 'on' ? `${mode}, redelivers` : mode;
-    return { texts: [keyspace, kind, durability, engine, eviction, size('keys', whole), size('bytes', bytes)] };
+    const kind = [mode, redeliver === 'on' && 'redelivers', state?.replace('-', ' ')].filter(Boolean).join(', ');
+    const texts = [keyspace, kind, durability, engine, eviction, size('keys', whole), size('bytes', bytes)];
+    return { texts, mode, state };
   });
   showRows(rows, ({ texts }) => texts[0]);
 }

@@ -33,7 +33,6 @@ class InlineCodeTest {
   private static final Set<String> FOREIGN_WORDS =
       Set.of(
           "ALTER",
-          "CLIENT PAUSE",
           "GOAWAY",
           "MIGRATE",
           "PFDEBUG",

@@ -23,6 +23,7 @@ import dev.memdi.api.ReplicaMove;
 import dev.memdi.api.Revision;
 import dev.memdi.api.Siblings;
 import dev.memdi.api.Status;
+import dev.memdi.api.codec.Freeze;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.time.Duration;
@@ -163,7 +164,13 @@ class RecordJsonTest {
     assertThat(
             written(
                 KeyspacesJson.Entry.of(
-                    orders, Optional.empty(), Optional.empty(), "memory", "", "")))
+                    orders,
+                    Optional.empty(),
+                    Optional.empty(),
+                    "memory",
+                    "",
+                    "",
+                    Freeze.State.OPEN)))
         .isEqualTo(
             """
             {"keyspace":"orders","firstShard":8,"shards":4,"durability":"sync",\
@@ -172,7 +179,8 @@ class RecordJsonTest {
     var size = Optional.of(new KeyspaceSize(1, 2));
     assertThat(
             written(
-                KeyspacesJson.Entry.of(carts.view(), Optional.of(carts), size, "memory", "", "")))
+                KeyspacesJson.Entry.of(
+                    carts.view(), Optional.of(carts), size, "memory", "", "", Freeze.State.OPEN)))
         .startsWith("{\"keyspace\":\"carts\",\"mode\":\"leaderless\",\"firstShard\":")
         .endsWith("\"read\":\"quorum\",\"copies\":2,\"merge\":\"last\",\"keys\":1,\"bytes\":2}");
   }

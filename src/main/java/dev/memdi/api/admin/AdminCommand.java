@@ -33,6 +33,10 @@ public sealed interface AdminCommand {
       case LimitKeyspace c -> "limit-keyspace";
       case ChangeEngine c -> "change-engine";
       case DropKeyspace c -> "drop-keyspace";
+      case FreezeKeyspace c -> "freeze-keyspace";
+      case ThawKeyspace c -> "thaw-keyspace";
+      case PauseClients c -> "pause-clients";
+      case UnpauseClients c -> "unpause-clients";
       case RebuildCatalog c -> "rebuild-catalog";
       case ChangeUser c -> "change-user";
       case RemoveUser c -> "remove-user";
@@ -57,6 +61,10 @@ public sealed interface AdminCommand {
       case LimitKeyspace c -> c.name();
       case ChangeEngine c -> c.name() + " to " + c.engine();
       case DropKeyspace c -> c.name();
+      case FreezeKeyspace c -> c.name();
+      case ThawKeyspace c -> c.name();
+      case PauseClients c -> (c.readsToo() ? "all" : "writes") + " for " + c.millis() + " ms";
+      case UnpauseClients c -> "";
       case RebuildCatalog c -> "";
       case ChangeUser c -> c.name();
       case RemoveUser c -> c.name();
@@ -154,6 +162,29 @@ public sealed interface AdminCommand {
    * name, deletes the nodes' unused data of that name from their disks.
    */
   record DropKeyspace(String name) implements AdminCommand {}
+
+  /**
+   * Makes a keyspace with leaders refuse the reads and writes of clients. Backups still work. Once
+   * the command is accepted, they have all acknowledged writes.
+   */
+  record FreezeKeyspace(String name) implements AdminCommand {}
+
+  /** Makes a frozen keyspace serve clients again. */
+  record ThawKeyspace(String name) implements AdminCommand {}
+
+  /**
+   * Makes the writes of clients wait in all keyspaces with leaders, as {@code CLIENT PAUSE} does.
+   */
+  record PauseClients(long millis, boolean readsToo) implements AdminCommand {
+    public PauseClients {
+      if (millis < 0) {
+        throw new IllegalArgumentException("the length of a pause is negative: " + millis);
+      }
+    }
+  }
+
+  /** Ends a pause of the clients before its time. */
+  record UnpauseClients() implements AdminCommand {}
 
   /**
    * Rebuilds the catalog from the newest cached catalog of any node. Use it when a majority of the

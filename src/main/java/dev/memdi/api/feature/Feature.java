@@ -45,6 +45,7 @@ public enum Feature {
   ORDERED_PIPELINES(8, "pipelines that take effect in order", Mode.LEADER),
   ATOMIC_FLUSHES(8, "atomic flushes", Mode.LEADER),
   REDELIVERY(8, "returning popped elements that nobody received", Mode.LEADER),
+  FREEZES(8, "freezing keyspaces and pausing clients", Mode.LEADER),
   LARGE_DATA(8, "large values, messages and commands"),
   REDIS_8(8, "the commands of Redis 8", Mode.COMMANDS);
 

@@ -38,6 +38,7 @@ import dev.memdi.routing.ClusterHealth;
 import dev.memdi.routing.Primary;
 import dev.memdi.routing.Probe;
 import dev.memdi.routing.Router;
+import dev.memdi.routing.Routers;
 import dev.memdi.routing.StoredData;
 import java.time.Duration;
 import java.util.Collection;
@@ -66,6 +67,7 @@ public final class CatalogAdministration implements CommandExecutor {
    *
    * @param generations can rebuild the catalog
    * @param router of the catalog's keyspace
+   * @param keyspaces the routers of all others
    * @param live checks the values of settings
    * @param level the lowest feature level of all nodes
    */
@@ -74,6 +76,7 @@ public final class CatalogAdministration implements CommandExecutor {
       ActorRef<Generations.Command> generations,
       ActorRef<CatalogWriter.Command> writer,
       Router router,
+      Routers keyspaces,
       LiveSettings live,
       ClusterSettings cluster,
       IntSupplier level,
@@ -134,6 +137,10 @@ public final class CatalogAdministration implements CommandExecutor {
           keyspaces().changeEngine(name, engine);
       case AdminCommand.LimitKeyspace(String name, Quota quota) -> keyspaces().limit(name, quota);
       case AdminCommand.DropKeyspace(String name) -> keyspaces().drop(name);
+      case AdminCommand.FreezeKeyspace(String name) -> freezes().freeze(name);
+      case AdminCommand.ThawKeyspace(String name) -> freezes().thaw(name);
+      case AdminCommand.PauseClients(long millis, boolean reads) -> freezes().pause(millis, reads);
+      case AdminCommand.UnpauseClients() -> freezes().unpause();
       case AdminCommand.ChangeUser change ->
           Feature.CATALOG_USERS.isIn(parts.level().getAsInt())
               ? users().change(change)
@@ -262,6 +269,10 @@ public final class CatalogAdministration implements CommandExecutor {
         parts.engines());
   }
 
+  private KeyspaceFreezes freezes() {
+    return new KeyspaceFreezes(parts.keyspaces(), parts.level(), timeout);
+  }
+
   private UserChanges users() {
     CatalogClient client = begin();
     return new UserChanges(client, new CatalogSpread(this::catalogState, client), clock);
@@ -361,7 +372,17 @@ public final class CatalogAdministration implements CommandExecutor {
 
   @Override
   public CompletionStage<ClusterHealth> health(int replicas) {
-    return administration.health(replicas).thenApply(this::withFilesOfUsers);
+    return administration
+        .health(replicas)
+        .thenApply(this::withFilesOfUsers)
+        .thenCombine(
+            freezes().warnings(),
+            (health, warnings) -> {
+              for (String warning : warnings) {
+                health = health.withWarning(warning);
+              }
+              return health;
+            });
   }
 
   private ClusterHealth withFilesOfUsers(ClusterHealth health) {

@@ -24,15 +24,17 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code memdi keyspace}: creates, lists, limits and drops keyspaces. */
+/** {@code memdi keyspace}: creates, lists, limits, freezes and drops keyspaces. */
 @Command(
     name = "keyspace",
-    description = "Creates, lists, limits and drops keyspaces while the cluster runs.",
+    description = "Creates, lists, limits, freezes and drops keyspaces while the cluster runs.",
     subcommands = {
       KeyspaceCommand.Create.class,
       KeyspaceCommand.ListAll.class,
       KeyspaceCommand.Limit.class,
       KeyspaceCommand.ChangeEngine.class,
+      KeyspaceCommand.FreezeOne.class,
+      KeyspaceCommand.Thaw.class,
       KeyspaceCommand.Drop.class
     })
 public final class KeyspaceCommand extends CommandGroup {
@@ -188,6 +190,7 @@ public final class KeyspaceCommand extends CommandGroup {
               "QUOTA",
               "EVICTION",
               "REDELIVER",
+              "STATE",
               "KEYS",
               "SIZE");
       for (KeyspacesJson.Entry keyspace : list.keyspaces()) {
@@ -206,6 +209,7 @@ public final class KeyspaceCommand extends CommandGroup {
             keyspace.quota().map(ListAll::limits),
             keyspace.eviction(),
             keyspace.redeliver(),
+            keyspace.state(),
             keyspace.keys().or(() -> sum(own, PlacementJson.Shard::keys)),
             PlacementText.bytes(keyspace.bytes().or(() -> sum(own, PlacementJson.Shard::bytes))));
       }
@@ -323,6 +327,35 @@ public final class KeyspaceCommand extends CommandGroup {
     protected void run(NodeClient node) throws IOException {
       String target = "/cluster/keyspaces/" + escape(name) + "/engine";
       submit(node, "PUT", target + query(Map.of("engine", engine)));
+    }
+  }
+
+  @Command(
+      name = "freeze",
+      description = {
+        "Makes a keyspace with leaders refuse the reads and writes of clients, until it is thawed. A backup or an export then has all acknowledged writes.",
+        "",
+        "  memdi keyspace freeze orders",
+        ""
+      })
+  public static final class FreezeOne extends ClusterCommand {
+    @Parameters(paramLabel = "NAME", description = "The name of the keyspace.")
+    private String name = "";
+
+    @Override
+    protected void run(NodeClient node) throws IOException {
+      submit(node, "PUT", "/cluster/keyspaces/" + escape(name) + "/freeze" + query(Map.of()));
+    }
+  }
+
+  @Command(name = "thaw", description = "Makes a frozen keyspace serve its clients again.")
+  public static final class Thaw extends ClusterCommand {
+    @Parameters(paramLabel = "NAME", description = "The name of the keyspace.")
+    private String name = "";
+
+    @Override
+    protected void run(NodeClient node) throws IOException {
+      submit(node, "DELETE", "/cluster/keyspaces/" + escape(name) + "/freeze" + query(Map.of()));
     }
   }
 

@@ -1,6 +1,7 @@
 package dev.memdi.cli.salvage;
 
 import dev.memdi.api.Result;
+import dev.memdi.api.codec.Freeze;
 import dev.memdi.cli.backup.BackupText;
 import dev.memdi.cli.backup.BackupWriter;
 import dev.memdi.cli.backup.KeyspaceList;
@@ -43,7 +44,13 @@ final class SalvagedBackup implements SalvageOutput, Closeable {
     SortedMap<String, String> settings =
         KeyspaceList.settings(
             KeyspacesJson.Entry.of(
-                stored.keyspace(), stored.leaderless(), Optional.empty(), stored.engine(), "", ""));
+                stored.keyspace(),
+                stored.leaderless(),
+                Optional.empty(),
+                stored.engine(),
+                "",
+                "",
+                Freeze.State.OPEN));
     if (!settings.isEmpty()) {
       settings.putIfAbsent("mode", "leader");
       for (String name : LIVE) {

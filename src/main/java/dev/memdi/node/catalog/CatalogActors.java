@@ -32,6 +32,7 @@ import dev.memdi.placement.core.PlacementSettings;
 import dev.memdi.routing.Administration;
 import dev.memdi.routing.Primary;
 import dev.memdi.routing.Router;
+import dev.memdi.routing.Routers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -266,7 +267,7 @@ public record CatalogActors(
   }
 
   /** Adds the catalog's operations to an administration. */
-  public Administration addTo(Administration administration) {
+  public Administration addTo(Administration administration, Routers keyspaces) {
     return new CatalogAdministration(
         administration,
         new CatalogAdministration.Parts(
@@ -274,6 +275,7 @@ public record CatalogActors(
             generations,
             writer,
             router,
+            keyspaces,
             parts.live(),
             parts.settings().cluster(),
             parts.limits()::level,

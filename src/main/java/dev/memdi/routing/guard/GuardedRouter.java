@@ -25,6 +25,7 @@ import dev.memdi.api.Request;
 import dev.memdi.api.Revision;
 import dev.memdi.api.Step;
 import dev.memdi.api.WriteBounds.Room;
+import dev.memdi.api.codec.Freeze;
 import dev.memdi.command.Popped;
 import dev.memdi.config.Limits;
 import dev.memdi.routing.BlockingCall;
@@ -38,6 +39,7 @@ import dev.memdi.routing.guard.KeyRights.Denial;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -483,6 +485,11 @@ public final class GuardedRouter implements Router {
     } else {
       whenRefused.accept(user.denied(Verb.OPERATE, ""));
     }
+  }
+
+  @Override
+  public CompletionStage<Optional<Freeze.State>> freezeState() {
+    return router.freezeState();
   }
 
   private void record(String action, int shard, boolean allowed) {

@@ -1,14 +1,23 @@
 package dev.memdi.store.transaction;
 
 import dev.memdi.api.WriteBounds;
+import dev.memdi.api.codec.Freeze;
 import java.util.List;
 import java.util.Optional;
 
 /** A shard's reply to a {@link CommitMessage}. */
 public sealed interface CommitReply {
 
-  /** The coordinator has that epoch, and must first complete the last decision. */
-  record Begun(long epoch, Optional<CommitDecision> last) implements CommitReply {}
+  /**
+   * The coordinator has that epoch, and must first complete the last decision.
+   *
+   * @param freeze that of the home, for the whole epoch
+   */
+  record Begun(long epoch, Optional<CommitDecision> last, Freeze freeze) implements CommitReply {
+    public Begun(long epoch, Optional<CommitDecision> last) {
+      this(epoch, last, Freeze.NONE);
+    }
+  }
 
   /** The keys are locked, and have these revisions; 0 for an absent key. */
   record Locked(long index, long shardTime, WriteBounds.Room room, List<Long> revisions)

@@ -117,4 +117,19 @@ public interface CommitRules {
   default boolean pausesForBackups() {
     return true;
   }
+
+  /** A write that is acknowledged before it is applied never meets a freeze or a pause. */
+  default boolean freezesDelayAcks() {
+    return true;
+  }
+
+  /** A snapshot has the freeze and the pause. */
+  default boolean snapshotsIncludeFreeze() {
+    return true;
+  }
+
+  /** A change of the freeze ends the epoch, so that the shard's coordinator learns of it. */
+  default boolean freezesEndEpochs() {
+    return true;
+  }
 }

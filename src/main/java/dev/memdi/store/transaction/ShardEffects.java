@@ -5,6 +5,7 @@ import dev.memdi.api.Cause;
 import dev.memdi.api.SetRun;
 import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
+import dev.memdi.api.codec.FreezeChange;
 import dev.memdi.api.codec.MalformedBytesException;
 import dev.memdi.table.StoredValue;
 import java.util.List;
@@ -18,11 +19,19 @@ import java.util.function.Consumer;
  * @param shardTime the time at which the batch ran
  * @param sets the plain sets of a batch that has read nothing, in their order
  * @param flushed prefixes whose keys go before the writes, each within the prefix's database
+ * @param freeze a batch with one has no other effects
  */
 public record ShardEffects(
-    long shardTime, List<KeyWrite> writes, Optional<SetRun> sets, List<Bytes> flushed) {
+    long shardTime,
+    List<KeyWrite> writes,
+    Optional<SetRun> sets,
+    List<Bytes> flushed,
+    Optional<FreezeChange> freeze) {
   /** In place of the time, it tells that prefixes come first. No shard has that time. */
   private static final long WITH_FLUSH = Long.MIN_VALUE;
+
+  /** In place of the time, it tells that only a {@link FreezeChange} follows. */
+  private static final long FREEZE = Long.MIN_VALUE + 1;
 
   private static final int SMALL_CHANGE = 16; // bytes
 
@@ -75,6 +84,15 @@ public record ShardEffects(
     this(shardTime, writes, Optional.empty(), List.of());
   }
 
+  public ShardEffects(
+      long shardTime, List<KeyWrite> writes, Optional<SetRun> sets, List<Bytes> flushed) {
+    this(shardTime, writes, sets, flushed, Optional.empty());
+  }
+
+  public ShardEffects(FreezeChange freeze) {
+    this(0, List.of(), Optional.empty(), List.of(), Optional.of(freeze));
+  }
+
   /** Whether encoded effects have a flush. */
   static boolean flushes(Bytes encoded) {
     return new ByteReader(encoded).takeSigned() == WITH_FLUSH;
@@ -93,6 +111,11 @@ public record ShardEffects(
 
   public Bytes toBytes() {
     ByteWriter out = ByteWriter.inPieces(256 + sets.map(SetRun::sizeInBytes).orElse(0));
+    if (freeze.isPresent()) {
+      out.putSigned(FREEZE);
+      freeze.get().write(out);
+      return out.toBytes();
+    }
     if (!flushed.isEmpty()) {
       out.putSigned(WITH_FLUSH);
       TransactionCodec.putAll(flushed, out, out::putBytes);
@@ -109,6 +132,9 @@ public record ShardEffects(
   public static ShardEffects read(Bytes bytes) {
     ByteReader in = new ByteReader(bytes);
     long first = in.takeSigned();
+    if (first == FREEZE) {
+      return new ShardEffects(FreezeChange.read(in));
+    }
     List<Bytes> flushed = first == WITH_FLUSH ? in.takeList("prefixes", in::takeBytes) : List.of();
     long shardTime = first == WITH_FLUSH ? in.takeSigned() : first;
     return new ShardEffects(

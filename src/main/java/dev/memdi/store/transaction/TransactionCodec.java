@@ -9,6 +9,7 @@ import dev.memdi.api.Result;
 import dev.memdi.api.WriteBounds;
 import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
+import dev.memdi.api.codec.Freeze;
 import dev.memdi.api.codec.MalformedBytesException;
 import dev.memdi.api.codec.OperationCodec;
 import dev.memdi.api.codec.OutcomeCodec;
@@ -126,10 +127,13 @@ public final class TransactionCodec {
   public static Result result(CommitReply reply) {
     ByteWriter out = new ByteWriter();
     switch (reply) {
-      case CommitReply.Begun(long epoch, Optional<CommitDecision> last) -> {
+      case CommitReply.Begun(long epoch, Optional<CommitDecision> last, Freeze freeze) -> {
         out.putByte(BEGUN);
         out.putVarint(epoch);
         putOptional(last, out, decision -> putDecision(decision, out));
+        if (!freeze.equals(Freeze.NONE)) {
+          freeze.write(out);
+        }
       }
       case CommitReply.Locked locked -> {
         out.putByte(LOCKED);
@@ -160,7 +164,10 @@ public final class TransactionCodec {
     int tag = in.takeByte();
     return switch (tag) {
       case BEGUN ->
-          new CommitReply.Begun(in.takeVarint(), takeOptional(in, () -> takeDecision(in)));
+          new CommitReply.Begun(
+              in.takeVarint(),
+              takeOptional(in, () -> takeDecision(in)),
+              in.remaining() == 0 ? Freeze.NONE : Freeze.read(in));
       case LOCKED ->
           new CommitReply.Locked(
               in.takeVarint(),

@@ -4,6 +4,7 @@ import dev.memdi.api.Cause;
 import dev.memdi.api.Changes;
 import dev.memdi.api.Key;
 import dev.memdi.api.Revision;
+import dev.memdi.api.codec.Freeze;
 import dev.memdi.store.history.HistoryRecord;
 import java.time.Duration;
 import java.util.Collections;
@@ -23,6 +24,11 @@ public final class WaitedKeys {
   /** The recent changes of a shard. */
   public interface Source {
     long appliedIndex();
+
+    /** While it is frozen, all polls are answered, so that their commands meet the refusal. */
+    default Freeze freeze() {
+      return Freeze.NONE;
+    }
 
     /** Whether all changes from that revision on are known. */
     boolean hasChanges(long from);
@@ -61,7 +67,7 @@ public final class WaitedKeys {
       Poll known = polls.getOrDefault(key, Map.of()).get(replyTo);
       if (known != null && known.from() <= from) {
         keep(key, replyTo, new Poll(known.from(), nowNanos));
-      } else if (source.hasChanges(from)) {
+      } else if (source.hasChanges(from) && !(source.freeze().frozen() && from <= reviewed)) {
         fresh.put(key, from);
       } else {
         tell(replyTo, key, source.appliedIndex());
@@ -97,7 +103,7 @@ public final class WaitedKeys {
       sweptNanos = nowNanos;
       return;
     }
-    if (source.hasChanges(from)) {
+    if (source.hasChanges(from) && !(source.freeze().frozen() && from <= reviewed)) {
       source.visitChanges(
           from,
           change -> {

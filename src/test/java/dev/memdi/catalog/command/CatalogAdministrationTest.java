@@ -28,6 +28,7 @@ import dev.memdi.config.LiveSettings;
 import dev.memdi.config.Settings;
 import dev.memdi.routing.Administration;
 import dev.memdi.routing.Primary;
+import dev.memdi.routing.Routers;
 import dev.memdi.testing.Await;
 import java.time.Duration;
 import java.util.List;
@@ -71,6 +72,7 @@ class CatalogAdministrationTest {
             generations.getRef(),
             TestInbox.<CatalogWriter.Command>create().getRef(),
             router,
+            new Routers(List.of()),
             LiveSettings.of(ConfigFactory.empty()),
             Settings.from(ConfigFactory.empty()).cluster(),
             () -> level,

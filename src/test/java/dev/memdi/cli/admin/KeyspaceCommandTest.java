@@ -136,10 +136,10 @@ class KeyspaceCommandTest {
     assertThat(outputOf(new KeyspaceCommand.ListAll()))
         .isEqualTo(
             """
-            KEYSPACE  MODE        SHARDS  REPLICAS  DURABILITY  ENGINE  ACK     READ          MERGE  QUOTA    EVICTION  REDELIVER  KEYS  SIZE
-            default   leader      1       -         memory      memory  quorum  linearizable  -      -        -         -          0     0 B
-            carts     leader      2       -         memory      memory  leader  local         -      1.0 MiB  -         -          0     0 B
-            presence  leaderless  -       -         memory      memory  quorum  one           last   -        -         -          1     6 B
+            KEYSPACE  MODE        SHARDS  REPLICAS  DURABILITY  ENGINE  ACK     READ          MERGE  QUOTA    EVICTION  REDELIVER  STATE  KEYS  SIZE
+            default   leader      1       -         memory      memory  quorum  linearizable  -      -        -         -          -      0     0 B
+            carts     leader      2       -         memory      memory  leader  local         -      1.0 MiB  -         -          -      0     0 B
+            presence  leaderless  -       -         memory      memory  quorum  one           last   -        -         -          -      1     6 B
             """);
 
     assertThat(

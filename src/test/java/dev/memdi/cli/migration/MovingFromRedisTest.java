@@ -191,6 +191,7 @@ class MovingFromRedisTest {
       assertThat(redis.call("CLIENT", "UNPAUSE")).isEqualTo("+OK");
       assertSame(memdi.resp, redis);
 
+      assertThat(ShellPage.run(page.next().replace("6381", "" + memdi.respPort))).contains("OK");
       succeeds(started(page.next(), server, memdi));
       try (RedisServer back =
               RedisServer.start(

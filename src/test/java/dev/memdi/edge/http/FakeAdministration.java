@@ -172,6 +172,12 @@ public final class FakeAdministration implements Administration {
                       .formatted(name, engine)));
       case AdminCommand.LimitKeyspace(String name, Quota quota) -> limitKeyspace(name, quota);
       case AdminCommand.DropKeyspace(String name) -> dropKeyspace(name);
+      case AdminCommand.FreezeKeyspace(String name) ->
+          done(new Verdict.Accepted("keyspace " + name + " is frozen"));
+      case AdminCommand.ThawKeyspace(String name) ->
+          done(new Verdict.Accepted("keyspace " + name + " is not frozen any more"));
+      case AdminCommand.PauseClients _, AdminCommand.UnpauseClients _ ->
+          done(new Verdict.Accepted("done"));
       case AdminCommand.RebuildCatalog() -> rebuildCatalog();
       case AdminCommand.ChangeUser user ->
           done(new Verdict.Accepted("user " + user.name() + " is added"));

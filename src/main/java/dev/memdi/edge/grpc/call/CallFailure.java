@@ -80,7 +80,8 @@ public final class CallFailure extends RuntimeException {
           switch (RefusalKind.of(refusal)) {
             case DENIED -> Code.PERMISSION_DENIED;
             case NO_KEYSPACE -> Code.NOT_FOUND;
-            case WRONG_TYPE, NEEDS_LEADER, SIBLINGS, NEEDS_CONTEXT -> Code.FAILED_PRECONDITION;
+            case WRONG_TYPE, NEEDS_LEADER, SIBLINGS, NEEDS_CONTEXT, FROZEN ->
+                Code.FAILED_PRECONDITION;
             case COMMAND_ERROR, NOT_A_DECIMAL, LARGE_VALUE, OTHER -> Code.INVALID_ARGUMENT;
           };
       case Refusal.CrossShard _, Refusal.TooLarge _ -> Code.INVALID_ARGUMENT;

@@ -18,6 +18,7 @@ import dev.memdi.api.Keyspaces;
 import dev.memdi.api.LeaderlessKeyspace;
 import dev.memdi.api.Quota;
 import dev.memdi.api.admin.AdminCommand;
+import dev.memdi.api.codec.Freeze;
 import dev.memdi.config.InvalidConfigException;
 import dev.memdi.config.LiveSettings;
 import dev.memdi.edge.http.route.Rejection;
@@ -32,6 +33,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
@@ -72,11 +74,7 @@ public final class KeyspaceRoutes {
                 Stream.of("mode", ENGINE, EVICTION, REDELIVER, BYTES, KEYS, WRITES))
             .toArray(String[]::new);
     return List.of(
-        query(
-            KeyspacesJson.ROUTE,
-            Need.STATUS,
-            context -> context.node().administration().storedData(),
-            (context, stored) -> list(context, StoredData.unusedAt(stored))),
+        query(KeyspacesJson.ROUTE, Need.STATUS, KeyspaceRoutes::list, (_, list) -> list),
         new Route(
             PUT,
             TEMPLATE,
@@ -89,10 +87,35 @@ public final class KeyspaceRoutes {
             DELETE,
             TEMPLATE + "/quota",
             context -> new AdminCommand.LimitKeyspace(context.path().text(), Quota.NONE)),
+        command(
+            PUT,
+            TEMPLATE + "/freeze",
+            context -> new AdminCommand.FreezeKeyspace(context.path().text())),
+        command(
+            DELETE,
+            TEMPLATE + "/freeze",
+            context -> new AdminCommand.ThawKeyspace(context.path().text())),
         command(DELETE, TEMPLATE, context -> new AdminCommand.DropKeyspace(context.path().text())));
   }
 
-  private static KeyspacesJson list(RequestContext context, Map<String, List<String>> unused) {
+  private static CompletionStage<KeyspacesJson> list(RequestContext context) {
+    Map<String, Freeze.State> states = new ConcurrentHashMap<>();
+    CompletionStage<Map<String, StoredData>> stored = context.node().administration().storedData();
+    for (Router router : context.node().routers().inOrder()) {
+      stored =
+          stored.thenCombine(
+              router.freezeState(),
+              (data, state) -> {
+                state.ifPresent(known -> states.put(router.keyspace().name(), known));
+                return data;
+              });
+    }
+    return stored.thenApplyAsync(
+        data -> list(context, StoredData.unusedAt(data), states), context.backend().executor());
+  }
+
+  private static KeyspacesJson list(
+      RequestContext context, Map<String, List<String>> unused, Map<String, Freeze.State> states) {
     List<KeyspacesJson.Entry> keyspaces = new ArrayList<>();
     for (Router router : context.node().routers().all()) {
       Keyspace keyspace = context.backend().settings().keyspace(router.keyspace());
@@ -104,7 +127,8 @@ public final class KeyspaceRoutes {
               router.size(),
               engine,
               listedEviction(context.backend().settings(), keyspace),
-              listedRedeliver(context.backend().settings(), keyspace)));
+              listedRedeliver(context.backend().settings(), keyspace),
+              states.getOrDefault(keyspace.name(), Freeze.State.OPEN)));
     }
     return new KeyspacesJson(
         keyspaces,

@@ -85,6 +85,7 @@ public record Problem(
             case NEEDS_LEADER -> of(ProblemType.NEEDS_LEADER, r.message());
             case SIBLINGS -> of(ProblemType.SIBLINGS, r.message());
             case NEEDS_CONTEXT -> of(ProblemType.CONTEXT_MISSING, r.message());
+            case FROZEN -> of(ProblemType.FROZEN, r.message());
             case DENIED -> of(ProblemType.DENIED, r.message());
             case COMMAND_ERROR, NOT_A_DECIMAL, LARGE_VALUE, OTHER ->
                 of(ProblemType.INVALID, r.message());
@@ -163,6 +164,7 @@ public record Problem(
           OVERFLOW,
           ACK_UNAVAILABLE,
           NEEDS_LEADER,
+          FROZEN,
           BUSY,
           NOT_READY,
           UNAVAILABLE,

@@ -87,6 +87,12 @@ class RouteNeedsTest extends HttpEdgeFixture {
           Map.entry("GET /cluster/keyspaces", new Example("/cluster/keyspaces")),
           Map.entry("PUT /cluster/keyspaces/{name}", new Example("/cluster/keyspaces/orders")),
           Map.entry(
+              "PUT /cluster/keyspaces/{name}/freeze",
+              new Example("/cluster/keyspaces/orders/freeze")),
+          Map.entry(
+              "DELETE /cluster/keyspaces/{name}/freeze",
+              new Example("/cluster/keyspaces/orders/freeze")),
+          Map.entry(
               "DELETE /cluster/keyspaces/{name}/quota",
               new Example("/cluster/keyspaces/orders/quota")),
           Map.entry(

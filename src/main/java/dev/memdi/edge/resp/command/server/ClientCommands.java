@@ -10,6 +10,8 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.admin.AdminCommand;
+import dev.memdi.api.feature.Feature;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.Numbers;
 import dev.memdi.command.Words;
@@ -22,6 +24,7 @@ import dev.memdi.edge.resp.dispatch.Category;
 import dev.memdi.edge.resp.dispatch.Command;
 import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Reply;
+import dev.memdi.routing.Administration.Verdict;
 import dev.memdi.routing.BlockingCall;
 import dev.memdi.routing.guard.GuardedRouter;
 import java.util.List;
@@ -48,6 +51,10 @@ public final class ClientCommands {
         server("client|list", -2, ClientList::list).admin(Need.STATUS).alone(),
         server("client|kill", -3, ClientKill::plan).admin(Need.OPERATE).alone(),
         server("client|unblock", -3, ClientCommands::unblock).admin(Need.OPERATE).alone(),
+        server("client|pause", -3, ClientCommands::pause).admin(Need.OPERATE).alone(),
+        server("client|unpause", 2, call -> change(call, new AdminCommand.UnpauseClients()))
+            .admin(Need.OPERATE)
+            .alone(),
         server("client|no-evict", 3, call -> onOrOff(call, ClientFlag.NO_EVICT)).admin(Need.USER),
         server("client|no-touch", 3, call -> onOrOff(call, ClientFlag.NO_TOUCH)).noScript(),
         server("client|reply", 3, ClientCommands::reply).noScript().noMulti(),
@@ -60,6 +67,40 @@ public final class ClientCommands {
   /** A subcommand of memdi that returns or changes a setting of the connection. */
   private static CommandRow setting(String name, Command.Action action) {
     return server(name, -2, action).noScript().noMulti().group("memdi", Category.CONNECTION);
+  }
+
+  private static Plan pause(Call call) {
+    if (call.size() > 4) {
+      throw CommandException.badSubcommand(call.in());
+    }
+    String mode = call.size() == 4 ? call.option(3) : "ALL";
+    if (!mode.equals("ALL") && !mode.equals("WRITE")) {
+      throw new CommandException("ERR CLIENT PAUSE mode must be WRITE or ALL");
+    }
+    long millis =
+        Numbers.integer(call.word(2))
+            .orElseThrow(
+                () -> new CommandException("ERR timeout is not an integer or out of range"));
+    if (millis < 0) {
+      throw new CommandException("ERR timeout is negative");
+    } else if (millis > Long.MAX_VALUE - call.backend().clock().epochMillis()) {
+      throw new CommandException("ERR timeout is out of range");
+    } else if (call.router().keyspace().isLeaderless()) {
+      throw new CommandException(Refusal.Invalid.needsLeader("CLIENT PAUSE"));
+    }
+    return change(call, new AdminCommand.PauseClients(millis, mode.equals("ALL")));
+  }
+
+  private static Plan change(Call call, AdminCommand command) {
+    return new Plan.Later(whenDone ->
+        new ClusterChange(call, Feature.FREEZES, command)
+            .run(
+                () -> whenDone.accept(Reply.error("ERR " + Feature.FREEZES.refusal().message())),
+                verdict ->
+                    whenDone.accept(
+                        verdict instanceof Verdict.Impossible(String why)
+                            ? Reply.error("ERR " + why)
+                            : Reply.OK)));
   }
 
   private static Plan unblock(Call call) {

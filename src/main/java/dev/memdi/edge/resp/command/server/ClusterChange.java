@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * A change of the catalog that a Redis command asks for.
+ * A change of the cluster that a Redis command asks for.
  *
  * @param feature what all nodes need for it
  */

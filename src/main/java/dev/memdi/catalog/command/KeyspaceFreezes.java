@@ -1,0 +1,113 @@
+package dev.memdi.catalog.command;
+
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Refusal;
+import dev.memdi.api.codec.Freeze;
+import dev.memdi.api.codec.FreezeChange;
+import dev.memdi.api.codec.FreezeChange.Kind;
+import dev.memdi.api.feature.Feature;
+import dev.memdi.routing.Administration.Verdict;
+import dev.memdi.routing.Router;
+import dev.memdi.routing.Routers;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.IntSupplier;
+import java.util.stream.Stream;
+
+/**
+ * Freezes keyspaces and pauses their clients. The shards keep that state, and not the catalog,
+ * since a new leader may have an old catalog.
+ */
+record KeyspaceFreezes(Routers routers, IntSupplier level, Duration timeout) {
+
+  CompletionStage<Verdict> freeze(String name) {
+    return change(name, Kind.FREEZE, "is frozen: a backup now has all acknowledged writes");
+  }
+
+  CompletionStage<Verdict> thaw(String name) {
+    return change(name, Kind.THAW, "is not frozen any more");
+  }
+
+  CompletionStage<Verdict> pause(long millis, boolean readsToo) {
+    var change = new FreezeChange(readsToo ? Kind.PAUSE_ALL : Kind.PAUSE_WRITES, millis);
+    return change(routers.inOrder(), change, "clients are paused for " + millis + " ms");
+  }
+
+  CompletionStage<Verdict> unpause() {
+    return change(routers.inOrder(), new FreezeChange(Kind.UNPAUSE), "clients are not paused");
+  }
+
+  /** A warning for each keyspace that does not serve all requests. */
+  CompletionStage<List<String>> warnings() {
+    CompletionStage<List<String>> all = CompletableFuture.completedFuture(List.of());
+    for (Router router : routers.inOrder()) {
+      String name = router.keyspace().name();
+      all =
+          all.thenCombine(
+              router.freezeState(),
+              (before, state) ->
+                  Stream.concat(before.stream(), state.flatMap(it -> warning(name, it)).stream())
+                      .toList());
+    }
+    return all;
+  }
+
+  private static Optional<String> warning(String name, Freeze.State state) {
+    return switch (state) {
+      case OPEN -> Optional.empty();
+      case FROZEN ->
+          Optional.of(
+              "Keyspace %1$s is frozen, and refuses its clients. To end that: memdi keyspace thaw %1$s"
+                  .formatted(name));
+      case PAUSED, WRITES_PAUSED ->
+          Optional.of(
+              "The clients of keyspace %s are paused. To end that early, send CLIENT UNPAUSE."
+                  .formatted(name));
+    };
+  }
+
+  private CompletionStage<Verdict> change(String name, Kind kind, String done) {
+    Optional<Router> router = routers.named(name);
+    if (router.isEmpty()) {
+      return CompletableFuture.completedFuture(
+          new Verdict.NotFound("there is no keyspace " + name));
+    } else if (router.get().keyspace().isLeaderless()) {
+      return CompletableFuture.completedFuture(
+          new Verdict.Impossible(
+              "keyspace %s is leaderless, so it can't be frozen: stop its clients instead"
+                  .formatted(name)));
+    }
+    return change(List.of(router.get()), new FreezeChange(kind), "keyspace " + name + " " + done);
+  }
+
+  private CompletionStage<Verdict> change(List<Router> all, FreezeChange change, String done) {
+    if (!Feature.FREEZES.isIn(level.getAsInt())) {
+      return KeyspaceChanges.needsUpgrade(level, Feature.FREEZES);
+    }
+    CompletionStage<Verdict> verdict =
+        CompletableFuture.completedFuture(new Verdict.Accepted(done));
+    for (Router router : all) {
+      CompletableFuture<Outcome> outcome = new CompletableFuture<>();
+      router.freeze(change, timeout, outcome::complete);
+      verdict = verdict.thenCombine(outcome, (before, own) -> verdict(before, router, own));
+    }
+    return verdict;
+  }
+
+  private static Verdict verdict(Verdict before, Router router, Outcome outcome) {
+    String name = router.keyspace().name();
+    return switch (outcome) {
+      case Outcome.Done _ -> before;
+      case Outcome.Refused(Refusal why) ->
+          new Verdict.Impossible(
+              "keyspace %s has not changed: %s. See memdi status, and repeat the command"
+                  .formatted(name, why.message()));
+      case Outcome.Unknown(String why) ->
+          throw new IllegalStateException(
+              "keyspace %s may have changed: %s. Repeat the command".formatted(name, why));
+    };
+  }
+}

@@ -1,0 +1,54 @@
+package dev.memdi.store.transaction;
+
+import dev.memdi.api.Operation;
+import dev.memdi.api.Step;
+import dev.memdi.api.codec.Freeze;
+import dev.memdi.command.PopReceipt;
+import dev.memdi.command.registry.ScriptCommand;
+import java.util.EnumSet;
+import java.util.Set;
+
+/** Decides which operations a {@link Freeze} stops. Replay depends on each answer. */
+public final class FrozenOperations {
+  private static final Set<ScriptCommand> READING =
+      EnumSet.of(
+          ScriptCommand.EVAL_RO,
+          ScriptCommand.EVALSHA_RO,
+          ScriptCommand.FCALL_RO,
+          ScriptCommand.SCRIPT_EXISTS,
+          ScriptCommand.FUNCTION_LIST,
+          ScriptCommand.FUNCTION_DUMP,
+          ScriptCommand.FUNCTION_STATS);
+
+  private FrozenOperations() {}
+
+  public static boolean stops(Freeze.State state, Operation operation) {
+    if (state == Freeze.State.OPEN) {
+      return false;
+    }
+    return switch (operation) {
+      case Operation.Coordination _, Operation.Fetch _ -> false; // coordinators check each request
+      case Operation.Read _ -> state.stopsReads();
+      case Operation.Exec exec -> stops(state, exec.steps());
+      case Operation.Steps all when all.steps().isEmpty() && all.checks().isEmpty() -> false;
+      case Operation.Steps all when PopReceipt.of(all.steps()) != null -> false; // changes no key
+      case Operation.Steps all ->
+          state.stopsReads() || !all.steps().stream().allMatch(FrozenOperations::onlyReads);
+      case Operation.Write _ -> true;
+    };
+  }
+
+  private static boolean onlyReads(Step step) {
+    return switch (step) {
+      case Step.Look _, Step.Peek _, Step.Inspect _ -> true;
+      case Step.Call call -> !call.writes();
+      case Step.OnStrings(Step inner) -> onlyReads(inner);
+      case Step.AsOf timed -> onlyReads(timed.step());
+      case Step.Script script ->
+          ScriptCommand.of(script.words()).filter(READING::contains).isPresent()
+              || (ScriptCommand.plainOf(script).isPresent()
+                  && ScriptCommand.flushOf(script).isEmpty());
+      default -> false;
+    };
+  }
+}

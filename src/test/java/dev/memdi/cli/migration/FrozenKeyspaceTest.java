@@ -1,0 +1,123 @@
+package dev.memdi.cli.migration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.memdi.cli.admin.Ended;
+import dev.memdi.cli.admin.KeyspaceCommand;
+import dev.memdi.cli.admin.MonitoringCommands;
+import dev.memdi.cli.backup.BackupCommand;
+import dev.memdi.edge.resp.RawRespClient;
+import dev.memdi.testing.Await;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A freeze and a pause, as operators and Redis clients see them. */
+@Tag("cluster")
+@Tag("long")
+class FrozenKeyspaceTest {
+  private static ServedCluster memdi;
+
+  @TempDir Path directory;
+
+  @BeforeAll
+  static void start() throws Exception {
+    memdi = new ServedCluster(3, "");
+  }
+
+  @AfterAll
+  static void stop() {
+    memdi.close();
+  }
+
+  private static String printed(Object command, Object... arguments) {
+    Ended ended = memdi.run(command, arguments);
+    assertThat(ended.code()).as(ended.err()).isZero();
+    return ended.out() + ended.err();
+  }
+
+  private static RawRespClient blocked(String key) {
+    RawRespClient client = new RawRespClient(memdi.respPort);
+    client.send("BLPOP", key, "0");
+    Await.that("it waits", () -> memdi.resp.call("INFO", "clients").contains("blocked_clients:1"));
+    return client;
+  }
+
+  @Test
+  void frozenKeyspaceRefusesClientsAndIsStillCopied() {
+    assertThat(memdi.resp.call("FLUSHALL")).isEqualTo("+OK");
+    assertThat(memdi.resp.call("MSET", "a", "1", "b", "2")).isEqualTo("+OK");
+    try (RawRespClient waiting = blocked("jobs")) {
+      assertThat(printed(new KeyspaceCommand.FreezeOne(), "default")).contains("is frozen");
+      assertThat(waiting.read()).startsWith("-FROZEN");
+    }
+    assertThat(memdi.resp.call("CLIENT", "UNPAUSE")).isEqualTo("+OK");
+    for (String command :
+        List.of(
+            "GET a",
+            "SET a 2",
+            "MGET a b",
+            "MSET a 1 b 1",
+            "EVAL return(1) 1 b",
+            "FLUSHALL",
+            "KEYS *",
+            "DBSIZE",
+            "BLPOP a b 0")) {
+      assertThat(memdi.resp.call(command.split(" ", -1)))
+          .as(command)
+          .startsWith("-FROZEN")
+          .contains("memdi keyspace thaw");
+    }
+    assertThat(memdi.resp.call("INFO")).contains("redis_version");
+    assertThat(printed(new KeyspaceCommand.ListAll())).contains("frozen");
+    assertThat(memdi.run(new MonitoringCommands.Health()).out()).contains("thaw default");
+    assertThat(printed(new BackupCommand(), directory.resolve("backup")))
+        .contains("2 keys")
+        .doesNotContainIgnoringCase("warning");
+    assertThat(printed(new ExportCommand(), directory.resolve("dump.rdb"))).contains("2 keys");
+
+    var _ = printed(new KeyspaceCommand.Thaw(), "default");
+    assertThat(memdi.resp.call("INCR", "a")).isEqualTo(":2");
+    assertThat(printed(new KeyspaceCommand.ListAll())).doesNotContain("frozen");
+  }
+
+  @Test
+  void onlyKeyspacesWithLeadersCanBeFrozen() {
+    var _ = printed(new KeyspaceCommand.Create(), "carts", "--mode", "leaderless");
+    assertThat(memdi.run(new KeyspaceCommand.FreezeOne(), "carts").err()).contains("is leaderless");
+    assertThat(memdi.run(new KeyspaceCommand.FreezeOne(), "cart").err()).contains("no keyspace");
+    var _ = printed(new KeyspaceCommand.Drop(), "carts", "--yes");
+  }
+
+  @Test
+  void pausedWritesWaitWhileReadsGoOn() {
+    assertThat(memdi.resp.call("MSET", "a", "1", "b", "2")).isEqualTo("+OK");
+    assertThat(memdi.resp.call("CLIENT", "PAUSE", "-1")).isEqualTo("-ERR timeout is negative");
+    assertThat(memdi.resp.call("CLIENT", "PAUSE", "1", "READ")).contains("must be WRITE or ALL");
+    assertThat(memdi.resp.call("CLIENT", "PAUSE", "600000", "WRITE")).isEqualTo("+OK");
+    try (RawRespClient plain = new RawRespClient(memdi.respPort);
+        RawRespClient script = new RawRespClient(memdi.respPort)) {
+      plain.send("INCR", "a");
+      script.send("EVAL", "return redis.call('incr', KEYS[1])", "1", "b");
+      assertThat(printed(new KeyspaceCommand.ListAll())).contains("writes-paused");
+      var _ = printed(new ExportCommand(), directory.resolve("dump.rdb"));
+      for (String read : List.of("GET a", "MGET a b", "KEYS *", "EVAL_RO return(1) 1 b")) {
+        assertThat(memdi.resp.call(read.split(" ", -1))).as(read).doesNotStartWith("-");
+      }
+      assertThat(memdi.resp.call("MGET", "a", "b")).contains("1", "2").doesNotContain("3");
+      assertThat(memdi.resp.call("CLIENT", "UNPAUSE")).isEqualTo("+OK");
+      assertThat(plain.read()).isEqualTo(":2");
+      assertThat(script.read()).isEqualTo(":3");
+    }
+
+    long start = System.nanoTime();
+    assertThat(memdi.resp.call("CLIENT", "PAUSE", "500")).isEqualTo("+OK");
+    assertThat(memdi.resp.call("STRLEN", "a")).isEqualTo(":1");
+    assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThan(Duration.ofMillis(490));
+  }
+}
