@@ -1692,6 +1692,73 @@ paths:
         '409': {$ref: '#/components/responses/impossible'}
         '504': {$ref: '#/components/responses/unknown'}
 
+  /cluster/archive/log:
+    post:
+      operationId: archiveLog
+      tags: [cluster]
+      summary: Read the committed log entries of a keyspace's shards
+      description: >-
+        For memdi archive. The body has a position in each shard. Returns 503 while the cluster has a node of
+        an earlier version.
+      parameters:
+        - $ref: '#/components/parameters/keyspace'
+        - $ref: '#/components/parameters/timeout'
+      requestBody:
+        required: true
+        content:
+          application/octet-stream:
+            schema: {type: string, format: binary}
+      responses:
+        '200':
+          description: One page of entries for each shard
+          content:
+            application/octet-stream:
+              schema: {type: string, format: binary}
+        '400': {$ref: '#/components/responses/invalid'}
+        '503': {$ref: '#/components/responses/unavailable'}
+
+  /cluster/archive/point:
+    post:
+      operationId: archivePoint
+      tags: [cluster]
+      summary: Take a restore point of a keyspace
+      description: >-
+        For memdi archive. The keyspace pauses for a moment. Returns 409 for a leaderless keyspace.
+      parameters:
+        - $ref: '#/components/parameters/keyspace'
+        - $ref: '#/components/parameters/timeout'
+      responses:
+        '200':
+          description: The time, and a position in each shard
+          content:
+            application/octet-stream:
+              schema: {type: string, format: binary}
+        '400': {$ref: '#/components/responses/invalid'}
+        '409': {$ref: '#/components/responses/impossible'}
+        '429': {$ref: '#/components/responses/busy'}
+        '503': {$ref: '#/components/responses/unavailable'}
+
+  /cluster/archive/base:
+    post:
+      operationId: archiveBase
+      tags: [cluster]
+      summary: Take a restore point, and download the whole state at it
+      description: >-
+        For memdi archive. The keyspace pauses for a moment. Returns 409 for a leaderless keyspace.
+      parameters:
+        - $ref: '#/components/parameters/keyspace'
+        - $ref: '#/components/parameters/timeout'
+      responses:
+        '200':
+          description: The point, and the chunks of each shard's snapshot
+          content:
+            application/octet-stream:
+              schema: {type: string, format: binary}
+        '400': {$ref: '#/components/responses/invalid'}
+        '409': {$ref: '#/components/responses/impossible'}
+        '429': {$ref: '#/components/responses/busy'}
+        '503': {$ref: '#/components/responses/unavailable'}
+
   /cluster/copy:
     get:
       operationId: copyOfKeyspace

@@ -59,6 +59,7 @@ final class CoreDriver {
   private final BackPressure pressure;
   private final EntryRetention retention;
   private final Compaction compaction = new Compaction();
+  private final LogReaders readers;
   private final ActorRef<ShardSnapshot> capturedTo;
   private final Logger logger;
   private RaftCore core;
@@ -103,6 +104,7 @@ final class CoreDriver {
     this.snapshots = snapshots;
     this.pressure = pressure;
     this.retention = retention.apply(this::send);
+    this.readers = new LogReaders(lineage);
     this.capturedTo = capturedTo;
     this.logger = logger;
     this.historyBytes = environment.caches().historyBytes();
@@ -337,10 +339,12 @@ final class CoreDriver {
       // a store with an engine may pause, and its snapshot needs the entries that follow it
       long applied =
           environment.stores().isPresent() ? actors.publishedTable().appliedIndex() : passedToStore;
+      long now = environment.clock().nanos();
       long forLarge =
-          compaction.neededAfter(
-              core, environment.clock().nanos(), () -> environment.caches().retainedBytes() / 4);
-      long unneeded = Math.min(Math.min(applied, forLarge), retention.needsAfter());
+          compaction.neededAfter(core, now, () -> environment.caches().retainedBytes() / 4);
+      long forReaders = readers.neededAfter(core.log(), now, share.readerBytes());
+      long unneeded =
+          Math.min(Math.min(applied, forLarge), Math.min(forReaders, retention.needsAfter()));
       compaction
           .due(core.log(), unneeded, Compaction.limits(core.log(), core.role(), share.log()))
           .ifPresent(due -> step(new Input.Compact(due.index(), retention.spills())));
@@ -572,6 +576,19 @@ final class CoreDriver {
     } else if (core.misses(HeartbeatSchedule.restInterval(environment.raft()), now)) {
       actors.heartbeats().tell(new HeartbeatMonitor.MemberMissing());
     }
+  }
+
+  /** A repeated request gets no second copy of a large page that is on its way. */
+  void readLog(Replicator.ReadLog request) {
+    if (core.isLeader() && environment.sender().bytesUnderWay(request.replyTo()) == 0) {
+      LogPage page = readers.read(request, core, environment.clock().nanos());
+      int bytes = (int) Math.min(Integer.MAX_VALUE, page.bytes());
+      environment.sender().send(request.replyTo(), page, bytes);
+    }
+  }
+
+  long lineage() {
+    return lineage;
   }
 
   RejectedBurst rejection(long number) {

@@ -7,6 +7,7 @@ public sealed interface RemoteMessage
         Replicator.Read,
         Replicator.OpenSnapshot,
         Replicator.ReadLocal,
+        Replicator.ReadLog,
         Replicator.TransferLeadership,
         Replicator.SkipTo,
         ShardReplica.BootstrapMessage,
@@ -19,6 +20,8 @@ public sealed interface RemoteMessage
         ElectionCoordinator.Ask,
         ElectionCoordinator.Answer,
         SnapshotExporter.Pull,
+        SnapshotExporter.PullChunk,
         SnapshotExporter.Close,
         SnapshotExporter.Reply,
+        LogPage,
         RejectedBurst {}

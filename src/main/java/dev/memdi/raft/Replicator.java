@@ -12,6 +12,7 @@ import dev.memdi.raft.core.Input;
 import dev.memdi.raft.core.Message;
 import dev.memdi.raft.core.RaftCore;
 import dev.memdi.raft.core.VoteRequest;
+import dev.memdi.raft.core.log.LogPosition;
 import dev.memdi.raft.core.log.Peer;
 import dev.memdi.raft.environment.ReplicaEnvironment;
 import dev.memdi.raft.maintenance.EntryRetention;
@@ -79,6 +80,15 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
    */
   public record OpenSnapshot(
       long number, ActorRef<SnapshotExporter.Reply> replyTo, ActorRef<RejectedBurst> rejectTo)
+      implements Command, RemoteMessage {}
+
+  /**
+   * Requests about {@code maxBytes} of the committed entries after a position. Only a leader
+   * answers.
+   *
+   * @param reader tells apart the archivers that follow the log
+   */
+  public record ReadLog(long reader, LogPosition after, int maxBytes, ActorRef<LogPage> replyTo)
       implements Command, RemoteMessage {}
 
   /** Reads of this replica's current state, which may be old. A learner lets its leader answer. */
@@ -303,6 +313,7 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
         batcher.read(m);
       }
       case OpenSnapshot m -> batcher.openSnapshot(m);
+      case ReadLog m -> driver.readLog(m);
       case ReadLocal m -> {
         busy.askedBy(m);
         batcher.readLocal(m);

@@ -345,7 +345,7 @@ final class RequestBatcher {
         SnapshotExporter.create(
             environment.sender(),
             environment.raft().snapshot().chunkBytes(),
-            shardTime,
+            new SnapshotExporter.Origin(driver.lineage(), core().term(), shardTime),
             environment.stores().isPresent()
                 ? SnapshotExporter.LONGEST_WITH_ENGINE
                 : SnapshotExporter.LONGEST,

@@ -1,14 +1,17 @@
 package dev.memdi.raft;
 
+import dev.memdi.api.Bytes;
 import dev.memdi.api.Result;
 import dev.memdi.api.SizeEstimate;
 import dev.memdi.cluster.transport.MessageSender;
 import dev.memdi.engine.EngineException;
+import dev.memdi.raft.core.log.LogPosition;
 import dev.memdi.store.ShardSnapshot;
 import dev.memdi.store.Store;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.PostStop;
@@ -42,6 +45,16 @@ public final class SnapshotExporter extends AbstractBehavior<SnapshotExporter.Co
   /** With a storage engine a shard may be far larger, and its snapshot takes disk, not heap. */
   static final Duration LONGEST_WITH_ENGINE = Duration.ofHours(24);
 
+  /** Asks only for a snapshot's position and time. */
+  public static final int NO_CHUNK = -1;
+
+  /**
+   * The leader that has opened a snapshot.
+   *
+   * @param readAtMillis its shard time; keys that have expired by then are left out
+   */
+  record Origin(long lineage, long term, long readAtMillis) {}
+
   public sealed interface Command {}
 
   /** Requests the keys at a position: 0, or where the last page ended. */
@@ -53,6 +66,9 @@ public final class SnapshotExporter extends AbstractBehavior<SnapshotExporter.Co
     }
   }
 
+  /** Requests a chunk of the whole state, counted from 0, or {@link #NO_CHUNK}. */
+  public record PullChunk(int number, ActorRef<Reply> replyTo) implements Command, RemoteMessage {}
+
   /** Releases the snapshot. */
   public record Close() implements Command, RemoteMessage {}
 
@@ -61,7 +77,7 @@ public final class SnapshotExporter extends AbstractBehavior<SnapshotExporter.Co
   private record Over(String why) implements Command {}
 
   /** Messages to the edge. */
-  public sealed interface Reply extends RemoteMessage permits Opened, Page {}
+  public sealed interface Reply extends RemoteMessage permits Opened, Page, Chunk {}
 
   /** The snapshot is ready: it has the state at that revision. */
   public record Opened(long revision, ActorRef<Command> reader) implements Reply {}
@@ -87,27 +103,40 @@ public final class SnapshotExporter extends AbstractBehavior<SnapshotExporter.Co
     }
   }
 
+  /**
+   * A chunk, as {@link ShardSnapshot} encodes it.
+   *
+   * @param position has the term of the leader that opened the snapshot. If the log has another one
+   *     at that index, the leader has changed meanwhile
+   * @param shardTime from which TTLs count
+   * @param count of all chunks; 0 for {@link #NO_CHUNK}
+   * @param wholeBytes the approximate size of all chunks
+   */
+  public record Chunk(
+      LogPosition position, long shardTime, int number, int count, long wholeBytes, Bytes bytes)
+      implements Reply {}
+
   private final MessageSender sender;
   private final int pageBytes;
-  private final long readAtMillis;
+  private final Origin origin;
   private final ActorRef<Store.Command> store;
   private final ActorRef<Reply> openedTo;
   private Optional<ShardSnapshot> snapshot = Optional.empty();
-  private long lastPosition = -1;
+  private long lastPosition = Long.MIN_VALUE;
 
   private SnapshotExporter(
       ActorContext<Command> context,
       TimerScheduler<Command> timers,
       MessageSender sender,
       int pageBytes,
-      long readAtMillis,
+      Origin origin,
       Duration longest,
       ActorRef<Store.Command> store,
       ActorRef<Reply> openedTo) {
     super(context);
     this.sender = sender;
     this.pageBytes = pageBytes;
-    this.readAtMillis = readAtMillis;
+    this.origin = origin;
     this.openedTo = openedTo;
     this.store = store;
     context.watchWith(store, new Over("the replica has stopped"));
@@ -118,20 +147,19 @@ public final class SnapshotExporter extends AbstractBehavior<SnapshotExporter.Co
   /**
    * Exports the state that {@code store} has when this actor starts.
    *
-   * @param readAtMillis the shard time; keys that have expired by then are left out
    * @param longest how long the export may take
    */
   static Behavior<Command> create(
       MessageSender sender,
       int pageBytes,
-      long readAtMillis,
+      Origin origin,
       Duration longest,
       ActorRef<Store.Command> store,
       ActorRef<Reply> openedTo) {
     return Behaviors.withTimers(timers ->
         Behaviors.setup(context ->
             new SnapshotExporter(
-                context, timers, sender, pageBytes, readAtMillis, longest, store, openedTo)));
+                context, timers, sender, pageBytes, origin, longest, store, openedTo)));
   }
 
   @Override
@@ -158,14 +186,10 @@ public final class SnapshotExporter extends AbstractBehavior<SnapshotExporter.Co
         openedTo.tell(new Opened(captured.index(), getContext().getSelf()));
       }
       case Pull pull -> {
-        try {
-          snapshot.ifPresent(held -> tell(pull, held));
-        } catch (EngineException e) {
-          if (e.isDamage()) {
-            store.tell(new Store.Damaged(e));
-          }
-          return on(new Over(String.valueOf(e.getMessage())));
-        }
+        return answer(pull.from(), pull.replyTo(), held -> tell(pull, held));
+      }
+      case PullChunk pull -> {
+        return answer(pull.number(), pull.replyTo(), held -> tell(pull, held));
       }
       case Close() -> {
         return Behaviors.stopped();
@@ -178,13 +202,41 @@ public final class SnapshotExporter extends AbstractBehavior<SnapshotExporter.Co
     return this;
   }
 
-  private void tell(Pull pull, ShardSnapshot held) {
-    if (pull.from() == lastPosition && sender.bytesUnderWay(pull.replyTo()) > 0) {
-      return; // its first copy is on its way
+  /** Answers a request for a position or a chunk's number, unless its first copy is on its way. */
+  private Behavior<Command> answer(
+      long position, ActorRef<Reply> replyTo, Consumer<ShardSnapshot> reader) {
+    if (position == lastPosition && sender.bytesUnderWay(replyTo) > 0) {
+      return this;
     }
-    lastPosition = pull.from();
-    ShardSnapshot.Page keys =
-        held.page(pull.from(), pageBytes, Math.max(readAtMillis, held.stampMillis()));
+    lastPosition = position;
+    try {
+      snapshot.ifPresent(reader);
+      return this;
+    } catch (EngineException e) {
+      if (e.isDamage()) {
+        store.tell(new Store.Damaged(e));
+      }
+      return on(new Over(String.valueOf(e.getMessage())));
+    }
+  }
+
+  private long shardTime(ShardSnapshot held) {
+    return Math.max(origin.readAtMillis(), held.stampMillis());
+  }
+
+  private void tell(PullChunk pull, ShardSnapshot held) {
+    int number = pull.number();
+    int count = number == NO_CHUNK ? 0 : held.chunkCount();
+    Bytes bytes = number >= 0 && number < count ? held.chunk(number) : Bytes.EMPTY;
+    var position = new LogPosition(origin.lineage(), held.index(), origin.term());
+    sender.send(
+        pull.replyTo(),
+        new Chunk(position, shardTime(held), number, count, (long) count * pageBytes, bytes),
+        64 + bytes.length());
+  }
+
+  private void tell(Pull pull, ShardSnapshot held) {
+    ShardSnapshot.Page keys = held.page(pull.from(), pageBytes, shardTime(held));
     Page page = new Page(pull.from(), keys.next(), keys.last(), keys.collections(), keys.entries());
     sender.send(pull.replyTo(), page, sizeEstimate(page));
   }

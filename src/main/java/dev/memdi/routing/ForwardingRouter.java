@@ -17,6 +17,8 @@ import dev.memdi.api.WriteBounds.Room;
 import dev.memdi.api.codec.Freeze;
 import dev.memdi.api.codec.FreezeChange;
 import dev.memdi.command.Popped;
+import dev.memdi.raft.LogPage;
+import dev.memdi.raft.core.log.LogPosition;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -140,6 +142,12 @@ public abstract class ForwardingRouter implements Router {
   @Override
   public void copy(int shard, Consumer<ShardCopy.Opening> whenDone) {
     delegate().copy(shard, whenDone);
+  }
+
+  @Override
+  public void readLog(
+      int shard, long reader, LogPosition after, int maxBytes, Consumer<LogPage> whenDone) {
+    delegate().readLog(shard, reader, after, maxBytes, whenDone);
   }
 
   @Override

@@ -19,6 +19,8 @@ import dev.memdi.api.codec.Freeze;
 import dev.memdi.api.codec.FreezeChange;
 import dev.memdi.api.feature.Feature;
 import dev.memdi.command.Popped;
+import dev.memdi.raft.LogPage;
+import dev.memdi.raft.core.log.LogPosition;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -225,5 +227,16 @@ public interface Router {
    */
   default CompletionStage<Optional<Freeze.State>> freezeState() {
     return CompletableFuture.completedFuture(Optional.of(Freeze.State.OPEN));
+  }
+
+  /**
+   * Asks the leader of {@code shard} once for about {@code maxBytes} of the committed entries after
+   * a position. It is for memdi's archiver, and needs {@link Feature#ARCHIVES}.
+   *
+   * @param reader the same number in all requests of one archiver
+   */
+  default void readLog(
+      int shard, long reader, LogPosition after, int maxBytes, Consumer<LogPage> whenDone) {
+    whenDone.accept(LogPage.of(LogPage.Status.SILENT));
   }
 }

@@ -5,6 +5,7 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
+import dev.memdi.raft.SnapshotExporter;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -19,6 +20,16 @@ public interface ShardCopy {
 
   /** Asks for the next keys. {@code whenDone} is called once; don't ask again before. */
   void next(Consumer<Next> whenDone);
+
+  /**
+   * Like {@link #next}, for a chunk of the shard's whole state, with its sessions and its lock. The
+   * answer is {@link OfState} or {@link Next.Lost}.
+   *
+   * @param number counted from 0, or {@link SnapshotExporter#NO_CHUNK}
+   */
+  default void chunk(int number, Consumer<Piece> whenDone) {
+    whenDone.accept(new Next.Lost("only a shard with a leader has chunks"));
+  }
 
   /** Releases the snapshot. May be called at any time, and repeatedly. */
   void close();
@@ -46,8 +57,13 @@ public interface ShardCopy {
     record Refused(Refusal refusal) implements Opening {}
   }
 
+  /** The answer to a request for keys or for a chunk. */
+  sealed interface Piece {}
+
+  record OfState(SnapshotExporter.Chunk chunk) implements Piece {}
+
   /** The answer to a request for the next keys. */
-  sealed interface Next {
+  sealed interface Next extends Piece {
     /**
      * May be empty; {@code last} is true if no page follows.
      *

@@ -27,6 +27,8 @@ import dev.memdi.command.OwnRefusals;
 import dev.memdi.command.Popped;
 import dev.memdi.command.registry.KeyUses;
 import dev.memdi.raft.DirectReads;
+import dev.memdi.raft.LogPage;
+import dev.memdi.raft.core.log.LogPosition;
 import dev.memdi.routing.BlockingCall.KeyShards;
 import dev.memdi.routing.OutcomeCollector.Part;
 import java.time.Duration;
@@ -362,6 +364,12 @@ public final class ShardRouter implements Router {
   @Override
   public void copy(int shard, Consumer<ShardCopy.Opening> whenDone) {
     sessions.get(shard).tell(new ShardSession.OpenSnapshot(whenDone));
+  }
+
+  @Override
+  public void readLog(
+      int shard, long reader, LogPosition after, int maxBytes, Consumer<LogPage> whenDone) {
+    sessions.get(shard).tell(new ShardSession.ReadLog(reader, after, maxBytes, whenDone));
   }
 
   @Override

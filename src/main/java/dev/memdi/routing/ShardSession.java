@@ -22,10 +22,12 @@ import dev.memdi.cluster.transport.MessageSender;
 import dev.memdi.command.Popped;
 import dev.memdi.config.Settings;
 import dev.memdi.raft.LeaderChange;
+import dev.memdi.raft.LogPage;
 import dev.memdi.raft.RejectedBurst;
 import dev.memdi.raft.ReplicaRefs;
 import dev.memdi.raft.Replicator;
 import dev.memdi.raft.ShardReplica;
+import dev.memdi.raft.core.log.LogPosition;
 import dev.memdi.raft.core.log.Peer;
 import dev.memdi.routing.BlockingCall.KeyShards;
 import java.time.Duration;
@@ -88,6 +90,10 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
   /** Reads the snapshots that a coordinator has opened: see {@link ShardCopy.Transferable}. */
   record ResumeSnapshots(
       Result opened, Consumer<List<ShardCopy>> whenOpen, Consumer<Refusal> whenRefused)
+      implements Command {}
+
+  /** See {@link Router#readLog}. */
+  record ReadLog(long reader, LogPosition after, int maxBytes, Consumer<LogPage> whenDone)
       implements Command {}
 
   /** See {@link Router#copies}. */
@@ -303,6 +309,7 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
           whenOpen.accept(SnapshotDownload.resumeAll(getContext(), shard, refs, opened));
       case ReadReplicas read -> spawn(ReplicaReads.create(read, refs, search.possibleLeaders()));
       case Raise raise -> spawn(RevisionRaise.create(raise, refs, search.possibleLeaders()));
+      case ReadLog read -> spawn(LogQuery.create(read, refs, search.possibleLeaders()));
       case Tick _ -> tick();
       case Dropped dropped -> {
         return dropped(Refusal.Invalid.noKeyspace(dropped.keyspace()));
@@ -612,6 +619,7 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
           case ReadReplicas read ->
               read.whenDone().accept(new Copies(read.voters().size(), List.of()));
           case Raise raise -> raise.whenDone().accept(Optional.of(refusal));
+          case ReadLog read -> read.whenDone().accept(LogPage.of(LogPage.Status.SILENT));
           case Drain drain -> drain.then().run();
           case Ended _ -> {
             return Behaviors.stopped();

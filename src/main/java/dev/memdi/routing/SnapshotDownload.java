@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -60,7 +61,8 @@ final class SnapshotDownload extends AbstractBehavior<SnapshotDownload.Command> 
 
   private record Rejected(RejectedBurst rejected) implements Command {}
 
-  private record NextPage() implements Command {}
+  /** Requests that chunk, or else the next page. */
+  private record NextPage(OptionalInt chunk) implements Command {}
 
   private record Close() implements Command {}
 
@@ -76,11 +78,11 @@ final class SnapshotDownload extends AbstractBehavior<SnapshotDownload.Command> 
 
   /** The edge's request for a page. It is shared, since the edge may ask after the actor's end. */
   private static final class Demand {
-    private final AtomicReference<@Nullable Consumer<ShardCopy.Next>> waiting =
+    private final AtomicReference<@Nullable Consumer<ShardCopy.Piece>> waiting =
         new AtomicReference<>();
     private volatile ShardCopy.Next.@Nullable Lost lost;
 
-    void set(Consumer<ShardCopy.Next> whenDone) {
+    void set(Consumer<ShardCopy.Piece> whenDone) {
       waiting.set(whenDone);
       ShardCopy.Next.Lost end = lost;
       if (end != null) {
@@ -92,8 +94,8 @@ final class SnapshotDownload extends AbstractBehavior<SnapshotDownload.Command> 
       return waiting.get() != null;
     }
 
-    void answer(ShardCopy.Next next) {
-      Consumer<ShardCopy.Next> whenDone = waiting.getAndSet(null);
+    void answer(ShardCopy.Piece next) {
+      Consumer<ShardCopy.Piece> whenDone = waiting.getAndSet(null);
       if (whenDone != null) {
         whenDone.accept(next);
       }
@@ -120,6 +122,7 @@ final class SnapshotDownload extends AbstractBehavior<SnapshotDownload.Command> 
   private Optional<Consumer<ShardCopy.Opening>> opening = Optional.empty();
   private Optional<ActorRef<SnapshotExporter.Command>> reader = Optional.empty();
   private long from;
+  private OptionalInt chunk = OptionalInt.empty(); // if that is requested in place of a page
   private int attempts;
 
   private SnapshotDownload(
@@ -202,8 +205,10 @@ final class SnapshotDownload extends AbstractBehavior<SnapshotDownload.Command> 
     return switch (command) {
       case Reply(SnapshotExporter.Opened opened) -> opened(opened);
       case Reply(SnapshotExporter.Page piece) -> arrived(piece);
+      case Reply(SnapshotExporter.Chunk piece) -> arrived(piece);
       case Rejected(RejectedBurst rejected) -> rejected(rejected);
-      case NextPage() -> {
+      case NextPage(OptionalInt wanted) -> {
+        chunk = wanted;
         progress.incrementAndGet();
         timers.cancel(Idle.class);
         timers.startTimerWithFixedDelay(Retry.class, new Retry(), RETRY, RETRY);
@@ -256,7 +261,12 @@ final class SnapshotDownload extends AbstractBehavior<SnapshotDownload.Command> 
 
   private void ask() {
     if (reader.isPresent()) {
-      reader.get().tell(new SnapshotExporter.Pull(from, repliesTo));
+      reader
+          .get()
+          .tell(
+              chunk.isPresent()
+                  ? new SnapshotExporter.PullChunk(chunk.getAsInt(), repliesTo)
+                  : new SnapshotExporter.Pull(from, repliesTo));
       return;
     }
     Peer next = candidates.removeFirst();
@@ -283,8 +293,14 @@ final class SnapshotDownload extends AbstractBehavior<SnapshotDownload.Command> 
       implements ShardCopy.Transferable {
     @Override
     public void next(Consumer<ShardCopy.Next> whenDone) {
+      demand.set(piece -> whenDone.accept((ShardCopy.Next) piece));
+      download.tell(new NextPage(OptionalInt.empty()));
+    }
+
+    @Override
+    public void chunk(int number, Consumer<ShardCopy.Piece> whenDone) {
       demand.set(whenDone);
-      download.tell(new NextPage());
+      download.tell(new NextPage(OptionalInt.of(number)));
     }
 
     @Override
@@ -331,9 +347,21 @@ final class SnapshotDownload extends AbstractBehavior<SnapshotDownload.Command> 
       return this; // the answer to a retry
     }
     from = piece.next();
+    return answer(new ShardCopy.Next.Page(piece.entries(), piece.collections(), piece.last()));
+  }
+
+  private Behavior<Command> arrived(SnapshotExporter.Chunk piece) {
+    if (!chunk.equals(OptionalInt.of(piece.number()))) {
+      return this; // the answer to a retry
+    }
+    chunk = OptionalInt.empty();
+    return answer(new ShardCopy.OfState(piece));
+  }
+
+  private Behavior<Command> answer(ShardCopy.Piece next) {
     progress.incrementAndGet();
     awaitDemand();
-    demand.answer(new ShardCopy.Next.Page(piece.entries(), piece.collections(), piece.last()));
+    demand.answer(next);
     return this;
   }
 

@@ -33,6 +33,7 @@ record PackageImports(String name, List<String> mayImport) {
           row("link", "api", "config", "cluster", "tls"),
           row(
               "edge.http",
+              "archive.feed",
               "edge.listen",
               "edge.output",
               "api",
@@ -130,10 +131,23 @@ record PackageImports(String name, List<String> mayImport) {
               "replay",
               "store",
               "table"),
+          row("archive.feed", "api", "raft", "raft.core", "routing"),
+          row(
+              "archive",
+              "archive.feed",
+              "archive.store",
+              "api",
+              "compression",
+              "raft",
+              "raft.core",
+              "replay",
+              "store"),
           row("archive.store", "api", "config"),
           row(
               "cli",
               "api",
+              "archive",
+              "archive.feed",
               "archive.store",
               "json",
               "access", // the file of users, which nodes read and the command writes

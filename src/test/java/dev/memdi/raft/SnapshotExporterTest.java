@@ -49,7 +49,12 @@ class SnapshotExporterTest {
   private ActorRef<SnapshotExporter.Command> start() {
     return KIT.spawn(
         SnapshotExporter.create(
-            new MessageSender(KIT.system()), 100, 0, LONGEST, store.getRef(), edge.getRef()));
+            new MessageSender(KIT.system()),
+            100,
+            new SnapshotExporter.Origin(7, 3, 0),
+            LONGEST,
+            store.getRef(),
+            edge.getRef()));
   }
 
   private ActorRef<ShardSnapshot> capture() {

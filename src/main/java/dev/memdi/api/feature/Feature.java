@@ -47,6 +47,7 @@ public enum Feature {
   REDELIVERY(8, "returning popped elements that nobody received", Mode.LEADER),
   FREEZES(8, "freezing keyspaces and pausing clients", Mode.LEADER),
   LARGE_DATA(8, "large values, messages and commands"),
+  ARCHIVES(8, "continuous backups"),
   REDIS_8(8, "the commands of Redis 8", Mode.COMMANDS);
 
   private enum Mode {

@@ -65,6 +65,11 @@ public final class SealScope {
     return known.copy();
   }
 
+  /** The ID of the cluster, if this node has learned it. */
+  public synchronized Optional<String> cluster() {
+    return Optional.of(cluster).filter(id -> !id.isEmpty());
+  }
+
   /** The ID for a new seal, which is the empty text during an upgrade. */
   public synchronized Optional<String> forNewSeal() {
     return isKnown() ? Optional.of(isUpgrading ? NO_ID : cluster) : Optional.empty();

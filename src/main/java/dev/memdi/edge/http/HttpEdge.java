@@ -20,6 +20,7 @@ import dev.memdi.edge.http.admin.ProbeRoutes;
 import dev.memdi.edge.http.admin.RegistryRoutes;
 import dev.memdi.edge.http.admin.SettingRoutes;
 import dev.memdi.edge.http.admin.UserRoutes;
+import dev.memdi.edge.http.data.ArchiveRoutes;
 import dev.memdi.edge.http.data.BackupRoutes;
 import dev.memdi.edge.http.data.BatchRoutes;
 import dev.memdi.edge.http.data.CollectionRoutes;
@@ -223,6 +224,7 @@ public final class HttpEdge {
     routes.addAll(KeyspaceRoutes.routes());
     routes.addAll(RegistryRoutes.routes());
     routes.addAll(BackupRoutes.routes());
+    routes.addAll(ArchiveRoutes.routes());
     routes.add(ImportRoute.route());
     routes.add(ImportRoute.limits());
     routes.addAll(new ProbeRoutes(administration, meters).routes());

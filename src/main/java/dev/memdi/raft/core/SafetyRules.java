@@ -6,6 +6,7 @@ import dev.memdi.api.Operation;
 import dev.memdi.raft.core.log.Configuration;
 import dev.memdi.raft.core.log.Entry;
 import dev.memdi.raft.core.log.Log;
+import dev.memdi.raft.core.log.LogPosition;
 import dev.memdi.raft.core.log.Payload;
 import java.util.List;
 import java.util.Optional;
@@ -287,6 +288,16 @@ public interface SafetyRules extends MembershipRules, HeartbeatRules, RevisionRu
   /** A node without data starts no replica, whatever other nodes take it for. */
   default boolean mayHoldReplica(boolean holdsData) {
     return holdsData;
+  }
+
+  /** A reader's earlier entries are those of this log only if the term matches too (§5.3). */
+  default boolean continuesAt(Log log, LogPosition position) {
+    return log.matches(position.index(), position.term());
+  }
+
+  /** Readers get only committed entries, since a later leader may replace the others. */
+  default long endForReaders(Log log, long commit) {
+    return commit;
   }
 
   /** A configuration is active as soon as it is in the log (thesis §4.1). */

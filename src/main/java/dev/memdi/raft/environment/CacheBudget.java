@@ -18,9 +18,13 @@ public final class CacheBudget {
    * @param log sizes of its log on disk and in memory
    * @param engineLog those with a storage engine, where the size on disk also bounds the delta
    * @param historyBytes size of its history for watches
+   * @param readerBytes size to which a leader's log in memory may grow for an archiver that lags
    */
   public record Share(
-      RaftSettings.Snapshot log, RaftSettings.Snapshot engineLog, long historyBytes) {}
+      RaftSettings.Snapshot log,
+      RaftSettings.Snapshot engineLog,
+      long historyBytes,
+      long readerBytes) {}
 
   /** Smaller deltas would cost more in snapshots than they save. */
   private static final long LEAST_DELTA = 256 << 10;
@@ -105,6 +109,7 @@ public final class CacheBudget {
             log.memoryLogBytes(),
             log.logEntries(),
             log.chunkBytes()),
-        limits.beside(historyBytes, replicas, 8));
+        limits.beside(historyBytes, replicas, 8),
+        limits.beside(4 * raft.snapshot().memoryLogBytes(), replicas, 8));
   }
 }

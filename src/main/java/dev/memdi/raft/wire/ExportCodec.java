@@ -3,15 +3,22 @@ package dev.memdi.raft.wire;
 import dev.memdi.api.Result;
 import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
+import dev.memdi.api.codec.FrameReader;
+import dev.memdi.api.codec.FrameWriter;
 import dev.memdi.api.codec.MalformedBytesException;
 import dev.memdi.api.codec.ResultCodec;
 import dev.memdi.cluster.transport.RefCodec;
+import dev.memdi.raft.LogPage;
 import dev.memdi.raft.Replicator;
 import dev.memdi.raft.SnapshotExporter;
+import dev.memdi.raft.core.log.LogPosition;
 import java.util.List;
 
-/** Encodes the messages between edges and replicas about the export of a shard's snapshot. */
-final class ExportCodec {
+/**
+ * Encodes the messages between edges and replicas about the export of a shard's snapshot and log.
+ * Archives store chunks and pages of the log in the same form, so that never changes.
+ */
+public final class ExportCodec {
   private final RefCodec refs;
 
   ExportCodec(RefCodec refs) {
@@ -45,6 +52,59 @@ final class ExportCodec {
 
   SnapshotExporter.Opened readOpened(ByteReader in) {
     return new SnapshotExporter.Opened(in.takeUpTo(Long.MAX_VALUE, "a revision"), refs.read(in));
+  }
+
+  void writePullChunk(SnapshotExporter.PullChunk pull, ByteWriter out) {
+    out.putInt(pull.number());
+    refs.write(pull.replyTo(), out);
+  }
+
+  SnapshotExporter.PullChunk readPullChunk(ByteReader in) {
+    return new SnapshotExporter.PullChunk(in.takeInt(), refs.read(in));
+  }
+
+  public static void writeChunk(SnapshotExporter.Chunk chunk, FrameWriter out) {
+    chunk.position().write(out.head());
+    out.head().putSigned(chunk.shardTime());
+    out.head().putInt(chunk.number());
+    out.head().putInt(chunk.count());
+    out.head().putSigned(chunk.wholeBytes());
+    out.putBulk(chunk.bytes());
+  }
+
+  public static SnapshotExporter.Chunk readChunk(FrameReader in) {
+    ByteReader head = in.head();
+    return new SnapshotExporter.Chunk(
+        LogPosition.read(head),
+        head.takeSigned(),
+        head.takeInt(),
+        head.takeInt(),
+        head.takeSigned(),
+        in.takeBulk());
+  }
+
+  void writeReadLog(Replicator.ReadLog read, ByteWriter out) {
+    out.putLong(read.reader());
+    read.after().write(out);
+    out.putInt(read.maxBytes());
+    refs.write(read.replyTo(), out);
+  }
+
+  Replicator.ReadLog readReadLog(ByteReader in) {
+    return new Replicator.ReadLog(in.takeLong(), LogPosition.read(in), in.takeInt(), refs.read(in));
+  }
+
+  @SuppressWarnings("EnumOrdinal") // the order of the statuses is fixed
+  public static void writeLogPage(LogPage page, FrameWriter out) {
+    out.head().putVarint(page.status().ordinal());
+    EntryCodec.writeAll(page.entries(), out);
+  }
+
+  @SuppressWarnings("EnumOrdinal")
+  public static LogPage readLogPage(FrameReader in) {
+    LogPage.Status[] all = LogPage.Status.values();
+    LogPage.Status status = all[(int) in.head().takeUpTo(all.length - 1, "a page's status")];
+    return new LogPage(status, EntryCodec.readAll(in));
   }
 
   static void writePage(SnapshotExporter.Page piece, ByteWriter out) {

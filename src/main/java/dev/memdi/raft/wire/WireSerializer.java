@@ -12,6 +12,7 @@ import dev.memdi.api.codec.MalformedBytesException;
 import dev.memdi.api.codec.OutcomeCodec;
 import dev.memdi.cluster.transport.RefCodec;
 import dev.memdi.raft.ElectionCoordinator;
+import dev.memdi.raft.LogPage;
 import dev.memdi.raft.RejectedBurst;
 import dev.memdi.raft.RemoteMessage;
 import dev.memdi.raft.Replicator;
@@ -105,6 +106,10 @@ public final class WireSerializer extends SerializerWithStringManifest
       case SnapshotExporter.Close _ -> FrameKind.CLOSE_SNAPSHOT;
       case SnapshotExporter.Opened _ -> FrameKind.SNAPSHOT_OPENED;
       case SnapshotExporter.Page _ -> FrameKind.SNAPSHOT_PAGE;
+      case SnapshotExporter.PullChunk _ -> FrameKind.PULL_CHUNK;
+      case SnapshotExporter.Chunk _ -> FrameKind.SNAPSHOT_CHUNK;
+      case Replicator.ReadLog _ -> FrameKind.READ_LOG;
+      case LogPage _ -> FrameKind.LOG_PAGE;
       case Replicator.TransferLeadership _ -> FrameKind.TRANSFER_LEADERSHIP;
       case Replicator.SkipTo _ -> FrameKind.SKIP_TO;
       case ShardReplica.BootstrapMessage _ -> FrameKind.BOOTSTRAP;
@@ -146,6 +151,10 @@ public final class WireSerializer extends SerializerWithStringManifest
       case SnapshotExporter.Close _ -> {}
       case SnapshotExporter.Opened m -> exports.writeOpened(m, head);
       case SnapshotExporter.Page m -> ExportCodec.writePage(m, head);
+      case SnapshotExporter.PullChunk m -> exports.writePullChunk(m, head);
+      case SnapshotExporter.Chunk m -> ExportCodec.writeChunk(m, out);
+      case Replicator.ReadLog m -> exports.writeReadLog(m, head);
+      case LogPage m -> ExportCodec.writeLogPage(m, out);
       case Replicator.TransferLeadership m -> ReplicaCodec.writeTransfer(m, head);
       case Replicator.SkipTo m -> head.putVarint(m.index());
       case ShardReplica.BootstrapMessage m -> BootstrapCodec.writeBootstrap(m, head);
@@ -179,6 +188,10 @@ public final class WireSerializer extends SerializerWithStringManifest
       case CLOSE_SNAPSHOT -> new SnapshotExporter.Close();
       case SNAPSHOT_OPENED -> exports.readOpened(head);
       case SNAPSHOT_PAGE -> ExportCodec.readPage(head);
+      case PULL_CHUNK -> exports.readPullChunk(head);
+      case SNAPSHOT_CHUNK -> ExportCodec.readChunk(in);
+      case READ_LOG -> exports.readReadLog(head);
+      case LOG_PAGE -> ExportCodec.readLogPage(in);
       case TRANSFER_LEADERSHIP -> ReplicaCodec.readTransfer(head);
       case SKIP_TO -> new Replicator.SkipTo(EntryCodec.takeFloor(head));
       case BOOTSTRAP -> BootstrapCodec.readBootstrap(head);

@@ -28,6 +28,8 @@ import dev.memdi.api.WriteBounds.Room;
 import dev.memdi.api.codec.Freeze;
 import dev.memdi.command.Popped;
 import dev.memdi.config.Limits;
+import dev.memdi.raft.LogPage;
+import dev.memdi.raft.core.log.LogPosition;
 import dev.memdi.routing.BlockingCall;
 import dev.memdi.routing.Delivery;
 import dev.memdi.routing.OutcomeCollector;
@@ -37,12 +39,14 @@ import dev.memdi.routing.Router;
 import dev.memdi.routing.ShardCopy;
 import dev.memdi.routing.guard.KeyRights.Denial;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -467,23 +471,38 @@ public final class GuardedRouter implements Router {
     }
   }
 
+  /** Each snapshot is audited when it is first read. Those of a restore point never are. */
   @Override
   public void copyAll(
       Duration timeout, Consumer<List<ShardCopy>> whenOpen, Consumer<Refusal> whenRefused) {
     User user = caller.user();
-    boolean allowed = user.grants().allows(Verb.OPERATE);
-    for (int shard = 0; shard < shards(); shard++) {
-      record("copy-shard", shard, allowed);
-    }
-    if (allowed) {
-      router.copyAll(
-          timeout,
-          all ->
-              whenOpen.accept(
-                  all.stream().<ShardCopy>map(copy -> new GuardedSnapshot(copy, caller)).toList()),
-          whenRefused);
-    } else {
+    if (!user.grants().allows(Verb.OPERATE)) {
+      IntStream.range(0, shards()).forEach(shard -> record("copy-shard", shard, false));
       whenRefused.accept(user.denied(Verb.OPERATE, ""));
+      return;
+    }
+    router.copyAll(
+        timeout,
+        all -> {
+          List<ShardCopy> guarded = new ArrayList<>();
+          for (ShardCopy copy : all) {
+            int shard = guarded.size();
+            guarded.add(new GuardedSnapshot(copy, caller, () -> record("copy-shard", shard, true)));
+          }
+          whenOpen.accept(guarded);
+        },
+        whenRefused);
+  }
+
+  /** The log holds all keys too. Only denials are audited, since an archiver asks without pause. */
+  @Override
+  public void readLog(
+      int shard, long reader, LogPosition after, int maxBytes, Consumer<LogPage> whenDone) {
+    if (caller.user().grants().allows(Verb.OPERATE)) {
+      router.readLog(shard, reader, after, maxBytes, whenDone);
+    } else {
+      record("read-log", shard, false);
+      whenDone.accept(LogPage.of(LogPage.Status.SILENT));
     }
   }
 
@@ -499,30 +518,7 @@ public final class GuardedRouter implements Router {
 
   private ShardCopy.Opening guarded(ShardCopy.Opening opening) {
     return opening instanceof ShardCopy.Opening.Opened(ShardCopy copy)
-        ? new ShardCopy.Opening.Opened(new GuardedSnapshot(copy, caller))
+        ? new ShardCopy.Opening.Opened(new GuardedSnapshot(copy, caller, () -> {}))
         : opening;
-  }
-
-  /** A snapshot that ends when its reader loses the right to it. */
-  private record GuardedSnapshot(ShardCopy copy, Caller caller) implements ShardCopy {
-    @Override
-    public long revision() {
-      return copy.revision();
-    }
-
-    @Override
-    public void next(Consumer<Next> whenDone) {
-      if (caller.user().grants().allows(Verb.OPERATE)) {
-        copy.next(whenDone);
-      } else {
-        copy.close();
-        whenDone.accept(new Next.Lost(caller.user().denied(Verb.OPERATE, "").message()));
-      }
-    }
-
-    @Override
-    public void close() {
-      copy.close();
-    }
   }
 }

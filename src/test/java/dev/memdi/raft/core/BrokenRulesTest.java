@@ -23,6 +23,8 @@ class BrokenRulesTest {
   private static final List<String> OF_ACTORS =
       List.of(
           "changedBy",
+          "continuesAt",
+          "endForReaders",
           "isMeantFor",
           "kept",
           "knowsMembershipOf",

@@ -7,6 +7,7 @@ import dev.memdi.api.NodeId;
 import dev.memdi.api.NumberedRead;
 import dev.memdi.api.codec.ApiArbitraries;
 import dev.memdi.raft.ElectionCoordinator;
+import dev.memdi.raft.LogPage;
 import dev.memdi.raft.RejectedBurst;
 import dev.memdi.raft.RemoteMessage;
 import dev.memdi.raft.Replicator;
@@ -18,6 +19,7 @@ import dev.memdi.raft.core.VoteRequest;
 import dev.memdi.raft.core.log.Configuration;
 import dev.memdi.raft.core.log.Entry;
 import dev.memdi.raft.core.log.Log;
+import dev.memdi.raft.core.log.LogPosition;
 import dev.memdi.raft.core.log.Member;
 import dev.memdi.raft.core.log.Payload;
 import dev.memdi.raft.core.log.Peer;
@@ -72,6 +74,10 @@ final class WireArbitraries {
         Combinators.combine(count, numbers()).as(Message.AskCatchUpIndex::new),
         Combinators.combine(count, numbers(), count).as(Message.CatchUpIndex::new),
         Combinators.combine(count, nodes()).as(Message.CampaignNow::new));
+  }
+
+  private static Arbitrary<LogPosition> positions() {
+    return Combinators.combine(Arbitraries.longs(), counts(), counts()).as(LogPosition::new);
   }
 
   private static Arbitrary<Entry> entries() {
@@ -175,6 +181,21 @@ final class WireArbitraries {
         Combinators.combine(counts(), this.<SnapshotExporter.Reply>refs())
             .as(SnapshotExporter.Pull::new),
         Arbitraries.just(new SnapshotExporter.Close()),
+        Combinators.combine(Arbitraries.integers(), this.<SnapshotExporter.Reply>refs())
+            .as(SnapshotExporter.PullChunk::new),
+        Combinators.combine(
+                positions(),
+                numbers(),
+                Arbitraries.integers(),
+                Arbitraries.integers(),
+                counts(),
+                ApiArbitraries.bytes())
+            .as(SnapshotExporter.Chunk::new),
+        Combinators.combine(
+                Arbitraries.longs(), positions(), Arbitraries.integers(), this.<LogPage>refs())
+            .as(Replicator.ReadLog::new),
+        Combinators.combine(Arbitraries.of(LogPage.Status.class), entries().list().ofMaxSize(3))
+            .as(LogPage::new),
         Combinators.combine(counts(), this.<SnapshotExporter.Command>refs())
             .as(SnapshotExporter.Opened::new),
         Combinators.combine(

@@ -20,6 +20,7 @@ import dev.memdi.api.Step;
 import dev.memdi.api.codec.BurstEncoder;
 import dev.memdi.cluster.transport.LargeMessageReceiver;
 import dev.memdi.raft.ElectionCoordinator;
+import dev.memdi.raft.LogPage;
 import dev.memdi.raft.RejectedBurst;
 import dev.memdi.raft.Replicator;
 import dev.memdi.raft.ShardReplica;
@@ -32,6 +33,7 @@ import dev.memdi.raft.core.VoteRequest;
 import dev.memdi.raft.core.log.Configuration;
 import dev.memdi.raft.core.log.Entry;
 import dev.memdi.raft.core.log.Log;
+import dev.memdi.raft.core.log.LogPosition;
 import dev.memdi.raft.core.log.Member;
 import dev.memdi.raft.core.log.Payload;
 import dev.memdi.raft.core.log.Peer;
@@ -67,11 +69,13 @@ final class WireSamples {
   private final ActorRef<Answers> answersTo;
   private final ActorRef<RejectedBurst> rejectionsTo;
   private final ActorRef<Changes> changesTo;
+  private final ActorRef<LogPage> entriesTo;
   private final ActorRef<SnapshotExporter.Reply> copiesTo;
   private final ActorRef<SnapshotExporter.Command> copiesFrom;
 
   private WireSamples(WireSystem system) {
     answersTo = system.distant("session-0/answers");
+    entriesTo = system.distant("session-0/entries");
     rejectionsTo = system.distant("session-0/rejections");
     changesTo = system.distant("session-0/changes");
     copiesTo = system.distant("session-0/copies");
@@ -285,6 +289,16 @@ final class WireSamples {
   }
 
   private void snapshotPages() {
+    LogPosition position = new LogPosition(-77, 103, 5);
+    Entry entry = new Entry(5, 104, 1_700_000_000_001L, new Payload.Commands(List.of(burst())));
+    samples.put("pull-chunk", new SnapshotExporter.PullChunk(2, copiesTo));
+    samples.put(
+        "copy-chunk",
+        new SnapshotExporter.Chunk(position, 1_700_000_000_000L, 2, 3, 900, Bytes.utf8("rows")));
+    samples.put("read-log", new Replicator.ReadLog(-9, position, 1 << 20, entriesTo));
+    samples.put("log-page", new LogPage(LogPage.Status.COMPLETE, List.of(entry)));
+    samples.put("log-page-more", new LogPage(LogPage.Status.MORE, List.of(entry)));
+    samples.put("log-gap", LogPage.of(LogPage.Status.GAP));
     samples.put("copy-opened", new SnapshotExporter.Opened(103, copiesFrom));
     samples.put(
         "copy-piece",

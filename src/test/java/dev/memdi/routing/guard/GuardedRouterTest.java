@@ -31,6 +31,7 @@ import dev.memdi.api.WriteNumber;
 import dev.memdi.command.PlainShard;
 import dev.memdi.command.registry.CommandSteps;
 import dev.memdi.config.Limits;
+import dev.memdi.raft.core.log.LogPosition;
 import dev.memdi.routing.PlainRouter;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.ShardCopy;
@@ -255,8 +256,15 @@ class GuardedRouterTest {
 
     user = user("operate");
     router.copyAll(Duration.ofSeconds(1), copies::addAll, refusals::add);
+    assertThat(recorded).as("nothing was read").noneMatch(line -> line.endsWith("DONE"));
+    copies.getFirst().next(_ -> {});
     user = User.NOBODY;
-    List<ShardCopy.Next> pages = new ArrayList<>();
+    List<ShardCopy.Piece> pages = new ArrayList<>();
+    copies.getLast().chunk(0, pages::add);
+    assertThat(pages.removeLast())
+        .isEqualTo(new ShardCopy.Next.Lost(user.denied(Verb.OPERATE, "").message()));
+    router.readLog(0, 1, LogPosition.NOWHERE, 1, _ -> {});
+    assertThat(recorded).contains("read-log default/0 DENIED");
     copies.getLast().next(pages::add);
     assertThat(pages).singleElement().isInstanceOf(ShardCopy.Next.Lost.class);
     assertThat(recorded).contains("copy-shard default/0 DENIED", "copy-shard default/0 DONE");

@@ -1,0 +1,62 @@
+package dev.memdi.archive;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.archive.feed.FeedCodec;
+import dev.memdi.archive.store.ArchiveStore;
+import dev.memdi.raft.SnapshotExporter;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Stores the chunks of a base in parts. The name of the last part shows that it is complete. */
+public final class BaseWriter {
+  private final ArchiveStore store;
+  private final String keyspace;
+  private final BaseId base;
+  private final int shards;
+  private final int partBytes;
+  private final List<ArchiveObject.Block> blocks = new ArrayList<>();
+  private int shard;
+  private int part;
+  private long waitingBytes;
+  private long storedBytes;
+
+  public BaseWriter(
+      ArchiveStore store, String keyspace, BaseId base, int shards, ArchivePolicy policy) {
+    this.store = store;
+    this.keyspace = keyspace;
+    this.base = base;
+    this.shards = shards;
+    this.partBytes = policy.objectBytes();
+  }
+
+  /** Adds the next chunk. They come shard by shard. */
+  public void add(SnapshotExporter.Chunk chunk) throws IOException {
+    blocks.add(ArchiveObject.Block.of(shard, FeedCodec.encode(chunk)));
+    waitingBytes += blocks.getLast().bytes().length();
+    if (chunk.number() + 1 == chunk.count()) {
+      shard++;
+    }
+    if (isComplete() || waitingBytes >= partBytes) {
+      String name = ObjectNames.part(keyspace, base, part++, isComplete());
+      Bytes object = ArchiveObject.encode(ArchiveObject.Kind.PART, Bytes.utf8(name), blocks);
+      store.create(name, object);
+      storedBytes += object.length();
+      blocks.clear();
+      waitingBytes = 0;
+    }
+  }
+
+  public boolean isComplete() {
+    return shard == shards;
+  }
+
+  /** The shard of the next chunk, counted from 0. */
+  public int shard() {
+    return shard;
+  }
+
+  public long storedBytes() {
+    return storedBytes;
+  }
+}

@@ -1,0 +1,39 @@
+package dev.memdi.archive.feed;
+
+import dev.memdi.raft.LogPage;
+import dev.memdi.raft.core.log.LogPosition;
+import dev.memdi.routing.Router;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** Answers an archiver's request for entries, with a page from the leader of each shard. */
+public final class LogFeed {
+  private static final int ANSWER_BYTES = 16 << 20;
+  private static final int LEAST_PAGE_BYTES = 64 << 10;
+  private static final int MOST_PAGE_BYTES = 2 << 20;
+
+  private LogFeed() {}
+
+  /** Completes when each leader has answered, or has been silent for about a second. */
+  public static CompletableFuture<FeedCodec.LogAnswer> read(
+      Router router, String cluster, FeedCodec.LogRequest request) {
+    int shards = router.keyspace().isLeaderless() ? 0 : router.shards();
+    LogCursor after = request.after();
+    boolean fits = after.firstShard() == router.keyspace().first() && after.shards() == shards;
+    List<CompletableFuture<LogPage>> pages = new ArrayList<>();
+    for (int shard = 0; shard < shards; shard++) {
+      CompletableFuture<LogPage> page = new CompletableFuture<>();
+      pages.add(page);
+      router.readLog(
+          shard,
+          request.reader(),
+          fits ? after.positions().get(shard) : LogPosition.NOWHERE,
+          Math.clamp(ANSWER_BYTES / shards, LEAST_PAGE_BYTES, MOST_PAGE_BYTES),
+          page::complete);
+    }
+    return CompletableFuture.allOf(pages.toArray(CompletableFuture[]::new))
+        .thenApply(_ ->
+            new FeedCodec.LogAnswer(cluster, pages.stream().map(CompletableFuture::join).toList()));
+  }
+}

@@ -1,0 +1,134 @@
+package dev.memdi.edge.http.data;
+
+import dev.memdi.access.Need;
+import dev.memdi.api.Bytes;
+import dev.memdi.api.codec.MalformedBytesException;
+import dev.memdi.api.feature.Feature;
+import dev.memdi.archive.feed.FeedCodec;
+import dev.memdi.archive.feed.LogFeed;
+import dev.memdi.archive.feed.PointFeed;
+import dev.memdi.cluster.admission.AdmissionStatus;
+import dev.memdi.edge.http.route.ProblemType;
+import dev.memdi.edge.http.route.Rejection;
+import dev.memdi.edge.http.route.RequestContext;
+import dev.memdi.edge.http.route.Responses;
+import dev.memdi.edge.http.route.Route;
+import dev.memdi.routing.Router;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.http.javadsl.model.ContentTypes;
+import org.apache.pekko.http.javadsl.model.HttpMethods;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.japi.Pair;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
+
+/** The routes that {@code memdi archive} uses. {@link FeedCodec} has the formats of the bodies. */
+public final class ArchiveRoutes {
+  private static final int LARGEST_REQUEST = 1 << 20;
+  private static final String RELEASE =
+      Objects.requireNonNullElse(
+          ArchiveRoutes.class.getPackage().getImplementationVersion(), "unknown");
+
+  private ArchiveRoutes() {}
+
+  public static List<Route> routes() {
+    return List.of(
+        route("/cluster/archive/log", ArchiveRoutes::log),
+        route("/cluster/archive/point", ArchiveRoutes::point),
+        route("/cluster/archive/base", ArchiveRoutes::base));
+  }
+
+  private static Route route(String path, Route.Answer answer) {
+    return new Route(HttpMethods.POST, path, Need.OPERATE, Set.of("keyspace", "timeout"), answer);
+  }
+
+  private static CompletionStage<HttpResponse> log(RequestContext context) {
+    Router router = context.router();
+    String cluster = cluster(context);
+    return context
+        .body()
+        .read("the body", LARGEST_REQUEST)
+        .thenCompose(body -> LogFeed.read(router, cluster, request(body)))
+        .thenApply(answer ->
+            stream(Source.range(0, answer.pages().size()).map(n -> FeedCodec.record(answer, n))));
+  }
+
+  private static FeedCodec.LogRequest request(Bytes body) {
+    try {
+      return FeedCodec.readRequest(body);
+    } catch (MalformedBytesException e) {
+      throw Rejection.invalid("the body is no request of an archiver: " + e.getMessage());
+    }
+  }
+
+  private static CompletionStage<HttpResponse> point(RequestContext context) {
+    return open(context)
+        .thenApply(feed -> {
+          feed.close();
+          return Responses.bytes(FeedCodec.record(feed.point()));
+        });
+  }
+
+  /**
+   * Requests a chunk only when the client reads. If a snapshot is lost, the response breaks off.
+   */
+  private static CompletionStage<HttpResponse> base(RequestContext context) {
+    return open(context)
+        .thenApply(feed -> {
+          Source<Bytes, ?> chunks =
+              Source.unfoldAsync(
+                  1L,
+                  n ->
+                      feed.next()
+                          .thenApply(next ->
+                              next.map(chunk -> Pair.create(n + 1, FeedCodec.record(chunk, n)))));
+          return stream(
+              Source.single(FeedCodec.record(feed.point()))
+                  .concatLazy(chunks)
+                  .watchTermination((_, ended) -> ended.whenComplete((_, _) -> feed.close())));
+        });
+  }
+
+  private static CompletionStage<PointFeed> open(RequestContext context) {
+    RequestContext.Sending sending = context.sending();
+    if (sending.router().keyspace().isLeaderless()) {
+      throw new Rejection(
+          ProblemType.IMPOSSIBLE, "a leaderless keyspace has no restore points: copy it instead");
+    }
+    return PointFeed.open(
+            sending.router(),
+            sending.patience(),
+            cluster(context),
+            RELEASE,
+            System::currentTimeMillis)
+        .exceptionally(failure -> {
+          if (failure.getCause() instanceof PointFeed.NoSnapshotException none) {
+            throw new Rejection(context.node().problem(none.refusal()));
+          }
+          throw new IllegalStateException(failure);
+        });
+  }
+
+  /** Returns the cluster's ID, once all nodes understand the messages of these routes. */
+  private static String cluster(RequestContext context) {
+    Router router = context.router();
+    if (!router.has(Feature.ARCHIVES)) {
+      throw new Rejection(context.node().problem(Feature.ARCHIVES.refusal()));
+    }
+    return AdmissionStatus.of(context.backend().system())
+        .seals()
+        .cluster()
+        .filter(_ -> router.knowsCluster())
+        .orElseThrow(() ->
+            new Rejection(ProblemType.UNAVAILABLE, "this node does not know its cluster yet"));
+  }
+
+  private static HttpResponse stream(Source<Bytes, ?> records) {
+    return Responses.stream(
+        ContentTypes.APPLICATION_OCTET_STREAM,
+        records.map(record -> ByteString.fromArrayUnsafe(record.array())));
+  }
+}
