@@ -59,18 +59,18 @@ public final class S3File implements Closeable {
 
   /** Fails if the upload would, so that the work before it is not in vain. */
   public void checkUpload(boolean overwrite) throws IOException {
-    if (isSeen() && !overwrite) {
+    if (isSeen(overwrite) && !overwrite) {
       throw new ExistsException(store.locate(name));
     }
     var _ = condition(overwrite);
   }
 
   /** Credentials that may only write see nothing, and rely on the condition of their write. */
-  private boolean isSeen() throws IOException {
+  private boolean isSeen(boolean overwrite) throws IOException {
     try {
       return store.exists(name);
     } catch (DeniedException e) {
-      if (S3Requests.lacksPermission(e)) {
+      if (S3Requests.lacksPermission(e) && (overwrite || condition(false) != null)) {
         return false;
       }
       throw e;
@@ -147,7 +147,7 @@ public final class S3File implements Closeable {
         () -> {
           try {
             // Some stores obey the condition only for objects of one part.
-            if (!overwrite && isSeen()) {
+            if (!overwrite && isSeen(false)) {
               throw new ExistsException(store.locate(name));
             }
             return request.run();

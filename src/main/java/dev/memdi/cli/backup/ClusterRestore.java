@@ -20,6 +20,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Prepares the keyspaces of a cluster for a checked backup, and writes its keys. */
 final class ClusterRestore {
@@ -46,7 +47,7 @@ final class ClusterRestore {
   private final CheckedBackup backup;
   private final Plan plan;
   private final ProgressPrinter progress;
-  private final AtomicReference<IOException> failure = new AtomicReference<>();
+  private final AtomicReference<@Nullable IOException> failure = new AtomicReference<>();
   private long written; // guarded by this
 
   ClusterRestore(NodeClient node, CheckedBackup backup, Plan plan, ProgressPrinter progress) {

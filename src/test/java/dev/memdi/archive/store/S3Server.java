@@ -3,6 +3,7 @@ package dev.memdi.archive.store;
 import dev.memdi.Ports;
 import dev.memdi.api.Bytes;
 import dev.memdi.testing.Await;
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -25,6 +26,8 @@ public final class S3Server implements AutoCloseable {
   public static final String WRITE_ONLY = "write-only";
 
   private static final String SECRET = "secret-of-the-tests";
+
+  private static final List<String> PARTS = List.of("s3", "master", "volume", "filer");
 
   private final Path directory;
   private final int port = Ports.free(8);
@@ -87,6 +90,10 @@ public final class S3Server implements AutoCloseable {
   public void kill() {
     if (process != null) {
       process.destroyForcibly().onExit().join();
+      for (int i = 0; i < PARTS.size(); i++) { // no option moves these
+        new File("/tmp/seaweedfs-%s-grpc-%d.sock".formatted(PARTS.get(i), port + 2 * i + 1))
+            .delete();
+      }
     }
   }
 
@@ -113,7 +120,7 @@ public final class S3Server implements AutoCloseable {
                 "-s3.localSocket=s3.sock",
                 "-s3.port.iceberg=0"));
     int next = port;
-    for (String part : List.of("s3", "master", "volume", "filer")) {
+    for (String part : PARTS) {
       command.add("-%s.port=%d".formatted(part, next++));
       command.add("-%s.port.grpc=%d".formatted(part, next++));
     }

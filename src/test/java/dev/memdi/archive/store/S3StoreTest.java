@@ -76,6 +76,11 @@ class S3StoreTest extends ArchiveStoreContract {
       assertThatThrownBy(() -> object.upload(file, false, QUIET))
           .isInstanceOf(ArchiveStore.ExistsException.class);
     }
+    environment.put(S3Store.SINGLE_WRITER, "true"); // it can neither look, nor set a condition
+    try (S3File object = S3File.open(server.url("blind/x"), environment)) {
+      assertThatThrownBy(() -> object.upload(file, false, QUIET))
+          .isInstanceOf(ArchiveStore.DeniedException.class);
+    }
   }
 
   @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import com.typesafe.config.ConfigFactory;
+import dev.memdi.access.FixedAccess;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.CollectionType;
 import dev.memdi.api.Element;
@@ -72,8 +73,8 @@ class BackupPlacesTest {
             1,
             ConfigFactory.parseString(
                 "memdi { requests.timeout = 1m, cluster.shards = 2, keyspaces = ["
-                    + " { name = default, ack = leader }, { name = cache, shards = 3 } ] }"));
-    url = HttpOf.url(cluster.node(0));
+                    + " { name = default }, { name = cache, shards = 3 } ] }"));
+    url = HttpOf.url(cluster.node(0), FixedAccess.OPEN, "memdi.requests.ack = leader");
     node = NodesOption.Nodes.anonymous(List.of(URI.create(url))).client();
     node.send("PUT", "/kv/k", "of default");
     node.send("PUT", "/kv/k?keyspace=cache", "of cache");
