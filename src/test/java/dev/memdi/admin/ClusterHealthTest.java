@@ -9,6 +9,8 @@ import static dev.memdi.admin.Reports.view;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.ClusterView;
+import dev.memdi.api.Durability;
+import dev.memdi.api.Keyspaces;
 import dev.memdi.api.Finding;
 import dev.memdi.api.Finding.Kind;
 import dev.memdi.api.Keyspace;
@@ -31,6 +33,7 @@ class ClusterHealthTest {
   private final Map<NodeId, List<Finding>> findings = new TreeMap<>();
   private ClusterView view = view("a", "b", "c");
   private boolean startsAlone;
+  private Keyspaces keyspaces = Reports.TWO_KEYSPACES.keyspaces();
 
   ClusterHealthTest() {
     report("a", led(0), led(1), led(2));
@@ -61,7 +64,7 @@ class ClusterHealthTest {
             report::hasReported,
             report::holds,
             findings,
-            Reports.TWO_KEYSPACES.keyspaces()::of,
+            keyspaces::of,
             List.of("default", "cache", "presence"),
             List.of("presence"),
             startsAlone);
@@ -109,6 +112,19 @@ class ClusterHealthTest {
     assertThat(health().problems())
         .containsExactly("3 of 3 shards have no leader (shards 0, 1, 2)", "b, c do not answer");
     assertThat(health().affected()).containsExactly("cache", "default");
+  }
+
+  @Test
+  void salvageIsNamedOnlyIfAMajorityOfDisksIsGone() {
+    keyspaces = Keyspaces.single(3, Durability.SYNC);
+    report("a", led(0), led(1), followed(2));
+    assertThat(health().warnings()).as("an election").isEmpty();
+
+    reports.keySet().retainAll(List.of(id("a")));
+    assertThat(health().warnings()).singleElement().asString().contains("memdi salvage");
+
+    keyspaces = Keyspaces.single(3, Durability.MEMORY);
+    assertThat(health().warnings()).isEmpty();
   }
 
   @Test

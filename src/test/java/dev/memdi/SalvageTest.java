@@ -1,0 +1,290 @@
+package dev.memdi;
+
+import static dev.memdi.SampleCluster.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import dev.memdi.api.Ack;
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Key;
+import dev.memdi.cli.backup.BackupReader;
+import dev.memdi.cli.salvage.SalvageCommand;
+import dev.memdi.durable.disk.FileDisk;
+import dev.memdi.engine.EngineException;
+import dev.memdi.node.engine.NodeEngines;
+import dev.memdi.node.storage.StoppedNodes;
+import dev.memdi.salvage.Survivors;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+
+/** {@code memdi salvage} with real files, mostly those of earlier releases. */
+@Tag("cluster")
+@Tag("long")
+class SalvageTest {
+  private static final String BACKUP = "rescued.backup";
+  private static final String WITH_ROCKSDB = "0.2.0/killed.tar.zst";
+  private static final int ITS_KEYS = 247;
+
+  @TempDir private Path folder;
+  @TempDir private Path elsewhere;
+  private Survivors.Opener opener = StoppedNodes.opener(NodeEngines::open);
+  private String output = "";
+
+  @Test
+  void oneDiskOfTheFirstReleaseHasAllKeys() throws IOException {
+    unpack("killed.tar.zst");
+
+    assertSalvages("n1", "n1/.");
+
+    assertThat(keys("default")).isEqualTo(StringSamples.keysOfDefault());
+    assertThat(keys("later")).isEqualTo(StringSamples.keysOfLater());
+    assertThat(output)
+        .contains("given twice", "cache was only in memory", "default may lack acknowledged writes")
+        .doesNotContain("every write");
+  }
+
+  @Test
+  void leaderlessAndCreatedKeyspacesAreRestored() throws IOException {
+    unpack("0.1.0/killed.tar.zst");
+
+    assertSalvages("n0", "n2");
+
+    assertThat(output).contains("have every write that a quorum has acknowledged");
+    try (SampleCluster cluster = new SampleCluster(elsewhere)) {
+      cluster.start(3, CollectionSamples.SETTINGS);
+      cluster.restore(folder.resolve(BACKUP).toString());
+      CollectionSamples.assertKeyspacesAreIn(cluster);
+    }
+  }
+
+  @Test
+  void allTypesAreRestoredFromRocksDbWhoseFilesStayUnchanged() throws Exception {
+    unpack(WITH_ROCKSDB);
+    Map<Path, String> before = files();
+
+    assertSalvages("n1");
+
+    Map<Path, String> after = files();
+    assertThat(after.remove(folder.resolve(BACKUP))).isNotNull();
+    assertThat(after).isEqualTo(before);
+    try (SampleCluster cluster = new SampleCluster(elsewhere)) {
+      cluster.start(1, RedisTypeSamples.SETTINGS);
+      cluster.restore(folder.resolve(BACKUP).toString());
+      RedisTypeSamples.assertKeyspacesAreIn(cluster.node(0), "default");
+    }
+  }
+
+  @Test
+  void damagedSnapshotNeedsAnotherDiskOrAnAcceptedLoss() throws IOException {
+    unpack(WITH_ROCKSDB);
+    damage("n0", "snapshot-memdi%2fn0%2fcache");
+
+    assertRefuses("shard 1026 of cache has no intact replica", "n0");
+    assertSalvages("n0", "n1");
+    assertThat(output).contains(ITS_KEYS + " keys", "cache has an intact replica, but not all");
+    assertSalvages("--overwrite", "--accept-loss", "n0");
+    assertThat(output).contains("accepted loss: shard 1026 of cache");
+    assertThat(keys("archive")).isNotEmpty();
+  }
+
+  @Test
+  void damagedStoreIsReplacedByThatOfAnotherDisk() throws IOException {
+    unpack(WITH_ROCKSDB);
+    damage("n0", ".sst");
+
+    assertRefuses("its store is damaged", "n0");
+    for (List<String> order : List.of(List.of("n0", "n1"), List.of("n1", "n0"))) {
+      assertSalvages("--overwrite", order.getFirst(), order.getLast());
+      assertThat(output).contains(ITS_KEYS + " keys");
+    }
+  }
+
+  @Test
+  void missingSnapshotIsNoEmptyShard() throws IOException {
+    unpack(WITH_ROCKSDB);
+    for (Path snapshot : named("n0", "snapshot-memdi%2fn0%2farchive")) {
+      Files.delete(snapshot);
+    }
+
+    assertRefuses("shard 1024 of archive has no intact replica", "n0");
+  }
+
+  @Test
+  void journalInAnotherDirectoryIsFound() throws IOException {
+    unpack(WITH_ROCKSDB);
+    Path journal = elsewhere.resolve("journal");
+    for (Path segment : named("n0", "journal-0")) {
+      Files.move(segment, elsewhere.resolve(segment.getFileName()));
+    }
+    assertRefuses("has no journal. Salvage reads only memdi's own", "n0");
+    Files.writeString(folder.resolve("n0/plugin-directories.txt"), journal.toString());
+    assertRefuses(journal + ", which is not there", "n0");
+
+    Files.writeString(folder.resolve("n0/plugin-directories.txt"), elsewhere.toString());
+    assertSalvages("n0");
+    assertThat(output).contains(ITS_KEYS + " keys");
+  }
+
+  @Test
+  void wrongDirectoriesAndPlacesAreRefused() throws IOException {
+    unpack("0.1.0/killed.tar.zst");
+    Files.move(folder.resolve("n0"), folder.resolve("other"));
+    Files.move(folder.resolve("n1"), elsewhere.resolve("n1"));
+    Files.move(folder.resolve("n2"), elsewhere.resolve("n2"));
+    unpack(WITH_ROCKSDB);
+
+    assertRefuses("are of different clusters", "n1", "other");
+    assertRefuses("there is no directory", "n7");
+    assertRefuses("is no data directory", elsewhere.toString());
+    assertRefuses("must stay as it is", "--scratch", "n0/engine-rocksdb", "n0");
+    try (var _ = FileDisk.open(folder.resolve("n0"))) {
+      assertRefuses("n0 is in use by a running node", "n1", "n0");
+    }
+    assertThat(run("n0", "n0/inside.backup")).isEqualTo(1);
+    assertThat(output).contains("must stay as it is");
+    assertThat(run("n0", "n1")).as("FILE is missing").isEqualTo(2);
+    assertSalvages("n0");
+    assertThat(run("n0", BACKUP)).isEqualTo(1);
+    assertThat(output).contains("add --overwrite");
+  }
+
+  @Test
+  void fullScratchDirectoryIsNoLossToAccept() throws IOException {
+    unpack(WITH_ROCKSDB);
+    opener =
+        StoppedNodes.opener((_, _) -> {
+          throw EngineException.failure("No space left on device", null);
+        });
+
+    assertRefuses("No space left on device. The scratch directory", "--accept-loss", "n0");
+  }
+
+  @Test
+  void leaderlessReplicasAreMergedInBothEngines() throws IOException {
+    Config settings =
+        ConfigFactory.parseString(
+            """
+            memdi.keyspaces = [
+              { name = default }
+              { name = heap, mode = leaderless, durability = sync, ack = all }
+              { name = rocks, mode = leaderless, durability = sync, ack = all, engine = rocksdb }
+            ]
+            """);
+    List<String> names = List.of("heap", "rocks");
+    try (SampleCluster cluster = new SampleCluster(folder)) {
+      cluster.start(3, settings);
+      for (String name : names) {
+        for (String key : List.of("kept", "changed", "deleted")) {
+          await(cluster.node(0).keyspace(name).set(Key.utf8(key), Bytes.utf8("old")));
+        }
+      }
+      cluster.node(2).system().terminate();
+      await(cluster.node(2).system().getWhenTerminated());
+      for (String name : names) {
+        KeyValues store = cluster.node(0).keyspace(name).with(Ack.QUORUM);
+        await(store.set(Key.utf8("changed"), Bytes.utf8("new")));
+        await(store.delete(Key.utf8("deleted")));
+      }
+    }
+
+    assertSalvages("n2");
+    assertThat(keys("rocks")).containsKey(Bytes.utf8("deleted"));
+    for (List<String> order : List.of(List.of("n2", "n0"), List.of("n0", "n2"))) {
+      assertSalvages("--overwrite", order.getFirst(), order.getLast());
+      for (String name : names) {
+        assertThat(keys(name))
+            .isEqualTo(
+                Map.of(
+                    Bytes.utf8("kept"), Bytes.utf8("old"), Bytes.utf8("changed"), Bytes.utf8("new")));
+      }
+    }
+  }
+
+  private void unpack(String sample) throws IOException {
+    try (SampleCluster cluster = new SampleCluster(folder)) {
+      cluster.unpack(sample);
+    }
+  }
+
+  private void assertSalvages(String... words) {
+    assertThat(run(withBackup(words))).as(() -> output).isZero();
+  }
+
+  private void assertRefuses(String message, String... words) throws IOException {
+    Map<Path, String> before = files();
+    assertThat(run(withBackup(words))).as(() -> output).isEqualTo(1);
+    assertThat(output).contains(message, "no backup was made");
+    assertThat(files()).isEqualTo(before);
+  }
+
+  private static String[] withBackup(String... words) {
+    return Stream.concat(Stream.of(words), Stream.of(BACKUP)).toArray(String[]::new);
+  }
+
+  private int run(String... words) {
+    StringWriter text = new StringWriter();
+    int exitCode =
+        new CommandLine(new SalvageCommand(opener))
+            .setOut(new PrintWriter(text, true))
+            .setErr(new PrintWriter(text, true))
+            .execute(
+                Stream.of(words)
+                    .map(word -> word.startsWith("--") ? word : folder.resolve(word).toString())
+                    .toArray(String[]::new));
+    output = text.toString();
+    return exitCode;
+  }
+
+  private Map<Bytes, Bytes> keys(String keyspace) throws IOException {
+    Map<Bytes, Bytes> keys = new TreeMap<>();
+    BackupReader.read(
+        folder.resolve(BACKUP),
+        (name, _, page) ->
+            page.entries().stream()
+                .filter(_ -> name.equals(keyspace))
+                .forEach(entry -> keys.put(entry.key().bytes(), entry.value())));
+    return keys;
+  }
+
+  /** All paths below the folder, with the time and the contents of each file. */
+  private Map<Path, String> files() throws IOException {
+    Map<Path, String> files = new TreeMap<>();
+    for (Path path : named("", "")) {
+      boolean isFile = Files.isRegularFile(path);
+      files.put(
+          path,
+          isFile
+              ? Files.getLastModifiedTime(path) + " " + Arrays.hashCode(Files.readAllBytes(path))
+              : "");
+    }
+    return files;
+  }
+
+  private List<Path> named(String directory, String part) throws IOException {
+    try (Stream<Path> paths = Files.walk(folder.resolve(directory))) {
+      return paths.filter(path -> path.getFileName().toString().contains(part)).toList();
+    }
+  }
+
+  private void damage(String directory, String part) throws IOException {
+    assertThat(named(directory, part)).isNotEmpty();
+    for (Path file : named(directory, part)) {
+      byte[] content = Files.readAllBytes(file);
+      content[content.length / 3] ^= 1;
+      Files.write(file, content);
+    }
+  }
+}
