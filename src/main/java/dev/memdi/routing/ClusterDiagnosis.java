@@ -177,7 +177,7 @@ public final class ClusterDiagnosis {
     }
     if (stuck.stream().anyMatch(this::mayNeedSalvage)) {
       warnings.add(
-          "a majority of the replicas is gone. Start the missing nodes. If their disks are lost"
+          "a majority of the replicas is missing. Start their nodes. If their disks are lost"
               + " for good, stop the other nodes, and make a backup from their data directories:"
               + " memdi salvage DIR... FILE");
     }
@@ -191,10 +191,9 @@ public final class ClusterDiagnosis {
     }
   }
 
-  /** A shard without members is not bootstrapped yet, and has no data. */
+  /** A node that restarts alone reads no log, so it reports no members. */
   private boolean mayNeedSalvage(Status.Shard shard) {
-    return !shard.replicas().isEmpty()
-        && !hasMajority(shard)
+    return (shard.replicas().isEmpty() ? answering.size() <= replicas / 2 : !hasMajority(shard))
         && evidence
             .keyspaceOf()
             .apply(shard.shard())

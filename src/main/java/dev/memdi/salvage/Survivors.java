@@ -46,7 +46,7 @@ public record Survivors(
   /** Copies a node's stores, since an engine changes each store that it opens. */
   public interface StoreCopies {
     /** The stores for one replica of that keyspace, of which the caller may change all. */
-    Copies of(StoredKeyspace keyspace) throws IOException;
+    Copies of(StoredKeyspace keyspace);
   }
 
   /**

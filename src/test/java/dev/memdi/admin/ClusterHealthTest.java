@@ -123,6 +123,9 @@ class ClusterHealthTest {
     reports.keySet().retainAll(List.of(id("a")));
     assertThat(health().warnings()).singleElement().asString().contains("memdi salvage");
 
+    report("a");
+    assertThat(health().warnings()).as("restarted alone").singleElement();
+
     keyspaces = Keyspaces.single(3, Durability.MEMORY);
     assertThat(health().warnings()).isEmpty();
   }

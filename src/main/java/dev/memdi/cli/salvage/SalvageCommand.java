@@ -85,6 +85,10 @@ public final class SalvageCommand implements Callable<Integer> {
       throw new ParameterException(
           spec.commandLine(), "give the data directories, and then the name of the backup file");
     }
+    if (paths.getLast().toString().matches("-|s3:/.*")) {
+      throw new ParameterException(
+          spec.commandLine(), "salvage writes only a file: copy that to a bucket or a pipe afterwards");
+    }
     try {
       return salvage(paths.subList(0, paths.size() - 1), paths.getLast());
     } catch (AccessDeniedException e) {

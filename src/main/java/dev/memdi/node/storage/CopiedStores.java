@@ -42,9 +42,8 @@ final class CopiedStores implements Engine {
    * @param source the engine's folder in the data directory
    */
   static Survivors.Copies of(
-      Path source, String name, Path parent, BiFunction<String, EngineOptions, Engine> engines)
-      throws IOException {
-    ScratchDirectory scratch = ScratchDirectory.below(parent);
+      Path source, String name, Path parent, BiFunction<String, EngineOptions, Engine> engines) {
+    ScratchDirectory scratch = scratchIn(parent);
     try {
       if (!name.equals(EngineNames.ROCKSDB)) {
         copy(source, scratch.path()); // any of its files may belong to a store
@@ -67,6 +66,14 @@ final class CopiedStores implements Engine {
     } catch (RuntimeException e) {
       scratch.close();
       throw e;
+    }
+  }
+
+  private static ScratchDirectory scratchIn(Path parent) {
+    try {
+      return ScratchDirectory.below(parent);
+    } catch (IOException e) {
+      throw EngineException.failure("can't copy a store: " + e.getMessage(), e);
     }
   }
 
