@@ -1,6 +1,7 @@
 package dev.memdi;
 
 import static dev.memdi.SampleCluster.await;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.Config;
@@ -113,6 +114,24 @@ class SalvageTest {
   }
 
   @Test
+  void damagedJournalIsReadUpToTheDamage() throws IOException {
+    try (SampleCluster cluster = new SampleCluster(folder)) {
+      cluster.start(1, ConfigFactory.parseString("memdi.cluster.shards = 1"));
+      for (String key : List.of("before", "damaged", "after")) {
+        await(cluster.node(0).keyValues().set(Key.utf8(key), Bytes.EMPTY));
+      }
+    }
+    Path segment = named("n0", ".seg").getFirst();
+    byte[] content = Files.readAllBytes(segment);
+    content[new String(content, ISO_8859_1).indexOf("damaged")] ^= 1;
+    Files.write(segment, content);
+
+    assertRefuses("do not match their checksum", "n0");
+    assertSalvages("--accept-loss", "n0");
+    assertThat(keys("default")).containsOnlyKeys(Bytes.utf8("before"));
+  }
+
+  @Test
   void missingSnapshotIsNoEmptyShard() throws IOException {
     unpack(WITH_ROCKSDB);
     for (Path snapshot : named("n0", "snapshot-memdi%2fn0%2farchive")) {
@@ -208,7 +227,10 @@ class SalvageTest {
         assertThat(keys(name))
             .isEqualTo(
                 Map.of(
-                    Bytes.utf8("kept"), Bytes.utf8("old"), Bytes.utf8("changed"), Bytes.utf8("new")));
+                    Bytes.utf8("kept"),
+                    Bytes.utf8("old"),
+                    Bytes.utf8("changed"),
+                    Bytes.utf8("new")));
       }
     }
   }

@@ -144,11 +144,12 @@ public final class ShardReplay implements AutoCloseable {
   }
 
   /**
-   * Applies a write that no log has, at the next index.
+   * Applies a write that no log has, at the next index, even if the shard is frozen.
    *
    * @return whether it has removed a part of a flush, so that it must be repeated
    */
   public boolean applyNext(Operation.Write write) {
+    state.forgetFreeze();
     long index = state.appliedIndex() + 1;
     long progress = state.lockProgress();
     BurstEncoder burst = new BurstEncoder(OWN_SESSION);

@@ -252,6 +252,11 @@ public final class StateMachine implements WaitedKeys.Source {
     return participant.freeze();
   }
 
+  /** Ends a freeze or a pause without an entry. Only for a state that is not replicated. */
+  public void forgetFreeze() {
+    participant.restore(Freeze.NONE);
+  }
+
   /** Grows whenever a batch goes on with its work and keeps its lock. It is not replicated. */
   public long lockProgress() {
     return participant.lockProgress();

@@ -10,10 +10,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.Durability;
-import dev.memdi.api.Keyspaces;
 import dev.memdi.api.Finding;
 import dev.memdi.api.Finding.Kind;
 import dev.memdi.api.Keyspace;
+import dev.memdi.api.Keyspaces;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.Status;
 import dev.memdi.routing.ClusterDiagnosis;
@@ -124,7 +124,7 @@ class ClusterHealthTest {
     assertThat(health().warnings()).singleElement().asString().contains("memdi salvage");
 
     report("a");
-    assertThat(health().warnings()).as("restarted alone").singleElement();
+    assertThat(health().warnings()).as("restarted alone").hasSize(1);
 
     keyspaces = Keyspaces.single(3, Durability.MEMORY);
     assertThat(health().warnings()).isEmpty();

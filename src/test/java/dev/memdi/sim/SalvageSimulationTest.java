@@ -12,6 +12,7 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Request;
 import dev.memdi.api.Step;
+import dev.memdi.api.codec.FreezeChange;
 import dev.memdi.api.feature.Feature;
 import dev.memdi.command.Popped;
 import dev.memdi.raft.core.SafetyRules;
@@ -148,7 +149,10 @@ class SalvageSimulationTest {
       List<SimNode> leaders = List.of(shop.leader(0), shop.leader(1));
       assertThat(leaders).doesNotHaveDuplicates();
       SimNode survivor =
-          shop.world.nodes().stream().filter(node -> !leaders.contains(node)).findAny().orElseThrow();
+          shop.world.nodes().stream()
+              .filter(node -> !leaders.contains(node))
+              .findAny()
+              .orElseThrow();
       shop.transfer(1, leaders.get(0));
       shop.world.run(Duration.ofMillis(100));
       shop.world.network().cut(survivor, leaders.get(shard));
@@ -178,7 +182,7 @@ class SalvageSimulationTest {
   }
 
   @Test
-  void popThatWasNotConfirmedIsReturned() {
+  void popThatWasNotConfirmedIsReturnedAlsoInAFrozenKeyspace() {
     try (Shop shop = new Shop(1, IN_HEAP)) {
       Key queue = Key.utf8("queue");
       SimNode edge = shop.leader(0);
@@ -188,11 +192,21 @@ class SalvageSimulationTest {
         shop.submit(edge, new Operation.Steps(List.of(), List.of(step)), List.of(queue));
         shop.await(() -> !shop.acknowledged.isEmpty());
       }
+      List<Outcome> frozen = new ArrayList<>();
+      shop.cluster
+          .life(edge)
+          .orElseThrow()
+          .routers()
+          .byDefault()
+          .freeze(new FreezeChange(FreezeChange.Kind.FREEZE), ROUND, frozen::add);
+      shop.await(() -> !frozen.isEmpty());
+      assertThat(frozen.getFirst()).isInstanceOf(Outcome.Done.class);
       shop.cutPower();
 
       SimSalvage.Salvaged result =
           new SimSalvage(shop.cluster, shop.world.nodes()).salvage(SalvageRules.SOUND);
 
+      assertThat(result.values()).containsKey(queue);
       assertThat(result.values().get(queue).utf8()).contains("job");
       assertThat(result.report().warnings()).singleElement().asString().contains("1 popped");
     }

@@ -87,7 +87,8 @@ public final class SalvageCommand implements Callable<Integer> {
     }
     if (paths.getLast().toString().matches("-|s3:/.*")) {
       throw new ParameterException(
-          spec.commandLine(), "salvage writes only a file: copy that to a bucket or a pipe afterwards");
+          spec.commandLine(),
+          "salvage writes only a file: copy that to a bucket or a pipe afterwards");
     }
     try {
       return salvage(paths.subList(0, paths.size() - 1), paths.getLast());

@@ -60,7 +60,7 @@ final class SurvivingKeyspaces {
 
   private void addConfigured() throws IOException {
     StoppedNode longest =
-        nodes.stream().max(Comparator.comparing(it -> it.layout().parts().size())).orElseThrow();
+        nodes.stream().max(Comparator.comparingInt(it -> it.layout().parts().size())).orElseThrow();
     if (longest.layout().parts().isEmpty()) {
       throw new IOException(
           longest.path() + " lists no keyspaces: its node never joined a cluster");
