@@ -11,6 +11,7 @@ import dev.memdi.cli.admin.MembershipCommands;
 import dev.memdi.cli.admin.MonitoringCommands;
 import dev.memdi.cli.admin.SettingCommands;
 import dev.memdi.cli.admin.ShardCommands;
+import dev.memdi.cli.archive.ArchiveCommand;
 import dev.memdi.cli.backup.BackupCommand;
 import dev.memdi.cli.backup.RestoreCommand;
 import dev.memdi.cli.client.NodesOption;
@@ -193,6 +194,7 @@ public final class Main implements Runnable {
             .addSubcommand(new KeyspaceCommand())
             .addSubcommand(new CatalogCommand())
             .addSubcommand(new BackupCommand())
+            .addSubcommand(new ArchiveCommand())
             .addSubcommand(new RestoreCommand())
             .addSubcommand(new SalvageCommand(StoppedNodes.opener(NodeEngines::open)))
             .addSubcommand(new ImportCommand())

@@ -138,28 +138,47 @@ public final class KeyspaceArchive {
 
   /** Names the objects that are missing among others, and those that were found to be damaged. */
   public List<String> faults() {
-    return faultsAfter(0);
+    List<String> faults = new ArrayList<>();
+    long next = segments.isEmpty() ? 0 : segments.firstKey();
+    for (long number : segments.keySet()) {
+      if (number > next) {
+        String more = number > next + 1 ? ", and so are the next " + (number - next - 1) : "";
+        faults.add(missing(ObjectNames.segment(keyspace, next)) + more);
+      }
+      next = number + 1;
+    }
+    bases.values().forEach(base -> base.lostPart().map(this::missing).ifPresent(faults::add));
+    damaged.values().forEach(object -> faults.add(String.valueOf(object.getMessage())));
+    return faults;
   }
 
-  /** Like {@link #faults}, for the objects that points after a segment may need. */
-  public List<String> faultsAfter(long segment) {
-    List<String> faults = new ArrayList<>();
-    long before = segments.isEmpty() ? 0 : Math.max(segment, segments.firstKey() - 1);
-    for (long number : segments.tailMap(segment, false).keySet()) {
-      if (number > before + 1) {
-        String more = number > before + 2 ? ", and so are the next " + (number - before - 2) : "";
-        faults.add(store.locate(ObjectNames.segment(keyspace, before + 1)) + " is missing" + more);
+  /** The first fault after a segment, if it may have cost a point at or before that time. */
+  public Optional<String> faultAfter(long segment, long millis) throws IOException {
+    long first = segments.isEmpty() ? 0 : Math.max(segment + 1, segments.firstKey());
+    for (long number = first; segments.ceilingKey(number) != null; number++) {
+      Optional<SegmentHead> head = head(number);
+      if (head.isEmpty()) {
+        String name = ObjectNames.segment(keyspace, number);
+        return Optional.of(describe(name).orElse(missing(name)));
+      } else if (head.get().latest().millis() > millis) {
+        break;
       }
-      describe(ObjectNames.segment(keyspace, number)).ifPresent(faults::add);
-      before = number;
-    }
-    for (StoredBase base : bases.values()) {
-      if (base.id().segment() > segment) {
-        base.lostPart().ifPresent(part -> faults.add(store.locate(part) + " is missing"));
-        base.names().forEach(part -> describe(part).ifPresent(faults::add));
+      Optional<String> fault =
+          listedBase(head.get())
+              .flatMap(base -> base.lostPart().map(this::missing).or(() -> damagedPart(base)));
+      if (fault.isPresent()) {
+        return fault;
       }
     }
-    return faults;
+    return Optional.empty();
+  }
+
+  private Optional<String> damagedPart(StoredBase base) {
+    return base.names().stream().flatMap(part -> describe(part).stream()).findFirst();
+  }
+
+  private String missing(String object) {
+    return store.locate(object) + " is missing";
   }
 
   private Optional<String> describe(String object) {
@@ -224,9 +243,14 @@ public final class KeyspaceArchive {
   /** The complete base that a segment's head names. */
   Optional<StoredBase> baseAt(long segment) throws IOException {
     return head(segment)
-        .filter(head -> head.base().isPresent())
-        .map(head -> bases.get(new BaseId(segment, head.base().getAsLong())))
-        .filter(base -> base.isComplete() && base.names().stream().noneMatch(damaged::containsKey));
+        .flatMap(this::listedBase)
+        .filter(base -> base.isComplete() && damagedPart(base).isEmpty());
+  }
+
+  private Optional<StoredBase> listedBase(SegmentHead head) {
+    return head.base().isEmpty()
+        ? Optional.empty()
+        : Optional.ofNullable(bases.get(new BaseId(head.number(), head.base().getAsLong())));
   }
 
   /** The segments in that range that seem to have a complete base, by the listing alone. */

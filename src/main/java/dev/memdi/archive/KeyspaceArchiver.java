@@ -36,8 +36,6 @@ public final class KeyspaceArchiver {
     BASE
   }
 
-  public record Upload(long number, Bytes bytes) {}
-
   /**
    * A base that is stored, or under way.
    *
@@ -53,7 +51,7 @@ public final class KeyspaceArchiver {
   private final String keyspace;
   private final ArchivePolicy policy;
   private final ArchiveRules rules;
-  private final Deque<Upload> uploads = new ArrayDeque<>();
+  private final Deque<Bytes> uploads = new ArrayDeque<>();
   private final Deque<Sealed> unstored = new ArrayDeque<>(); // points
   private SortedMap<String, String> settings = new TreeMap<>();
   private @Nullable SegmentChain chain; // null after a gap
@@ -227,7 +225,8 @@ public final class KeyspaceArchiver {
 
   private void seal(SegmentChain present, OptionalLong baseId, OptionalLong droppedAt) {
     Bytes segment = present.seal(number, settings, baseId, droppedAt);
-    uploads.add(new Upload(number++, segment));
+    uploads.add(segment);
+    number++;
     logBytes += segment.length();
   }
 
@@ -260,7 +259,7 @@ public final class KeyspaceArchiver {
   // ---- the target -------------------------------------------------------------------------------
 
   /** The segments that the caller has yet to take, in order. */
-  public Deque<Upload> uploads() {
+  public Deque<Bytes> uploads() {
     return uploads;
   }
 

@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 public final class ObjectNames {
   static final Pattern SEGMENT = Pattern.compile("([^/]+)/log/(\\d{12})");
   static final Pattern PART =
-      Pattern.compile("([^/]+)/base/(\\d{12})-([0-9a-f]{16})/(\\d{6,9})(\\.last)?");
+      Pattern.compile("([^/]+)/base/(\\d{12})-([0-9a-f]{16})-(\\d{6,9})(\\.last)?");
   static final Pattern COPY = Pattern.compile("([^/]+)/copy/(\\d{14})-([0-9a-z]+)\\.backup");
 
   private ObjectNames() {}
@@ -22,7 +22,7 @@ public final class ObjectNames {
   static String part(String keyspace, BaseId base, int part, boolean last) {
     return String.format(
         Locale.ROOT,
-        "%s/base/%012d-%016x/%06d%s",
+        "%s/base/%012d-%016x-%06d%s",
         keyspace,
         base.segment(),
         base.id(),

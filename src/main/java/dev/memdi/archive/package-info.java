@@ -6,7 +6,7 @@
  *
  * <pre>
  *   KEYSPACE/log/NUMBER                 a segment: log entries of all shards, and perhaps a point
- *   KEYSPACE/base/NUMBER-ID/PART[.last] the state at the point of that segment, in parts from 0
+ *   KEYSPACE/base/NUMBER-ID-PART[.last] the state at the point of that segment, in parts from 0
  *   KEYSPACE/copy/MILLIS-CLUSTER.backup an ordinary backup of a leaderless keyspace
  *
  *   object  = "memdi-archive" | version 2 bytes | records of api.codec.CheckedRecords

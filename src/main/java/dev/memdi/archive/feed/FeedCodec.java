@@ -33,9 +33,12 @@ public final class FeedCodec {
   private static final int CHUNK = 4;
 
   /** See {@link dev.memdi.routing.Router#readLog}. */
-  public record LogRequest(long reader, LogCursor after) {}
+  public record LogRequest(long reader, LogCursor after) {
+    /** The reader that asks only for the cluster's ID, and gets no pages. */
+    public static final long NO_READER = 0;
+  }
 
-  /** One page for each shard; none for a leaderless keyspace. */
+  /** One page for each shard; none for a leaderless keyspace, or without a reader. */
   public record LogAnswer(String cluster, List<LogPage> pages) {}
 
   private FeedCodec() {}

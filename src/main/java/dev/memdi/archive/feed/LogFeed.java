@@ -18,7 +18,8 @@ public final class LogFeed {
   /** Completes when each leader has answered, or has been silent for about a second. */
   public static CompletableFuture<FeedCodec.LogAnswer> read(
       Router router, String cluster, FeedCodec.LogRequest request) {
-    int shards = router.keyspace().isLeaderless() ? 0 : router.shards();
+    boolean reads = request.reader() != FeedCodec.LogRequest.NO_READER;
+    int shards = reads && !router.keyspace().isLeaderless() ? router.shards() : 0;
     LogCursor after = request.after();
     boolean fits = after.firstShard() == router.keyspace().first() && after.shards() == shards;
     List<CompletableFuture<LogPage>> pages = new ArrayList<>();

@@ -4,6 +4,7 @@ import dev.memdi.api.Bytes;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Path;
 import java.util.List;
 
 /**
@@ -21,6 +22,9 @@ public interface ArchiveStore extends Closeable {
    * @throws ExistsException if the name is taken
    */
   void create(String name, Bytes content) throws IOException;
+
+  /** Like {@link #create(String, Bytes)}, for the content of a file of any size. */
+  void create(String name, Path file) throws IOException;
 
   /**
    * Opens an object. Closing the stream early does not transfer the rest.

@@ -2,9 +2,10 @@ package dev.memdi.archive.store;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.config.DurableFile;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryStream;
@@ -31,8 +32,6 @@ public final class DirectoryStore implements ArchiveStore {
   /** A draft that has not grown for this time was left by a writer that was killed. */
   static final Duration ABANDONED = Duration.ofMinutes(10);
 
-  private static final int CHUNK = 1 << 20; // the JDK copies each write into native memory
-
   private final Path root;
 
   public DirectoryStore(Path root) {
@@ -41,6 +40,17 @@ public final class DirectoryStore implements ArchiveStore {
 
   @Override
   public void create(String name, Bytes content) throws IOException {
+    create(name, new ByteArrayInputStream(content.array()));
+  }
+
+  @Override
+  public void create(String name, Path file) throws IOException {
+    try (InputStream content = Files.newInputStream(file)) {
+      create(name, content);
+    }
+  }
+
+  private void create(String name, InputStream content) throws IOException {
     Path file = root.resolve(name).toAbsolutePath();
     try {
       Path drafts = root.resolve(DRAFTS).toAbsolutePath();
@@ -94,12 +104,9 @@ public final class DirectoryStore implements ArchiveStore {
     }
   }
 
-  private static void write(Path draft, Bytes content) throws IOException {
+  private static void write(Path draft, InputStream content) throws IOException {
     try (FileChannel channel = FileChannel.open(draft, StandardOpenOption.WRITE)) {
-      for (int at = 0; at < content.length(); ) {
-        int length = Math.min(CHUNK, content.length() - at);
-        at += channel.write(ByteBuffer.wrap(content.array(), at, length));
-      }
+      content.transferTo(Channels.newOutputStream(channel));
       channel.force(true);
     }
   }

@@ -52,6 +52,13 @@ public final class S3File implements Closeable {
     this.patience = patience;
   }
 
+  /** An object of an open store, which must not be closed through it. */
+  S3File(S3Store store, String name) {
+    this.store = store;
+    this.name = name;
+    this.patience = S3Store.PATIENCE;
+  }
+
   /** Opens {@code s3://bucket/path/name}, as {@link ArchiveStores#open} does. */
   public static S3File open(String url, Map<String, String> environment) throws IOException {
     return new S3File(url, environment, S3Store.PATIENCE);

@@ -4,6 +4,7 @@ import dev.memdi.api.Bytes;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
@@ -271,6 +272,11 @@ final class S3Store implements ArchiveStore {
     } while (page.nextContinuationToken() != null && !page.nextContinuationToken().isEmpty());
     found.sort(Comparator.comparing(Stored::name));
     return found;
+  }
+
+  @Override
+  public void create(String name, Path file) throws IOException {
+    new S3File(this, name).upload(file, false, (_, _) -> {});
   }
 
   @Override

@@ -38,13 +38,14 @@ final class BackupSource {
           OutputStream out = scratch.open()) {
         object.download(out, progress);
       } catch (ArchiveStore.MissingException e) {
-        throw new IOException(e.getMessage() + ": give the whole name of a backup", e);
+        throw new IOException(
+            e.getMessage() + ": give the whole name of a backup. For an archive, add --time", e);
       }
       return scratch.path();
     }
     Path file = Path.of(source);
     if (Files.isDirectory(file)) {
-      throw new IOException(file + " is a directory, not a backup");
+      throw new IOException(file + " is a directory, not a backup. For an archive, add --time");
     } else if (Files.isRegularFile(file) || !Files.exists(file)) {
       return file;
     }

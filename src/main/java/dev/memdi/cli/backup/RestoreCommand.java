@@ -1,5 +1,7 @@
 package dev.memdi.cli.backup;
 
+import dev.memdi.archive.store.ArchiveStore;
+import dev.memdi.archive.store.ArchiveStores;
 import dev.memdi.cli.client.ClusterCa;
 import dev.memdi.cli.client.CommandEnvironment;
 import dev.memdi.cli.client.NodeClient;
@@ -7,13 +9,19 @@ import dev.memdi.cli.client.NodeSignIn;
 import dev.memdi.cli.client.NodesOption;
 import dev.memdi.cli.terminal.NotEmpty;
 import dev.memdi.cli.terminal.ProgressPrinter;
+import dev.memdi.cli.terminal.TimeText;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.DateTimeException;
 import java.time.Instant;
+import java.time.ZoneId;
+import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -51,6 +59,7 @@ import picocli.CommandLine.Spec;
       "Exit codes: 0 all keys were written, 1 some or all were not, 2 the command line is wrong.",
       "",
       "  memdi restore --at http://127.0.0.1:3001 monday.backup",
+      "  memdi restore s3://backups/archive --time 14:03 --into-existing",
       "  memdi restore --check s3://backups/shop/monday.backup",
       "  memdi restore --keyspace default --as old --create-keyspaces monday.backup"
     },
@@ -97,13 +106,29 @@ public final class RestoreCommand implements Callable<Integer> {
           "With one --keyspace: the keyspace that gets its keys, so that old data lies beside the present data.")
   private Optional<String> as = Optional.empty();
 
+  @Option(
+      names = "--time",
+      paramLabel = "TIME",
+      description =
+          "SOURCE is an archive: take each keyspace's last point before this time. Give latest, or a time like "
+              + TimeText.EXAMPLES
+              + ". Without a zone, it is this machine's.")
+  private Optional<String> time = Optional.empty();
+
+  @Option(
+      names = "--to-file",
+      paramLabel = "FILE",
+      description = "With --time: write the point into a new backup file, and not into a cluster.")
+  private Optional<Path> toFile = Optional.empty();
+
   @Option(names = "--check", description = "Check the file and list what is in it. Write nothing.")
   private boolean check;
 
   @Parameters(
       paramLabel = "SOURCE",
       converter = NotEmpty.class,
-      description = "What memdi backup wrote: a file, s3://BUCKET/PATH, or - for standard input.")
+      description =
+          "What memdi backup wrote: a file, s3://BUCKET/PATH, or - for standard input. With --time, the target of memdi archive.")
   private String source = "";
 
   @Override
@@ -115,11 +140,28 @@ public final class RestoreCommand implements Callable<Integer> {
         engine.isEmpty() || createKeyspaces,
         "--engine needs --create-keyspaces: existing keyspaces keep theirs");
     require(as.isEmpty() || keyspaces.size() == 1, "--as needs exactly one --keyspace");
+    require(
+        toFile.isEmpty() || time.isPresent(), "--to-file needs --time: a backup is a file already");
+    require(
+        toFile.isEmpty()
+            || (to.isEmpty()
+                && at.given().isEmpty()
+                && as.isEmpty()
+                && !intoExisting
+                && !createKeyspaces),
+        "--to-file writes into no cluster: leave out --at, --as, --into-existing and --create-keyspaces");
+    Optional<Long> until = time.map(this::until);
     ProgressPrinter progress = new ProgressPrinter(spec.commandLine().getErr());
     try (ScratchFile scratch = new ScratchFile(CommandEnvironment.of(spec).variables())) {
       Optional<NodeClient> node =
-          check ? Optional.empty() : Optional.of(at.nodes("--to", to).client());
-      CheckedBackup backup = CheckedBackup.check(localFile(scratch, progress), source, progress);
+          check || toFile.isPresent()
+              ? Optional.empty()
+              : Optional.of(at.nodes("--to", to).client());
+      Path file =
+          until.isPresent()
+              ? replay(until.get(), scratch, progress)
+              : BackupSource.fetch(source, CommandEnvironment.of(spec), scratch, progress);
+      CheckedBackup backup = CheckedBackup.check(file, source, progress);
       describe(backup.summary());
       Map<String, String> names = names(backup.summary().header());
       if (node.isPresent()) {
@@ -138,12 +180,37 @@ public final class RestoreCommand implements Callable<Integer> {
     }
   }
 
-  /**
-   * Returns the backup as a file of this machine. Any other source is copied to {@code scratch}.
-   */
-  private Path localFile(ScratchFile scratch, ProgressPrinter progress)
-      throws IOException, InterruptedException {
-    return BackupSource.fetch(source, CommandEnvironment.of(spec), scratch, progress);
+  /** A time in the future would restore what the user wants to undo. Its zone is often wrong. */
+  private long until(String text) {
+    if (List.of("latest", "now").contains(text.strip().toLowerCase(Locale.ROOT))) {
+      return Long.MAX_VALUE;
+    }
+    ZonedDateTime now = ZonedDateTime.now(ZoneId.systemDefault());
+    try {
+      long millis = TimeText.parse(text, now).toInstant().toEpochMilli();
+      require(
+          millis <= now.plusMinutes(1).toInstant().toEpochMilli(),
+          "--time: %s is in the future. Check the zone, or give latest"
+              .formatted(TimeText.format(millis, now.getZone())));
+      return millis;
+    } catch (DateTimeException e) {
+      throw new ParameterException(
+          spec.commandLine(), "--time '%s': %s".formatted(text, e.getMessage()));
+    }
+  }
+
+  /** Returns a backup file with the archive's last point before that time. */
+  private Path replay(long until, ScratchFile scratch, ProgressPrinter progress)
+      throws IOException {
+    if (toFile.filter(Files::exists).isPresent()) {
+      throw new IOException(toFile.get() + " exists: choose another name");
+    }
+    Path file = toFile.isPresent() ? toFile.get() : scratch.path();
+    try (ArchiveStore store = ArchiveStores.open(source, CommandEnvironment.of(spec).variables())) {
+      new ArchiveRestore(store, until, ZoneId.systemDefault(), scratch.directory(), progress)
+          .toFile(file, keyspaces);
+    }
+    return file;
   }
 
   /** The chosen keyspaces, from their names in the backup to those in the cluster. */
@@ -176,13 +243,16 @@ public final class RestoreCommand implements Callable<Integer> {
   }
 
   private void describe(BackupReader.Summary summary) {
+    long madeAt = summary.header().madeAtMillis();
     PrintWriter out = spec.commandLine().getOut();
     out.printf(
-        "%s: complete; %s of %s, started at %s by the node's clock%n",
-        source,
+        "%s: complete; %s of %s, %s%n",
+        toFile.map(Path::toString).orElse(source),
         ProgressPrinter.keys(summary.keys()),
         BackupText.contents(summary.header().keyspaces()),
-        Instant.ofEpochMilli(summary.header().madeAtMillis()));
+        time.isPresent()
+            ? "as of " + TimeText.format(madeAt, ZoneId.systemDefault())
+            : "started at %s by the node's clock".formatted(Instant.ofEpochMilli(madeAt)));
     if (check) {
       for (Part.Keyspace keyspace : summary.header().keyspaces()) {
         if (!keyspace.settings().isEmpty()) {

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +24,16 @@ public final class ScratchFile implements Closeable {
   public ScratchFile(Map<String, String> environment) {
     String named = environment.getOrDefault("TMPDIR", "");
     parent = Path.of(named.isEmpty() ? System.getProperty("java.io.tmpdir") : named);
+  }
+
+  /** The directory for temporary files that the user has chosen. */
+  public Path parent() {
+    return parent;
+  }
+
+  /** The file's directory. Whatever else is put there is deleted with it. */
+  public Path directory() throws IOException {
+    return Objects.requireNonNull(path().getParent());
   }
 
   /** Returns the name of the file, which the caller creates. */

@@ -14,6 +14,7 @@ import java.net.HttpURLConnection;
 import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.UnknownHostException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -52,6 +53,11 @@ public final class NodeClient {
   /** The node that was reached last, or else the first one. */
   public URI reached() {
     return nodes.get(current);
+  }
+
+  /** Makes the next request begin at another node. */
+  public void useNextNode() {
+    current = (current + 1) % nodes.size();
   }
 
   /** Makes all further requests count all databases, and name keys as they are stored. */
@@ -95,6 +101,11 @@ public final class NodeClient {
     /** Whether the same request may succeed later. */
     public boolean isTransient() {
       return status == 408 || status == 429 || status == 503 || status == 504;
+    }
+
+    /** Whether the user is unknown, or lacks the right. */
+    public boolean isDenial() {
+      return status == 401 || status == 403;
     }
 
     /** Whether a smaller request may succeed. */
@@ -188,6 +199,19 @@ public final class NodeClient {
   /** Opens a response that is a stream, such as a watch or the snapshot of a shard. */
   public InputStream stream(String target) throws IOException {
     HttpURLConnection connection = open("GET", target);
+    check(connection);
+    return connection.getInputStream();
+  }
+
+  /** Posts bytes, and opens the response. Each read of it waits for at most that long. */
+  public InputStream stream(String target, byte[] body, Duration patience) throws IOException {
+    HttpURLConnection connection;
+    readMillis = Math.toIntExact(patience.toMillis());
+    try {
+      connection = open("POST", target, Map.of(), body);
+    } finally {
+      readMillis = READ_MILLIS;
+    }
     check(connection);
     return connection.getInputStream();
   }

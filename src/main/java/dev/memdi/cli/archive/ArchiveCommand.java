@@ -1,0 +1,185 @@
+package dev.memdi.cli.archive;
+
+import dev.memdi.archive.ArchivePolicy;
+import dev.memdi.archive.store.ArchiveStore;
+import dev.memdi.archive.store.ArchiveStores;
+import dev.memdi.cli.backup.ScratchFile;
+import dev.memdi.cli.client.ClusterCa;
+import dev.memdi.cli.client.CommandEnvironment;
+import dev.memdi.cli.client.NodeSignIn;
+import dev.memdi.cli.client.NodesOption;
+import dev.memdi.compression.Zstandard;
+import dev.memdi.config.Durations;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code memdi archive}: keeps a continuous backup, or shows what it can restore. */
+@Command(
+    name = "archive",
+    description = {
+      "Keeps a continuous backup of a cluster in a directory or in S3, until it is stopped. memdi"
+          + " restore --time brings back any of its points.",
+      "",
+      "Each point has only whole transactions. Its keyspace pauses for a moment, as for a backup."
+          + " Leaderless keyspaces get a daily copy.",
+      "",
+      NodeSignIn.HELP + " The archiver takes the role operator.",
+      "",
+      ClusterCa.HELP
+    },
+    footer = {
+      "",
+      "Exit codes: 0 nothing is wrong, 1 the archiver can't go on or the archive has a fault, 2 the"
+          + " command line is wrong.",
+      "",
+      "  memdi archive s3://bucket/shop --keep 7d",
+      "  memdi archive --list s3://bucket/shop"
+    },
+    mixinStandardHelpOptions = true,
+    sortOptions = false)
+public final class ArchiveCommand implements Callable<Integer> {
+  private static final Duration SHORTEST = Duration.ofMillis(100);
+
+  @Spec private CommandSpec spec;
+
+  @Mixin private NodesOption at = new NodesOption();
+
+  @Option(
+      names = "--every",
+      paramLabel = "DURATION",
+      description = "The time between two points, while there are writes (default: 10s).")
+  private String every = "10s";
+
+  @Option(
+      names = "--keep",
+      paramLabel = "DURATION",
+      description = "How long points are kept (default: 7d). The newest one always stays.")
+  private String keep = "7d";
+
+  @Option(
+      names = "--metrics",
+      paramLabel = "[HOST:]PORT",
+      description = "Serve the archive's age at /metrics. The default host is 127.0.0.1.")
+  private Optional<String> metrics = Optional.empty();
+
+  @Option(names = "--list", description = "Show the times that can be restored.")
+  private boolean list;
+
+  @Option(
+      names = "--verify",
+      description = "Read all objects and rebuild each point, to prove that they can be restored.")
+  private boolean verify;
+
+  @Option(names = "--points", description = "With --list or --verify: one line for each point.")
+  private boolean points;
+
+  @Parameters(paramLabel = "TARGET", description = "A directory, or s3://BUCKET/PREFIX.")
+  private String target = "";
+
+  @Override
+  public Integer call() throws InterruptedException {
+    checkOptions();
+    var policy = ArchivePolicy.of(duration("--every", every), duration("--keep", keep));
+    Optional<InetSocketAddress> address = metrics.map(this::address);
+    Map<String, String> environment = CommandEnvironment.of(spec).variables();
+    PrintWriter out = spec.commandLine().getOut();
+    PrintWriter err = spec.commandLine().getErr();
+    try (ArchiveStore store = ArchiveStores.open(target, environment);
+        ScratchFile scratch = new ScratchFile(environment)) {
+      if (list && !verify) {
+        return new ArchiveReport(store, points, out, err).list() ? ExitCode.OK : ExitCode.SOFTWARE;
+      }
+      Zstandard.loadBeside(scratch.parent().resolve("archive"));
+      Zstandard.require("an archive");
+      if (verify) {
+        return new ArchiveReport(store, points, out, err).verify(scratch.directory())
+            ? ExitCode.OK
+            : ExitCode.SOFTWARE;
+      }
+      try (var context =
+          new ArchiverContext(at.nodes(), store, policy, scratch.parent(), new ArchiverLog(out))) {
+        throw run(context, address);
+      }
+    } catch (IOException | ArchiverContext.FatalException e) {
+      err.println("memdi: " + e.getMessage());
+      return ExitCode.SOFTWARE;
+    } finally {
+      out.flush();
+    }
+  }
+
+  /** Archives until that is no longer possible, and returns why. */
+  private IOException run(ArchiverContext context, Optional<InetSocketAddress> address)
+      throws IOException, InterruptedException {
+    Archiver archiver = new Archiver(context);
+    try (var _ =
+        address.isEmpty() ? null : ArchiveMetrics.serve(address.get(), archiver, context::now)) {
+      context.log.print(
+          "archiving %s to %s: a point every %s, kept for %s"
+              .formatted(context.nodes, context.store.locate(""), every, keep));
+      archiver.start();
+      Throwable failure = context.failure.get();
+      return switch (failure) {
+        case IOException _, ArchiverContext.FatalException _ ->
+            new IOException(failure.getMessage(), failure);
+        case OutOfMemoryError _ ->
+            new IOException("the archiver has run out of heap: give it more with -Xmx", failure);
+        default -> throw new IllegalStateException(failure);
+      };
+    } catch (ExecutionException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  private void checkOptions() {
+    if (target.isBlank() || target.equals("-")) {
+      throw wrong("TARGET must be a directory, or s3://BUCKET/PREFIX");
+    }
+    if (points && !list && !verify) {
+      throw wrong("--points needs --list or --verify");
+    }
+    for (String option : List.of("--every", "--keep", "--metrics")) {
+      if ((list || verify) && spec.commandLine().getParseResult().hasMatchedOption(option)) {
+        throw wrong(option + " is for the archiver: leave it out with --list or --verify");
+      }
+    }
+  }
+
+  private Duration duration(String option, String text) {
+    return Durations.parse(text)
+        .filter(it -> it.compareTo(SHORTEST) >= 0)
+        .orElseThrow(() ->
+            wrong(
+                "%s: '%s' is no duration of 100ms or more, such as 10s or 7d"
+                    .formatted(option, text)));
+  }
+
+  private InetSocketAddress address(String text) {
+    int colon = text.lastIndexOf(':');
+    String host = colon < 0 ? "127.0.0.1" : colon == 0 ? "0.0.0.0" : text.substring(0, colon);
+    try {
+      return new InetSocketAddress(host, Integer.parseInt(text.substring(colon + 1)));
+    } catch (IllegalArgumentException e) {
+      throw wrong("--metrics: '%s' is no port, and no HOST:PORT".formatted(text));
+    }
+  }
+
+  private ParameterException wrong(String message) {
+    return new ParameterException(spec.commandLine(), message);
+  }
+}

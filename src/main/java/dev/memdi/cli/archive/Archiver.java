@@ -1,0 +1,174 @@
+package dev.memdi.cli.archive;
+
+import dev.memdi.api.Keyspace;
+import dev.memdi.api.Keyspaces;
+import dev.memdi.api.codec.MalformedBytesException;
+import dev.memdi.archive.ArchiveRetention;
+import dev.memdi.archive.ArchiveRules;
+import dev.memdi.archive.KeyspaceArchive;
+import dev.memdi.archive.feed.FeedCodec;
+import dev.memdi.archive.feed.LogCursor;
+import dev.memdi.cli.backup.KeyspaceList;
+import dev.memdi.cli.backup.Part;
+import dev.memdi.cli.client.NodeClient;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Keeps a worker for each keyspace of a cluster, and deletes what retention no longer needs. */
+final class Archiver {
+  private static final long REVIEW_MILLIS = 5_000;
+  private static final long RETRY_MILLIS = 500;
+  private static final long RETENTION_MILLIS = 3_600_000;
+
+  private final ArchiverContext context;
+  private final LeaderlessCopies copies;
+  private final Map<String, KeyspaceWorker> workers = new ConcurrentHashMap<>();
+  private volatile Set<String> present; // the keyspaces with leaders
+  private final long startedAt;
+
+  /** Finds where each keyspace's archive ends. */
+  Archiver(ArchiverContext context) throws IOException {
+    this.context = context;
+    this.startedAt = context.now();
+    SortedMap<String, KeyspaceArchive> all = KeyspaceArchive.listAll(context.store);
+    for (KeyspaceArchive archive : all.values()) {
+      archive.cluster().ifPresent(context::requireCluster);
+      if (!archive.segments().isEmpty()) {
+        workers.put(archive.keyspace(), new KeyspaceWorker(context, archive.end()));
+      }
+    }
+    this.copies = new LeaderlessCopies(context, all.values());
+    this.present = Set.of(Keyspace.DEFAULT);
+  }
+
+  void start() {
+    var _ = context.start(this::reviewKeyspaces);
+    var _ = context.start(copies::run);
+    var _ = context.start(this::retain);
+  }
+
+  /** For each keyspace with leaders, the time up to which all writes are archived. */
+  SortedMap<String, Long> coveredAt() {
+    SortedMap<String, Long> times = new TreeMap<>();
+    for (String name : present) {
+      times.put(
+          name,
+          Optional.ofNullable(workers.get(name)).map(KeyspaceWorker::coveredAt).orElse(startedAt));
+    }
+    return times;
+  }
+
+  LeaderlessCopies copies() {
+    return copies;
+  }
+
+  private void reviewKeyspaces() throws IOException, InterruptedException {
+    String task = "listing the keyspaces at " + context.nodes;
+    NodeClient node = context.nodes.client();
+    FeedClient feed = new FeedClient(node, Keyspace.DEFAULT, FeedCodec.LogRequest.NO_READER);
+    Set<String> missing = Set.of();
+    while (true) {
+      try {
+        // a keyspace counts as dropped only if the right cluster lacks it
+        context.requireCluster(feed.log(LogCursor.NONE).cluster());
+        missing = review(KeyspaceList.read(node), missing);
+        context.log.succeeded(task);
+        Thread.sleep(REVIEW_MILLIS);
+      } catch (IOException | MalformedBytesException e) {
+        if (e instanceof NodeClient.RefusedException refused && refused.is("no-such-route")) {
+          context.failed(
+              task,
+              new IOException(
+                  node.reached()
+                      + " has an earlier version without continuous backups: upgrade all nodes first"));
+        } else {
+          context.failed(task, e);
+        }
+        feed.failed();
+        Thread.sleep(RETRY_MILLIS);
+      }
+    }
+  }
+
+  /**
+   * Returns the keyspaces that the list lacks. A node that has just started may not know all yet,
+   * so two lists must lack one.
+   */
+  private Set<String> review(SortedMap<Integer, Part.Keyspace> listed, Set<String> missedBefore)
+      throws IOException {
+    Set<String> names = new HashSet<>();
+    for (Part.Keyspace keyspace : listed.headMap(Keyspaces.FIRST_LEADERLESS).values()) {
+      String name = keyspace.name();
+      KeyspaceWorker worker = workers.get(name);
+      if (worker == null) {
+        var end = KeyspaceArchive.list(context.store, name, ArchiveRules.SOUND).end();
+        worker = new KeyspaceWorker(context, end);
+        workers.put(name, worker);
+      }
+      worker.present(keyspace.settings());
+      names.add(name);
+    }
+    present = names;
+    copies.keyspacesAre(listed.tailMap(Keyspaces.FIRST_LEADERLESS).values());
+    Set<String> missing = new HashSet<>();
+    workers.forEach((name, worker) -> {
+      if (!names.contains(name) && missing.add(name) && missedBefore.contains(name)) {
+        worker.dropped();
+      }
+    });
+    return missing;
+  }
+
+  private void retain() throws InterruptedException {
+    String task = "deleting old objects";
+    long keep = context.policy.keep().toMillis();
+    long pause = Math.clamp(keep / 4, RETRY_MILLIS, RETENTION_MILLIS);
+    // soon after the start, or an archiver that often restarts would never delete
+    for (long next = Math.min(pause, 12 * REVIEW_MILLIS); ; next = pause) {
+      Thread.sleep(next);
+      Map<String, Optional<Long>> usable = new HashMap<>();
+      workers.forEach((name, worker) -> usable.put(name, worker.usablePoint()));
+      try {
+        for (KeyspaceArchive archive : KeyspaceArchive.listAll(context.store).values()) {
+          check(archive, usable.getOrDefault(archive.keyspace(), Optional.empty()));
+          delete(
+              archive.keyspace(),
+              ArchiveRetention.expired(archive, context.now() - keep, ArchiveRules.SOUND));
+        }
+        context.log.succeeded(task);
+      } catch (IOException e) {
+        context.failed(task, e);
+      }
+    }
+  }
+
+  /** Points would go on without a base if others have deleted objects. */
+  private void check(KeyspaceArchive archive, Optional<Long> usable) throws IOException {
+    long listed = archive.lastPointUntil(Long.MAX_VALUE).map(it -> it.point().segment()).orElse(0L);
+    KeyspaceWorker worker = workers.get(archive.keyspace());
+    if (worker != null && usable.filter(segment -> segment > listed).isPresent()) {
+      String why =
+          archive.faults().stream().reduce((_, last) -> last).orElse("objects are missing");
+      context.log.print("%s: %s; points go on after a new base".formatted(archive.keyspace(), why));
+      worker.baseIsLost();
+    }
+  }
+
+  private void delete(String keyspace, List<String> objects) throws IOException {
+    for (String name : objects) {
+      context.store.delete(name);
+    }
+    if (!objects.isEmpty()) {
+      context.log.print(
+          "%s: deleted %d objects that no kept point needs".formatted(keyspace, objects.size()));
+    }
+  }
+}

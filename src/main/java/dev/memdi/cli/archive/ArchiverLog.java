@@ -1,0 +1,45 @@
+package dev.memdi.cli.archive;
+
+import dev.memdi.cli.terminal.TimeText;
+import java.io.PrintWriter;
+import java.time.ZoneId;
+import java.util.HashMap;
+import java.util.Map;
+
+/** What an archiver prints. A lasting problem gets a line each minute. Thread-safe. */
+final class ArchiverLog {
+  private static final long REPEAT_MILLIS = 60_000;
+
+  private final PrintWriter out;
+  private final Map<String, Long> printedAt = new HashMap<>(); // of the tasks that fail
+
+  ArchiverLog(PrintWriter out) {
+    this.out = out;
+  }
+
+  synchronized void print(String line) {
+    out.println(time(System.currentTimeMillis()) + "  " + line);
+    out.flush();
+  }
+
+  /**
+   * @param task as in {@code default: storing a segment}
+   */
+  synchronized void failed(String task, String why) {
+    long now = System.currentTimeMillis();
+    if (Math.abs(now - printedAt.getOrDefault(task, 0L)) >= REPEAT_MILLIS) {
+      printedAt.put(task, now);
+      print("%s fails, and is repeated: %s".formatted(task, why));
+    }
+  }
+
+  synchronized void succeeded(String task) {
+    if (printedAt.remove(task) != null) {
+      print(task + " works again");
+    }
+  }
+
+  static String time(long millis) {
+    return TimeText.format(millis, ZoneId.systemDefault());
+  }
+}

@@ -1,0 +1,70 @@
+package dev.memdi.cli.archive;
+
+import dev.memdi.api.codec.CheckedRecords;
+import dev.memdi.archive.feed.FeedCodec;
+import dev.memdi.archive.feed.LogCursor;
+import dev.memdi.archive.feed.RestorePoint;
+import dev.memdi.cli.client.ClusterCommand;
+import dev.memdi.cli.client.NodeClient;
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Duration;
+
+/** Asks the nodes of a cluster for what an archiver needs of one keyspace. Not thread-safe. */
+final class FeedClient {
+  /** A frozen node must not cost many points. But a huge entry may take longer. */
+  private static final Duration FIRST_PATIENCE = Duration.ofSeconds(6);
+
+  private static final Duration MOST_PATIENCE = Duration.ofMinutes(1);
+
+  private final NodeClient node;
+  private final String parameters;
+  private final long reader;
+  private int failures; // in a row
+
+  FeedClient(NodeClient node, String keyspace, long reader) {
+    this.node = node;
+    this.parameters = "?timeout=5s&keyspace=" + ClusterCommand.escape(keyspace);
+    this.reader = reader;
+  }
+
+  FeedCodec.LogAnswer log(LogCursor after) throws IOException {
+    byte[] request = FeedCodec.encode(new FeedCodec.LogRequest(reader, after)).array();
+    try (InputStream in = post("log", request, patience())) {
+      FeedCodec.LogAnswer answer = FeedCodec.readAnswer(in);
+      var _ = in.read(); // a connection is used again only after the end of its response
+      failures = 0;
+      return answer;
+    }
+  }
+
+  RestorePoint point() throws IOException {
+    try (InputStream in = post("point", new byte[0], patience())) {
+      RestorePoint point = FeedCodec.readPoint(new CheckedRecords.Reader(in));
+      failures = 0;
+      return point;
+    }
+  }
+
+  /** Opens a stream with a point and its chunks. */
+  InputStream base() throws IOException {
+    return post("base", new byte[0], MOST_PATIENCE);
+  }
+
+  /** A node that takes connections may still be cut off from the others. */
+  void failed() {
+    failures++;
+    node.useNextNode();
+  }
+
+  private Duration patience() {
+    Duration doubled = FIRST_PATIENCE.multipliedBy(1L << Math.min(failures / 2, 4));
+    return doubled.compareTo(MOST_PATIENCE) < 0 ? doubled : MOST_PATIENCE;
+  }
+
+  private InputStream post(String route, byte[] body, Duration patience) throws IOException {
+    return new BufferedInputStream(
+        node.stream("/cluster/archive/" + route + parameters, body, patience));
+  }
+}

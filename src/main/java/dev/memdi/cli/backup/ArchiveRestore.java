@@ -1,0 +1,279 @@
+package dev.memdi.cli.backup;
+
+import dev.memdi.api.Keyspace;
+import dev.memdi.api.codec.MalformedBytesException;
+import dev.memdi.archive.DamagedObjectException;
+import dev.memdi.archive.KeyspaceArchive;
+import dev.memdi.archive.PointReplay;
+import dev.memdi.archive.SegmentHead;
+import dev.memdi.archive.store.ArchiveStore;
+import dev.memdi.cli.terminal.ProgressPrinter;
+import dev.memdi.cli.terminal.TimeText;
+import dev.memdi.compression.Zstandard;
+import dev.memdi.engine.EngineException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.ZoneId;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+
+/** Turns each keyspace's last point before a time into an ordinary backup file. */
+public final class ArchiveRestore {
+  /** A keyspace of the file, and what writes its shards, from that number on. */
+  private record Chosen(Part.Keyspace keyspace, long millis, Content content) {}
+
+  private interface Content {
+    void write(BackupWriter writer, int firstShard) throws IOException;
+  }
+
+  private final ArchiveStore store;
+  private final long until;
+  private final ZoneId zone;
+  private final Path scratch;
+  private final ProgressPrinter progress;
+
+  /**
+   * @param until milliseconds since 1970
+   * @param zone in which times are printed
+   * @param scratch an empty directory
+   */
+  ArchiveRestore(
+      ArchiveStore store, long until, ZoneId zone, Path scratch, ProgressPrinter progress) {
+    this.store = store;
+    this.until = until;
+    this.zone = zone;
+    this.scratch = scratch;
+    this.progress = progress;
+  }
+
+  /** Writes these keyspaces, or all if none is named. */
+  void toFile(Path file, List<String> only) throws IOException {
+    Zstandard.loadBeside(file);
+    Zstandard.require("the archive");
+    SortedMap<String, KeyspaceArchive> all = KeyspaceArchive.listAll(store);
+    if (all.isEmpty()) {
+      throw new IOException(store.locate("") + " has no archive. For a backup, leave out --time");
+    }
+    if (until != Long.MAX_VALUE) {
+      progress.print("looking for the last point before " + time(until));
+    }
+    for (String name : only) {
+      if (!all.containsKey(name)) {
+        throw new IOException(
+            "%s has no keyspace %s, only %s"
+                .formatted(store.locate(""), name, String.join(", ", all.keySet())));
+      }
+    }
+    List<Chosen> chosen = new ArrayList<>();
+    for (KeyspaceArchive archive : all.values()) {
+      if (only.isEmpty() || only.contains(archive.keyspace())) {
+        choose(archive, !only.isEmpty()).ifPresent(chosen::add);
+      }
+    }
+    if (chosen.isEmpty()) {
+      throw new IOException(store.locate("") + " has no keyspace at that time");
+    }
+    chosen.sort(Comparator.comparing(it -> !it.keyspace.name().equals(Keyspace.DEFAULT)));
+    long madeAt = chosen.stream().mapToLong(Chosen::millis).max().orElseThrow();
+    var header = new Part.Header(chosen.stream().map(Chosen::keyspace).toList(), madeAt);
+    try (BackupWriter writer = BackupWriter.create(file, header)) {
+      int firstShard = 0;
+      for (Chosen one : chosen) {
+        one.content.write(writer, firstShard);
+        firstShard += one.keyspace.shards();
+      }
+      writer.finish();
+    } catch (MalformedBytesException | EngineException e) {
+      throw new IOException(
+          "%s can't be replayed: %s".formatted(store.locate(""), e.getMessage()), e);
+    }
+  }
+
+  private Optional<Chosen> choose(KeyspaceArchive archive, boolean isNamed) throws IOException {
+    String name = archive.keyspace();
+    Optional<KeyspaceArchive.Found> found = archive.lastPointUntil(until);
+    var copy = archive.copies().floorEntry(until);
+    if (copy != null && found.filter(it -> it.point().millis() > copy.getKey()).isEmpty()) {
+      return Optional.of(ofCopy(name, copy.getValue()));
+    }
+    requireLatest(archive, found);
+    if (found.isEmpty()) {
+      boolean wasCut = !archive.segments().isEmpty() && archive.segments().first() > 1;
+      if (isNamed || wasCut || name.equals(Keyspace.DEFAULT)) {
+        throw new IOException(
+            "keyspace %s has no point %s: see memdi archive --list %s"
+                .formatted(
+                    name,
+                    until == Long.MAX_VALUE ? "yet" : "before " + time(until),
+                    store.locate("")));
+      }
+      progress.print(
+          "memdi: keyspace %s is left out: it was not archived yet at that time".formatted(name));
+      return Optional.empty();
+    }
+    SegmentHead head = found.get().head();
+    Optional<Long> dropped =
+        archive.droppedAfter(head.latest()).filter(at -> at <= until && !isNamed);
+    if (dropped.isPresent()) {
+      progress.print(
+          "memdi: keyspace %1$s is left out: it was gone at %2$s. --keyspace %1$s restores it"
+              .formatted(name, time(dropped.get())));
+      return Optional.empty();
+    }
+    progress.print("keyspace %s: the point of %s".formatted(name, time(head.latest().millis())));
+    return Optional.of(
+        new Chosen(
+            new Part.Keyspace(name, head.to().shards(), head.settings()),
+            head.latest().millis(),
+            (writer, firstShard) -> replay(archive, found.get(), writer, firstShard)));
+  }
+
+  /** The user must agree to an earlier point than the archive once had. */
+  private void requireLatest(KeyspaceArchive archive, Optional<KeyspaceArchive.Found> found)
+      throws IOException {
+    Optional<SegmentHead.Point> point = found.map(KeyspaceArchive.Found::point);
+    boolean endsSpan = found.map(it -> it.point().equals(it.span().last())).orElse(true);
+    if (endsSpan && point.filter(it -> it.millis() == until).isEmpty()) {
+      Optional<String> fault =
+          archive.faultAfter(point.map(SegmentHead.Point::segment).orElse(0L), until);
+      if (fault.isPresent()) {
+        throw new IOException(fault.get() + ". " + advice(archive, found));
+      }
+    }
+  }
+
+  private String advice(KeyspaceArchive archive, Optional<KeyspaceArchive.Found> earlier) {
+    return earlier
+        .map(it ->
+            "For the last point of keyspace %s before that object, add --time '%s'"
+                .formatted(archive.keyspace(), time(it.point().millis())))
+        .orElse("memdi archive --verify shows which points are left");
+  }
+
+  private void replay(
+      KeyspaceArchive archive, KeyspaceArchive.Found wanted, BackupWriter writer, int firstShard)
+      throws IOException {
+    var workspace =
+        new PointReplay.Workspace(
+            scratch,
+            Runtime.getRuntime().maxMemory(),
+            doing -> progress.update(archive.keyspace() + ": " + doing));
+    BackupWriter.Mark start = writer.mark();
+    for (KeyspaceArchive.Found found = wanted; ; ) {
+      try {
+        warnOfRelease(
+            PointReplay.restore(
+                archive,
+                found,
+                workspace,
+                (shard, point, state) -> {
+                  writer.beginShard(
+                      new Part.Shard(firstShard + shard, state.appliedIndex(), point.millis()));
+                  state.export(
+                      point.state().shardTimes().get(shard),
+                      page -> {
+                        writer.page(new Part.Page(page.entries(), page.collections()));
+                        workspace
+                            .progress()
+                            .accept(
+                                "writing shard %d; %s so far"
+                                    .formatted(shard + 1, ProgressPrinter.bytes(writer.bytes())));
+                      });
+                  writer.endShard();
+                }));
+        return;
+      } catch (DamagedObjectException e) {
+        archive.exclude(e);
+        Optional<KeyspaceArchive.Found> other = archive.lastPointUntil(wanted.point().millis());
+        found =
+            other
+                .filter(it -> it.point().equals(wanted.point()))
+                .orElseThrow(
+                    () -> new IOException(e.getMessage() + ". " + advice(archive, other), e));
+        progress.print(
+            "memdi: warning: %s. Starting from an earlier base".formatted(e.getMessage()));
+        writer.rewind(start);
+      }
+    }
+  }
+
+  private void warnOfRelease(SegmentHead.Point base) {
+    String own =
+        Objects.requireNonNullElse(getClass().getPackage().getImplementationVersion(), "unknown");
+    if (!base.state().release().equals(own)) {
+      progress.print(
+          "memdi: warning: release %s wrote this archive, and %s has replayed it. A command that was corrected between them may give another result"
+              .formatted(base.state().release(), own));
+    }
+  }
+
+  private Chosen ofCopy(String name, KeyspaceArchive.Copy copy) throws IOException {
+    progress.print("keyspace %s: the copy of %s".formatted(name, time(copy.millis())));
+    Path file = scratch.resolve(name + ".copy");
+    BackupReader.Summary summary = download(store, copy, file);
+    return new Chosen(
+        summary.header().keyspaces().getFirst(),
+        copy.millis(),
+        (writer, firstShard) -> new Renumbering(summary, writer, firstShard).run(file));
+  }
+
+  /** Writes the copy of a leaderless keyspace to a file, and checks it. */
+  public static BackupReader.Summary download(
+      ArchiveStore store, KeyspaceArchive.Copy copy, Path file) throws IOException {
+    try (InputStream in = store.read(copy.name())) {
+      Files.copy(in, file, StandardCopyOption.REPLACE_EXISTING);
+      return BackupReader.read(file, (_, _, _) -> {});
+    } catch (BackupReader.DamagedException e) {
+      throw new IOException(
+          String.valueOf(e.getMessage()).replace(file.toString(), store.locate(copy.name())), e);
+    }
+  }
+
+  /** Appends the shards of one backup to another. A reader does not visit the empty ones. */
+  private static final class Renumbering {
+    private final List<BackupReader.ShardSummary> shards;
+    private final BackupWriter writer;
+    private final int firstShard;
+    private int open = -1;
+
+    Renumbering(BackupReader.Summary summary, BackupWriter writer, int firstShard) {
+      this.shards = summary.shards();
+      this.writer = writer;
+      this.firstShard = firstShard;
+    }
+
+    void run(Path file) throws IOException {
+      BackupReader.read(
+          file,
+          (_, shard, page) -> {
+            advanceTo(shard);
+            writer.page(page);
+          });
+      advanceTo(shards.size());
+    }
+
+    private void advanceTo(int number) throws IOException {
+      while (open < number) {
+        if (open >= 0) {
+          writer.endShard();
+        }
+        if (++open < shards.size()) {
+          Part.Shard shard = shards.get(open).shard();
+          writer.beginShard(
+              new Part.Shard(firstShard + open, shard.revision(), shard.madeAtMillis()));
+        }
+      }
+    }
+  }
+
+  private String time(long millis) {
+    return TimeText.format(millis, zone);
+  }
+}

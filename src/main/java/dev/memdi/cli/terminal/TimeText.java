@@ -1,0 +1,199 @@
+package dev.memdi.cli.terminal;
+
+import dev.memdi.config.Durations;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalTime;
+import java.time.Month;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
+import java.time.format.DateTimeFormatter;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Reads a time in the past as people type it, or paste it from a log. It takes the time of day, the
+ * date and the zone out of the text, in any order. Nothing else may be left.
+ */
+public final class TimeText {
+  public static final String EXAMPLES =
+      "2027-01-05T14:03:00Z, '2027-01-05 15:03 Europe/Berlin', 14:03, 'yesterday 14:03', '10m ago'";
+
+  private static final DateTimeFormatter PRINTED =
+      DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss.SSS", Locale.ROOT);
+  private static final Pattern AGO = Pattern.compile("-(.+)|(.+) ago");
+  private static final Pattern EPOCH = Pattern.compile("@?(\\d{10})(?:\\.?(\\d{3})\\d*)?");
+  private static final Pattern COMPACT =
+      Pattern.compile("^(\\d{4})(\\d\\d)(\\d\\d)t(\\d\\d)(\\d\\d)(\\d\\d)");
+  private static final Pattern TIME =
+      Pattern.compile(
+          "(?<![\\d:+-])t?(\\d{1,2})(?::(\\d\\d)(?::(\\d\\d)(?:[.,](\\d{1,9}))?)?|(?= ?[ap]m\\b))(?: ?([ap])m\\b)?");
+  private static final Pattern YEAR_FIRST =
+      Pattern.compile("(\\d{4})[-/.](\\d{1,2})[-/.](\\d{1,2})t?");
+  private static final Pattern DAY_FIRST = Pattern.compile("(\\d{1,2})\\.(\\d{1,2})\\.(\\d{4})");
+  private static final String MONTH = "(jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)[a-z]*\\.?";
+  private static final Pattern DAY_AND_MONTH =
+      Pattern.compile("(?<![\\d:])(\\d{1,2})\\.? " + MONTH);
+  private static final Pattern MONTH_AND_DAY = Pattern.compile("\\b" + MONTH + " (\\d{1,2})\\b");
+  private static final Pattern YEAR = Pattern.compile("(?<![\\d+-])(2\\d{3})\\b");
+  private static final Pattern DAY_WORD = Pattern.compile("\\b(today|yesterday)\\b");
+  private static final Pattern FILLER =
+      Pattern.compile("^(?:mon|tue|wed|thu|fri|sat|sun)[a-z]*\\b|,|\\bat\\b");
+  private static final Pattern ZONE_IN_BRACKETS =
+      Pattern.compile("(?<=[+-]\\d\\d:\\d\\d|\\dz|utc) *[\\[(][^\\[(]+[\\])]$");
+
+  /** Only abbreviations that mean one offset in the whole world. */
+  private static final Map<String, Integer> HOURS_OF_ZONES =
+      Map.ofEntries(
+          Map.entry("wet", 0),
+          Map.entry("west", 1),
+          Map.entry("cet", 1),
+          Map.entry("cest", 2),
+          Map.entry("eet", 2),
+          Map.entry("eest", 3),
+          Map.entry("jst", 9),
+          Map.entry("est", -5),
+          Map.entry("edt", -4),
+          Map.entry("mst", -7),
+          Map.entry("mdt", -6),
+          Map.entry("pst", -8),
+          Map.entry("pdt", -7));
+
+  private String rest;
+
+  private TimeText(String text) {
+    this.rest = text;
+  }
+
+  /** As in {@code 2027-01-05 15:03:00.000 +01:00 (Europe/Berlin)}. {@link #parse} reads it. */
+  public static String format(long millis, ZoneId zone) {
+    ZonedDateTime time = Instant.ofEpochMilli(millis).atZone(zone);
+    String offset = time.getOffset().equals(ZoneOffset.UTC) ? "UTC" : time.getOffset().getId();
+    boolean isNamed = !zone.normalized().equals(time.getOffset());
+    return PRINTED.format(time) + " " + offset + (isNamed ? " (" + zone + ")" : "");
+  }
+
+  /**
+   * Reads a time. Without a date, it is the last such time of day.
+   *
+   * @param now its zone holds for a text without one
+   * @throws DateTimeException with a message for the user
+   */
+  public static ZonedDateTime parse(String text, ZonedDateTime now) {
+    String plain = text.strip().replaceAll("[\\s\\h]+", " ").toLowerCase(Locale.ROOT);
+    Matcher ago = AGO.matcher(plain);
+    Matcher epoch = EPOCH.matcher(plain);
+    if (ago.matches()) {
+      String amount =
+          (ago.group(1) == null ? ago.group(2) : ago.group(1)).replaceFirst("^an? ", "1 ");
+      return now.minus(Durations.parse(amount).orElseThrow(TimeText::unreadable));
+    } else if (epoch.matches()) {
+      long millis =
+          Long.parseLong(epoch.group(1) + (epoch.group(2) == null ? "000" : epoch.group(2)));
+      return Instant.ofEpochMilli(millis).atZone(now.getZone());
+    }
+    return new TimeText(COMPACT.matcher(plain).replaceFirst("$1-$2-$3 $4:$5:$6")).read(now);
+  }
+
+  private ZonedDateTime read(ZonedDateTime now) {
+    var _ = take(ZONE_IN_BRACKETS); // the offset before it is exact
+    Optional<LocalDate> numeric =
+        take(YEAR_FIRST)
+            .map(it -> date(it, 1, 2, 3))
+            .or(() -> take(DAY_FIRST).map(it -> date(it, 3, 2, 1)));
+    Optional<LocalTime> time = take(TIME).map(TimeText::time);
+    rest = FILLER.matcher(rest).replaceAll(" ").strip().replaceAll(" +", " ");
+    Optional<LocalDate> date = numeric.or(() -> namedDate(now.toLocalDate()));
+    Optional<Integer> daysAgo = take(DAY_WORD).map(word -> word.group().equals("today") ? 0 : 1);
+    if ((date.isPresent() && daysAgo.isPresent())
+        || (date.isEmpty() && daysAgo.isEmpty() && time.isEmpty())) {
+      throw unreadable();
+    }
+    ZoneId zone = rest.isBlank() ? now.getZone() : zone(rest.strip());
+    LocalDate day =
+        date.orElse(now.withZoneSameInstant(zone).toLocalDate().minusDays(daysAgo.orElse(0)));
+    ZonedDateTime result = ZonedDateTime.of(day, time.orElse(LocalTime.MIDNIGHT), zone);
+    if (date.isEmpty() && daysAgo.isEmpty() && result.isAfter(now.plusHours(12))) {
+      result = result.minusDays(1); // a nearer future is more likely a wrong zone
+    }
+    if (zone.getRules().getValidOffsets(result.toLocalDateTime()).size() > 1) {
+      throw new DateTimeException(
+          "that time of day happened twice in %s: add its offset, such as %s"
+              .formatted(zone, result.getOffset()));
+    }
+    return result;
+  }
+
+  private Optional<MatchResult> take(Pattern part) {
+    Matcher matcher = part.matcher(rest);
+    if (!matcher.find()) {
+      return Optional.empty();
+    }
+    rest = rest.substring(0, matcher.start()) + " " + rest.substring(matcher.end());
+    return Optional.of(matcher.toMatchResult());
+  }
+
+  private static LocalDate date(MatchResult match, int year, int month, int day) {
+    return LocalDate.of(number(match, year), number(match, month), number(match, day));
+  }
+
+  private Optional<LocalDate> namedDate(LocalDate today) {
+    return take(DAY_AND_MONTH)
+        .map(it -> inYear(it.group(2), number(it, 1), today))
+        .or(() -> take(MONTH_AND_DAY).map(it -> inYear(it.group(1), number(it, 2), today)));
+  }
+
+  private LocalDate inYear(String name, int day, LocalDate today) {
+    Month month =
+        Stream.of(Month.values())
+            .filter(it -> it.name().startsWith(name.toUpperCase(Locale.ROOT)))
+            .findFirst()
+            .orElseThrow();
+    int lastSuchYear = today.getYear() - (month.compareTo(today.getMonth()) > 0 ? 1 : 0);
+    return LocalDate.of(take(YEAR).map(it -> number(it, 1)).orElse(lastSuchYear), month, day);
+  }
+
+  private static LocalTime time(MatchResult match) {
+    int hour = number(match, 1);
+    if (match.group(5) != null && (hour < 1 || hour > 12)) {
+      throw unreadable();
+    } else if (match.group(5) != null) {
+      hour = hour % 12 + (match.group(5).equals("p") ? 12 : 0);
+    }
+    String nanos = ((match.group(4) == null ? "" : match.group(4)) + "000000000").substring(0, 9);
+    return LocalTime.of(hour, number(match, 2), number(match, 3), Integer.parseInt(nanos));
+  }
+
+  private static int number(MatchResult match, int group) {
+    return match.group(group) == null ? 0 : Integer.parseInt(match.group(group));
+  }
+
+  private static ZoneId zone(String text) {
+    String name = text.replaceFirst("^([+-]\\d{4}) [a-z]+$", "$1"); // as Go prints it
+    Integer hours = HOURS_OF_ZONES.get(name);
+    if (hours != null) {
+      return ZoneOffset.ofHours(hours);
+    } else if (name.matches("z|(utc|gmt)?[+-]\\d{1,2}(:?\\d\\d)?")) {
+      return ZoneId.of(name.toUpperCase(Locale.ROOT)).normalized();
+    }
+    return ZoneId.getAvailableZoneIds().stream()
+        .filter(name::equalsIgnoreCase)
+        .findFirst()
+        .map(ZoneId::of)
+        .orElseThrow(() ->
+            new DateTimeException(
+                "'%s' is neither a date such as 2027-01-05, nor a zone such as UTC, +01:00 or Europe/Berlin"
+                    .formatted(name)));
+  }
+
+  private static DateTimeException unreadable() {
+    return new DateTimeException("it is no time; write it like " + EXAMPLES);
+  }
+}
