@@ -7,6 +7,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.Memdi;
 import dev.memdi.Ports;
+import dev.memdi.api.admin.AdminCommand;
 import dev.memdi.testing.Await;
 import dev.memdi.tls.TestCertificates;
 import io.grpc.Grpc;
@@ -117,6 +118,8 @@ class MetricsPageTest {
       node.whenReady().toCompletableFuture().join();
       var _ = node.serveResp().orElseThrow();
       callGrpc(node.serveGrpc().orElseThrow().getPort());
+      var freeze = new AdminCommand.FreezeKeyspace("default");
+      var _ = node.administration().execute(freeze).toCompletableFuture().join();
       URI uri =
           URI.create("http://127.0.0.1:" + node.serveHttp().orElseThrow().getPort() + "/metrics");
       // These appear only after a request has ended, or with a periodic refresh.
@@ -129,7 +132,9 @@ class MetricsPageTest {
                   .body(),
           text ->
               Stream.of("http_requests", "grpc_requests", "engine_disk_bytes", "leaderless_bytes")
-                  .allMatch(name -> text.contains("\nmemdi_" + name)));
+                      .allMatch(name -> text.contains("\nmemdi_" + name))
+                  && text.lines()
+                      .anyMatch(line -> line.matches("memdi_store_frozen.*default.* 1.0")));
     } finally {
       system.terminate();
       system.getWhenTerminated().toCompletableFuture().join();

@@ -163,7 +163,7 @@ class KeyspaceCommandTest {
     create("notes", "--mode", "leaderless", "--copies", "2", "--merge", "siblings", "--ack", "one");
     assertThat(outputOf(new KeyspaceCommand.ListAll()))
         .containsPattern(
-            "notes +leaderless +- +2 +memory +memory +one +one +siblings +- +- +- +0 +0 B\n");
+            "notes +leaderless +- +2 +memory +memory +one +one +siblings +- +- +- +- +0 +0 B\n");
     assertThat(
             outputOf(
                 new KeyspaceCommand.Create(),

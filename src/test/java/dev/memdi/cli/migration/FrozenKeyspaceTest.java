@@ -8,6 +8,10 @@ import dev.memdi.cli.admin.MonitoringCommands;
 import dev.memdi.cli.backup.BackupCommand;
 import dev.memdi.edge.resp.RawRespClient;
 import dev.memdi.testing.Await;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -41,6 +45,15 @@ class FrozenKeyspaceTest {
     return ended.out() + ended.err();
   }
 
+  /** The status and the body. */
+  private static String get(String path) throws Exception {
+    try (HttpClient http = HttpClient.newHttpClient()) {
+      var request = HttpRequest.newBuilder(URI.create(memdi.urls.getFirst()).resolve(path)).build();
+      HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
+      return response.statusCode() + " " + response.body();
+    }
+  }
+
   private static RawRespClient blocked(String key) {
     RawRespClient client = new RawRespClient(memdi.respPort);
     client.send("BLPOP", key, "0");
@@ -49,7 +62,7 @@ class FrozenKeyspaceTest {
   }
 
   @Test
-  void frozenKeyspaceRefusesClientsAndIsStillCopied() {
+  void frozenKeyspaceRefusesClientsAndIsStillCopied() throws Exception {
     assertThat(memdi.resp.call("FLUSHALL")).isEqualTo("+OK");
     assertThat(memdi.resp.call("MSET", "a", "1", "b", "2")).isEqualTo("+OK");
     try (RawRespClient waiting = blocked("jobs")) {
@@ -73,6 +86,8 @@ class FrozenKeyspaceTest {
           .startsWith("-FROZEN")
           .contains("memdi keyspace thaw");
     }
+    assertThat(get("/kv/a")).startsWith("423").contains("urn:memdi:frozen", "memdi keyspace thaw");
+    assertThat(get("/health/ready")).startsWith("200");
     assertThat(memdi.resp.call("INFO")).contains("redis_version");
     assertThat(printed(new KeyspaceCommand.ListAll())).contains("frozen");
     assertThat(memdi.run(new MonitoringCommands.Health()).out()).contains("thaw default");
