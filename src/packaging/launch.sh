@@ -26,6 +26,12 @@ case "$1 $(uname)" in
   "node Linux" | "local Linux") trim=-XX:TrimNativeHeapInterval=20000 ;;
 esac
 
+# The JVM prints its warnings to standard output, where they would damage a backup.
+warnings=
+case " $* " in
+  *" backup"*" - "*) warnings="-Xlog:all=off:stdout -Xlog:all=warning,aot=off,cds=off,gc+ergo=off:stderr" ;;
+esac
+
 # The jar's manifest lists its libraries, so older ones that are still in lib/ are ignored.
 # The user's jars come last, so that the start cache still fits.
 set -- -cp "$program/memdi.jar${MEMDI_CLASSPATH:+:$MEMDI_CLASSPATH}" dev.memdi.Main "$@"
@@ -43,4 +49,4 @@ esac
 
 set -f # no file name expansion in MEMDI_JAVA_OPTS
 # shellcheck disable=SC2086 # split into words on purpose
-exec "$java_home/bin/java" "@$home/conf/jvm.options" $pages $trim $collector $MEMDI_JAVA_OPTS "$@"
+exec "$java_home/bin/java" "@$home/conf/jvm.options" $pages $trim $warnings $collector $MEMDI_JAVA_OPTS "$@"
