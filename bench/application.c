@@ -194,7 +194,7 @@ static void report(struct sample *samples, long count, double seconds) {
   qsort(samples, count, sizeof *samples, by_millis);
   printf("{\"per_second\": %.0f, \"p50_ms\": %.1f, \"p99_ms\": %.1f, \"errors\": %ld, \"first_error\": \"%s\", ",
          count / seconds, samples[count / 2].millis, samples[count * 99 / 100].millis, errors, first_error);
-  printf("\"p99_ms_by_second\": {");
+  printf("\"p999_ms\": %.1f, \"p99_ms_by_second\": {", samples[count * 999 / 1000].millis);
   qsort(samples, count, sizeof *samples, by_second);
   for (long first = 0, end = 0; first < count; first = end) {
     while (end < count && (int)samples[end].due == (int)samples[first].due) end++;
