@@ -29,6 +29,9 @@ public final class KeyspaceArchiver {
   /** With more segments waiting, the target is down or slow, and a base would fail. */
   private static final int MOST_WAITING = 2;
 
+  /** A segment may grow to this many times its size while it waits for the point of a base. */
+  private static final int MOST_GROWTH = 8;
+
   /** What the caller should ask the cluster for. */
   public enum Task {
     NONE,
@@ -68,6 +71,7 @@ public final class KeyspaceArchiver {
   private int pointFailures;
   private int baseFailures;
   private long coveredAt;
+  private boolean awaitsBase; // since it was asked for, until its point is in a segment
 
   /** Goes on after the last segment of an archive. */
   public KeyspaceArchiver(
@@ -166,6 +170,14 @@ public final class KeyspaceArchiver {
   }
 
   /**
+   * Call it before asking for a base. A replay begins with the segment of the base's point, so no
+   * earlier one may get entries after that point.
+   */
+  public void askingForBase() {
+    awaitsBase = true;
+  }
+
+  /**
    * The cluster has taken a point. It {@link #awaitsEntries} until the logs have been followed up
    * to it.
    *
@@ -173,6 +185,7 @@ public final class KeyspaceArchiver {
    */
   public void opened(RestorePoint point, OptionalLong baseId, long askedAt) {
     pointAt = askedAt + policy.every().toMillis();
+    awaitsBase = baseId.isPresent();
     // a search by time needs times that rise, also if the next node's clock is behind
     RestorePoint later = point.at(Math.max(point.millis(), lastMillis + 1));
     if (chain == null && baseId.isPresent()) {
@@ -190,6 +203,7 @@ public final class KeyspaceArchiver {
 
   /** The cluster gave no point. Each attempt may pause it, so the next ones wait longer. */
   public void refused(long now) {
+    awaitsBase = false;
     pointAt = now + pause(pointFailures++, LONGEST_PAUSE);
   }
 
@@ -201,13 +215,14 @@ public final class KeyspaceArchiver {
     Opened point = opened;
     if (point != null && present.hasReached(point.point.cursor(), rules)) {
       opened = null;
+      awaitsBase = false;
       if (present.includes(point.point.cursor())) {
         sealPoint(present, point);
       } else {
         refused(point.askedAt); // a leader has changed while the point was taken
       }
     }
-    if (present.bytes() >= policy.objectBytes()) {
+    if (present.bytes() >= (long) policy.objectBytes() * (awaitsBase ? MOST_GROWTH : 1)) {
       seal(present, OptionalLong.empty(), OptionalLong.empty());
     }
   }
@@ -218,8 +233,9 @@ public final class KeyspaceArchiver {
     lastMillis = point.point.millis();
     present.addPoint(segment, point.point);
     unstored.add(new Sealed(segment, present.first(), point.point.cursor(), point.askedAt));
-    seal(present, point.base, OptionalLong.empty());
-    point.base.ifPresent(id ->
+    OptionalLong baseId = present.hasSealedAfter(point.point.cursor()) ? OptionalLong.empty() : point.base;
+    seal(present, baseId, OptionalLong.empty());
+    baseId.ifPresent(id ->
         nextBase = new Base(new BaseId(segment, id), present.first(), point.point, logBytes, 0));
   }
 

@@ -69,6 +69,11 @@ final class SegmentChain {
     return shards().anyMatch(shard -> logs.get(shard).lastWrite() > cursor.index(shard));
   }
 
+  /** Whether an earlier segment than the present one has entries after a cursor. */
+  boolean hasSealedAfter(LogCursor cursor) {
+    return shards().anyMatch(shard -> from.index(shard) > cursor.index(shard));
+  }
+
   boolean isOfSameShards(LogCursor cursor) {
     return cursor.firstShard() == from.firstShard() && cursor.shards() == logs.size();
   }

@@ -106,6 +106,21 @@ class KeyspaceArchiverTest {
   }
 
   @Test
+  void noSegmentBeforeThatOfABaseHasEntriesAfterItsPoint() throws IOException {
+    keyspace.base();
+    for (int writes : List.of(500, 20)) {
+      keyspace.archiver.askingForBase();
+      RestorePoint point = keyspace.present();
+      new Random(1).longs(writes).forEach(number -> keyspace.set("a", "" + number));
+      keyspace.follow();
+      keyspace.archiver.opened(point, OptionalLong.of(1), keyspace.now);
+      assertThat(keyspace.archiver.baseToStore().isPresent())
+          .as("a segment waits for the point, unless it has grown too large")
+          .isEqualTo(writes == 20);
+    }
+  }
+
+  @Test
   void aRestartedArchiverGoesOnWithoutABase() throws IOException {
     keyspace.base();
     keyspace.set("a", "1");

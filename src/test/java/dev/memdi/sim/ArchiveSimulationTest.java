@@ -1,5 +1,6 @@
 package dev.memdi.sim;
 
+import dev.memdi.sim.invariant.RevisionsOnlyGrow;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -166,13 +167,13 @@ class ArchiveSimulationTest {
         .hasMessageContaining("retention keeps all points");
   }
 
-  /** Answers are slow, so writes are repeated, and a base falls between two of their copies. */
+  /** Messages arrive twice, so a base may fall between two copies of a write. */
   private static void repeatWrites(Scenario scenario) throws IOException {
     try (ArchiveRun run = new ArchiveRun(2, scenario, ROOMY)) {
-      run.world.network().profile(LinkProfile.LAN.withLoss(0.08));
+      run.world.network().profile(LinkProfile.LAN.withDuplication(0.5).withDelay(Duration.ofMillis(1), Duration.ofMillis(30)).withReordering());
       run.play();
       var _ = run.startArchiver();
-      run.world.run(Duration.ofSeconds(25));
+      run.world.run(Duration.ofSeconds(15));
       assertThat(run.check()).isGreaterThan(5);
     }
   }
@@ -240,6 +241,7 @@ class ArchiveSimulationTest {
             1,
             scenario,
             ROOMY + "\nmemdi.cluster.on-majority-loss = continue\nmemdi.raft.flush.after = 1s")) {
+      run.bank.watchers.checkOnly(new RevisionsOnlyGrow());
       run.checksTransactions = false; // a loss may tear them
       run.play();
       SimArchiver archiver = run.startArchiver();

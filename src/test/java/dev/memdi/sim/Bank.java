@@ -47,6 +47,7 @@ final class Bank {
   private static final Key COUNT = Key.utf8("transfers");
 
   final Cluster cluster;
+  final Watchers watchers;
   private final World world;
   private final RandomGenerator random;
   long transfers; // acknowledged
@@ -62,7 +63,7 @@ final class Bank {
   Bank(World world, Scenario scenario, Config settings) {
     this.world = world;
     this.random = world.random().split();
-    Watchers watchers = new Watchers(world, new Coverage(), scenario.bug().lossRules());
+    this.watchers = new Watchers(world, new Coverage(), scenario.bug().lossRules());
     this.cluster = new Cluster(world, scenario, watchers, false, settings);
     cluster.remind();
     assertThat(world.runUntil(() -> cluster.isWhole(3), Duration.ofSeconds(60))).isTrue();

@@ -125,6 +125,9 @@ final class SimArchiver {
       return;
     }
     long askedAt = now();
+    if (task == KeyspaceArchiver.Task.BASE) {
+      archiver.askingForBase();
+    }
     await(
         PointFeed.open(node.get(), PATIENCE, "sim", "1.0", this::now),
         feed -> {

@@ -207,7 +207,12 @@ final class KeyspaceWorker {
   }
 
   private void openBase(FeedClient feed, long askedAt) throws IOException, InterruptedException {
-    if (!await(() -> archiver.cursor().isPresent(), 0)) {
+    boolean isFollowing;
+    synchronized (this) {
+      archiver.askingForBase();
+      isFollowing = archiver.cursor().isPresent();
+    }
+    if (!isFollowing) {
       var _ = feed.log(LogCursor.NONE); // from now on, the leaders keep entries for this archiver
     }
     InputStream stream = feed.base();
