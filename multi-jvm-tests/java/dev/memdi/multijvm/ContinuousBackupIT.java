@@ -4,11 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.Ports;
 import dev.memdi.archive.store.S3Server;
+import dev.memdi.cli.admin.Ended;
 import dev.memdi.cli.archive.ArchiveCommand;
 import dev.memdi.cli.backup.BackupReader;
 import dev.memdi.cli.backup.RestoreCommand;
-import dev.memdi.cli.admin.Ended;
-import java.util.concurrent.locks.LockSupport;
 import dev.memdi.cli.terminal.TimeText;
 import dev.memdi.testing.Await;
 import java.io.IOException;
@@ -28,6 +27,7 @@ import java.util.NavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -42,7 +42,10 @@ import redis.clients.jedis.Jedis;
 import redis.clients.jedis.Transaction;
 import redis.clients.jedis.exceptions.JedisException;
 
-/** An archiver's process stores in a real S3 server, while transfers keep the sum of all accounts at 0. */
+/**
+ * An archiver's process stores in a real S3 server, while transfers keep the sum of all accounts at
+ * 0.
+ */
 @Tag("long")
 class ContinuousBackupIT {
   private static final int ACCOUNTS = 64;
@@ -50,10 +53,12 @@ class ContinuousBackupIT {
   private static final Pattern AGE = Pattern.compile("keyspace=\"default\".*} (.*)");
 
   @RegisterExtension
-  static final RealCluster CLUSTER = RealCluster.direct(8).withDefaultsOn(new PlainDisks()).preparing(Node::serveResp);
+  static final RealCluster CLUSTER =
+      RealCluster.direct(8).withDefaultsOn(new PlainDisks()).preparing(Node::serveResp);
 
   private final int metrics = Ports.free();
-  private final NavigableMap<Long, Long> acknowledged = new ConcurrentSkipListMap<>(Map.of(0L, 0L)); // the count at each time
+  private final NavigableMap<Long, Long> acknowledged =
+      new ConcurrentSkipListMap<>(Map.of(0L, 0L)); // the count at each time
   private final AtomicLong begun = new AtomicLong();
   private final List<Process> archivers = new ArrayList<>();
   private volatile boolean working = true;
@@ -108,7 +113,13 @@ class ContinuousBackupIT {
     working = false;
 
     Ended verified = run(new ArchiveCommand(), "--verify", "--points", target);
-    List<String> points = verified.out().lines().filter(line -> line.contains(": a point of ")).map(line -> line.split(" of ")[1]).toList();
+    List<String> points =
+        verified
+            .out()
+            .lines()
+            .filter(line -> line.contains(": a point of "))
+            .map(line -> line.split(" of ")[1])
+            .toList();
     assertThat(points).hasSizeGreaterThanOrEqualTo(7);
     assertThat(points.stream().map(ContinuousBackupIT::millis))
         .as("points from the outage of the store were spooled")
@@ -138,13 +149,22 @@ class ContinuousBackupIT {
       awaitCover(System.currentTimeMillis());
       String time = Instant.ofEpochMilli(flushedAt).toString();
       run(new RestoreCommand(), target, "--time", time, "--at", node.url("/").toString());
-      assertThat(IntStream.range(0, ACCOUNTS).mapToObj(n -> redis.get("account:" + n)).mapToLong(it -> it == null ? 0 : Long.parseLong(it)).sum()).isZero();
-      assertThat(Long.parseLong(redis.get(COUNT))).isPositive().isGreaterThanOrEqualTo(acknowledged.floorEntry(flushedAt - 15_000).getValue());
+      assertThat(
+              IntStream.range(0, ACCOUNTS)
+                  .mapToObj(n -> redis.get("account:" + n))
+                  .mapToLong(it -> it == null ? 0 : Long.parseLong(it))
+                  .sum())
+          .isZero();
+      assertThat(Long.parseLong(redis.get(COUNT)))
+          .isPositive()
+          .isGreaterThanOrEqualTo(acknowledged.floorEntry(flushedAt - 15_000).getValue());
     }
 
     Map<String, String> wrong = s3.environment();
     wrong.put("AWS_SECRET_ACCESS_KEY", "wrong");
-    Ended denied = Ended.run(Ended.with(wrong, new ArchiveCommand()), target, "--at", node.url("/").toString());
+    Ended denied =
+        Ended.run(
+            Ended.with(wrong, new ArchiveCommand()), target, "--at", node.url("/").toString());
     assertThat(denied.code()).isOne();
     assertThat(denied.err()).contains(target, "AWS_SECRET_ACCESS_KEY");
   }
@@ -173,8 +193,12 @@ class ContinuousBackupIT {
   }
 
   private Process startArchiver(String... options) throws IOException {
-    String nodes = CLUSTER.nodes().stream().map(node -> node.url("/").toString()).collect(Collectors.joining(","));
-    List<String> arguments = new ArrayList<>(List.of("archive", target, "--at", nodes, "--metrics", "" + metrics));
+    String nodes =
+        CLUSTER.nodes().stream()
+            .map(node -> node.url("/").toString())
+            .collect(Collectors.joining(","));
+    List<String> arguments =
+        new ArrayList<>(List.of("archive", target, "--at", nodes, "--metrics", "" + metrics));
     arguments.addAll(List.of(options));
     ProcessBuilder builder = MemdiProcess.of(List.of(), arguments);
     builder.environment().keySet().removeIf(name -> name.startsWith("AWS_"));
@@ -197,7 +221,8 @@ class ContinuousBackupIT {
 
   /** The archive's age in seconds; not a number while the archiver does not answer. */
   private double age() {
-    try (InputStream in = URI.create("http://127.0.0.1:" + metrics + "/metrics").toURL().openStream()) {
+    try (InputStream in =
+        URI.create("http://127.0.0.1:" + metrics + "/metrics").toURL().openStream()) {
       Matcher age = AGE.matcher(new String(in.readAllBytes(), StandardCharsets.UTF_8));
       return age.find() ? Double.parseDouble(age.group(1)) : Double.NaN;
     } catch (IOException e) {
@@ -214,7 +239,9 @@ class ContinuousBackupIT {
   }
 
   private void awaitCover(long millis) {
-    Await.until("a point", () -> Await.unless(System.currentTimeMillis() - 1_000 * age() > millis + 2, said()));
+    Await.until(
+        "a point",
+        () -> Await.unless(System.currentTimeMillis() - 1_000 * age() > millis + 2, said()));
   }
 
   private Ended run(Object command, String... arguments) {
@@ -231,13 +258,20 @@ class ContinuousBackupIT {
   private long restoredCount(String point) throws IOException {
     Path file = directory.resolve("point.backup");
     Files.deleteIfExists(file);
-    assertThat(run(new RestoreCommand(), target, "--time", point, "--to-file", file.toString()).err()).contains("the point of " + point);
+    assertThat(
+            run(new RestoreCommand(), target, "--time", point, "--to-file", file.toString()).err())
+        .contains("the point of " + point);
     Map<String, Long> values = new HashMap<>();
     BackupReader.read(
         file,
-        (_, _, page) -> page.entries().forEach(it -> values.put(it.key().bytes().utf8(), Long.valueOf(it.value().utf8()))));
+        (_, _, page) ->
+            page.entries()
+                .forEach(
+                    it -> values.put(it.key().bytes().utf8(), Long.valueOf(it.value().utf8()))));
     long count = values.getOrDefault(COUNT, 0L);
-    assertThat(values.values().stream().mapToLong(Long::longValue).sum() - count).as("the sum at %s: %s", point, values).isZero();
+    assertThat(values.values().stream().mapToLong(Long::longValue).sum() - count)
+        .as("the sum at %s: %s", point, values)
+        .isZero();
     return count;
   }
 }

@@ -233,7 +233,8 @@ public final class KeyspaceArchiver {
     lastMillis = point.point.millis();
     present.addPoint(segment, point.point);
     unstored.add(new Sealed(segment, present.first(), point.point.cursor(), point.askedAt));
-    OptionalLong baseId = present.hasSealedAfter(point.point.cursor()) ? OptionalLong.empty() : point.base;
+    OptionalLong baseId =
+        present.hasSealedAfter(point.point.cursor()) ? OptionalLong.empty() : point.base;
     seal(present, baseId, OptionalLong.empty());
     baseId.ifPresent(id ->
         nextBase = new Base(new BaseId(segment, id), present.first(), point.point, logBytes, 0));

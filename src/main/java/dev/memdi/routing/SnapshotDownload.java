@@ -276,7 +276,9 @@ final class SnapshotDownload extends AbstractBehavior<SnapshotDownload.Command> 
 
   private Behavior<Command> opened(SnapshotExporter.Opened opened) {
     if (reader.isPresent() || opening.isEmpty()) {
-      opened.reader().tell(new SnapshotExporter.Close()); // the second answer to a retry
+      if (!reader.equals(Optional.of(opened.reader()))) {
+        opened.reader().tell(new SnapshotExporter.Close()); // the second answer to a retry
+      }
       return this;
     }
     reader = Optional.of(opened.reader());

@@ -35,7 +35,8 @@ class ScratchReplayTest {
     assertThat(scratch).isEmptyDirectory();
   }
 
-  private List<Result.Entry> replay(KeyspaceArchive archive, long heapBytes, boolean usesDisk) throws IOException {
+  private List<Result.Entry> replay(KeyspaceArchive archive, long heapBytes, boolean usesDisk)
+      throws IOException {
     List<Result.Entry> entries = new ArrayList<>();
     var _ =
         PointReplay.restore(
@@ -46,7 +47,8 @@ class ScratchReplayTest {
               try (Stream<Path> files = Files.list(scratch)) {
                 assertThat(files.findAny().isPresent()).isEqualTo(usesDisk);
               }
-              state.export(point.state().shardTimes().get(shard), page -> entries.addAll(page.entries()));
+              state.export(
+                  point.state().shardTimes().get(shard), page -> entries.addAll(page.entries()));
             });
     return entries;
   }

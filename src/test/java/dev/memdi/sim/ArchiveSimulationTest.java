@@ -1,6 +1,5 @@
 package dev.memdi.sim;
 
-import dev.memdi.sim.invariant.RevisionsOnlyGrow;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -17,6 +16,7 @@ import dev.memdi.sim.engine.DiskNemesis;
 import dev.memdi.sim.engine.LinkProfile;
 import dev.memdi.sim.engine.Nemesis;
 import dev.memdi.sim.engine.SimNode;
+import dev.memdi.sim.invariant.RevisionsOnlyGrow;
 import dev.memdi.store.StoreRules;
 import java.io.IOException;
 import java.time.Duration;
@@ -170,7 +170,13 @@ class ArchiveSimulationTest {
   /** Messages arrive twice, so a base may fall between two copies of a write. */
   private static void repeatWrites(Scenario scenario) throws IOException {
     try (ArchiveRun run = new ArchiveRun(2, scenario, ROOMY)) {
-      run.world.network().profile(LinkProfile.LAN.withDuplication(0.5).withDelay(Duration.ofMillis(1), Duration.ofMillis(30)).withReordering());
+      run.world
+          .network()
+          .profile(
+              LinkProfile.LAN
+                  .withDuplication(0.5)
+                  .withDelay(Duration.ofMillis(1), Duration.ofMillis(30))
+                  .withReordering());
       run.play();
       var _ = run.startArchiver();
       run.world.run(Duration.ofSeconds(15));
@@ -272,7 +278,7 @@ class ArchiveSimulationTest {
         };
     assertThatThrownBy(
             () -> acceptLoss(SCENARIO.lagging().with(Bug.of("compares the index", bent))))
-        .hasMessageContaining("every listed point restores");
+        .hasMessageContaining("a restored point equals its snapshots");
   }
 
   private static void runTwoArchivers(boolean overwrites) throws IOException {
