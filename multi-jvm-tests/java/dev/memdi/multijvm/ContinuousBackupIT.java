@@ -224,7 +224,7 @@ class ContinuousBackupIT {
     try (InputStream in =
         URI.create("http://127.0.0.1:" + metrics + "/metrics").toURL().openStream()) {
       Matcher age = AGE.matcher(new String(in.readAllBytes(), StandardCharsets.UTF_8));
-      return age.find() ? Double.parseDouble(age.group(1)) : Double.NaN;
+      return age.find() ? Double.parseDouble(age.group(1).replace("Inf", "Infinity")) : Double.NaN;
     } catch (IOException e) {
       return Double.NaN;
     }

@@ -19,8 +19,9 @@ public final class ArchiveRetention {
   public static List<String> expired(KeyspaceArchive archive, long millis, ArchiveRules rules)
       throws IOException {
     long firstKept = rules.firstKept(baseUntil(archive, millis).orElse(0L));
-    // a base that is under way is newer than each complete one
-    long abandonedBefore = baseUntil(archive, Long.MAX_VALUE).orElse(0L);
+    // only the newest base can be under way
+    long abandonedBefore =
+        archive.allBases().stream().mapToLong(it -> it.id().segment()).max().orElse(0);
     List<String> names = new ArrayList<>();
     for (StoredBase base : archive.allBases()) {
       long segment = base.id().segment();

@@ -20,6 +20,7 @@ public final class BaseWriter {
   private int part;
   private long waitingBytes;
   private long storedBytes;
+  private boolean isComplete;
 
   public BaseWriter(
       ArchiveStore store, String keyspace, BaseId base, int shards, ArchivePolicy policy) {
@@ -37,10 +38,12 @@ public final class BaseWriter {
     if (chunk.number() + 1 == chunk.count()) {
       shard++;
     }
-    if (isComplete() || waitingBytes >= partBytes) {
-      String name = ObjectNames.part(keyspace, base, part++, isComplete());
+    if (shard == shards || waitingBytes >= partBytes) {
+      String name = ObjectNames.part(keyspace, base, part, shard == shards);
       Bytes object = ArchiveObject.encode(ArchiveObject.Kind.PART, Bytes.utf8(name), blocks);
       store.create(name, object);
+      part++;
+      isComplete = shard == shards;
       storedBytes += object.length();
       blocks.clear();
       waitingBytes = 0;
@@ -48,7 +51,16 @@ public final class BaseWriter {
   }
 
   public boolean isComplete() {
-    return shard == shards;
+    return isComplete;
+  }
+
+  /**
+   * Deletes the parts of a base that has failed, since they may take the room that segments need.
+   */
+  public void abort() throws IOException {
+    while (part > 0) {
+      store.delete(ObjectNames.part(keyspace, base, --part, false));
+    }
   }
 
   /** The shard of the next chunk, counted from 0. */

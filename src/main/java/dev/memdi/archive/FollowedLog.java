@@ -4,6 +4,7 @@ import dev.memdi.api.Burst;
 import dev.memdi.api.Operation;
 import dev.memdi.api.codec.BurstDecoder;
 import dev.memdi.api.codec.LoggedCommand;
+import dev.memdi.api.codec.MalformedBytesException;
 import dev.memdi.raft.core.log.Entry;
 import dev.memdi.raft.core.log.LogPosition;
 import dev.memdi.raft.core.log.Payload;
@@ -65,15 +66,22 @@ final class FollowedLog {
   /** A point writes entries itself, and these must not call for the next point. */
   private static boolean mayChangeKeys(Entry entry) {
     if (entry.payload() instanceof Payload.Commands commands) {
-      for (Burst burst : commands.bursts()) {
-        for (BurstDecoder all = new BurstDecoder(burst); all.hasNext(); ) {
-          if (mayChangeKeys(all.next())) {
-            return true;
-          }
-        }
-      }
+      return commands.bursts().stream().anyMatch(FollowedLog::mayChangeKeys);
     }
     return false;
+  }
+
+  private static boolean mayChangeKeys(Burst burst) {
+    try {
+      for (BurstDecoder all = new BurstDecoder(burst); all.hasNext(); ) {
+        if (mayChangeKeys(all.next())) {
+          return true;
+        }
+      }
+      return false;
+    } catch (MalformedBytesException e) {
+      return true; // a command of a later release, which is archived all the same
+    }
   }
 
   private static boolean mayChangeKeys(LoggedCommand command) {

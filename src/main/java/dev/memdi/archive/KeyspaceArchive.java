@@ -5,13 +5,13 @@ import dev.memdi.archive.store.ArchiveStore;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -23,6 +23,8 @@ import java.util.TreeSet;
  * thread-safe.
  */
 public final class KeyspaceArchive {
+  private static final int MOST_HEADS = 1_000; // in the cache
+
   /** Consecutive points that can be restored. */
   public record Span(SegmentHead.Point first, SegmentHead.Point last) {
     public long points() {
@@ -54,7 +56,8 @@ public final class KeyspaceArchive {
   private final NavigableMap<Long, Long> segments = new TreeMap<>(); // their sizes
   private final Map<BaseId, StoredBase> bases = new LinkedHashMap<>();
   private final NavigableMap<Long, Copy> copies = new TreeMap<>();
-  private final Map<Long, SegmentHead> heads = new HashMap<>();
+  private final NavigableSet<Long> drops = new TreeSet<>();
+  private final SequencedMap<Long, SegmentHead> heads = new LinkedHashMap<>();
   private final SortedMap<String, DamagedObjectException> damaged = new TreeMap<>();
 
   private KeyspaceArchive(ArchiveStore store, String keyspace, ArchiveRules rules) {
@@ -86,6 +89,7 @@ public final class KeyspaceArchive {
     String name = object.name();
     ObjectNames.match(ObjectNames.SEGMENT, name)
         .ifPresent(it -> segments.put(Long.valueOf(it.group(2)), object.bytes()));
+    ObjectNames.match(ObjectNames.DROP, name).ifPresent(it -> drops.add(Long.valueOf(it.group(2))));
     ObjectNames.match(ObjectNames.COPY, name)
         .map(it -> new Copy(name, Long.parseLong(it.group(2)), it.group(3)))
         .ifPresent(copy -> copies.put(copy.millis, copy));
@@ -152,8 +156,13 @@ public final class KeyspaceArchive {
     return faults;
   }
 
-  /** The first fault after a segment, if it may have cost a point at or before that time. */
-  public Optional<String> faultAfter(long segment, long millis) throws IOException {
+  /**
+   * The first fault after a segment, if it may have cost a point at or before that time.
+   *
+   * @param mayBeUnderWay whether a base without its last part is no fault
+   */
+  public Optional<String> faultAfter(long segment, long millis, boolean mayBeUnderWay)
+      throws IOException {
     long first = segments.isEmpty() ? 0 : Math.max(segment + 1, segments.firstKey());
     for (long number = first; segments.ceilingKey(number) != null; number++) {
       Optional<SegmentHead> head = head(number);
@@ -168,6 +177,12 @@ public final class KeyspaceArchive {
               .flatMap(base -> base.lostPart().map(this::missing).or(() -> damagedPart(base)));
       if (fault.isPresent()) {
         return fault;
+      } else if (head.get().base().isPresent() && !mayBeUnderWay) {
+        String part =
+            ObjectNames.part(keyspace, new BaseId(number, head.get().base().getAsLong()), 0, false);
+        return Optional.of(
+            "the base that begins with %s was never completed, or has lost its last part"
+                .formatted(store.locate(part)));
       }
     }
     return Optional.empty();
@@ -211,6 +226,9 @@ public final class KeyspaceArchive {
     if (isPresent(number) && !heads.containsKey(number)) {
       try (ArchiveObject segment = open(number)) {
         heads.put(number, head(number, segment));
+        if (heads.size() > MOST_HEADS) {
+          heads.pollFirstEntry();
+        }
       } catch (DamagedObjectException e) {
         exclude(e);
       }
@@ -346,15 +364,15 @@ public final class KeyspaceArchive {
     return head(best.segment());
   }
 
-  /** When the keyspace was dropped, if that was the last thing to happen after a point. */
-  public Optional<Long> droppedAfter(SegmentHead.Point point) throws IOException {
-    for (long number = point.segment() + 1; segments.containsKey(number); number++) {
-      Optional<SegmentHead> head = head(number).filter(it -> !it.hasPoint());
-      if (head.isEmpty() || head.get().droppedAt().isPresent()) {
-        return head.map(it -> it.droppedAt().getAsLong());
-      }
-    }
-    return Optional.empty();
+  /** The first time from that one on at which the cluster lacked the keyspace. */
+  public Optional<Long> droppedSince(long millis) {
+    return Optional.ofNullable(drops.ceiling(millis));
+  }
+
+  /** The time of the last point or copy, also if it can't be restored; 0 if there is none. */
+  public long lastMillis() throws IOException {
+    long ofPoint = lastHead(Long.MAX_VALUE).map(head -> head.latest().millis()).orElse(0L);
+    return Math.max(ofPoint, copies.isEmpty() ? 0 : copies.lastKey());
   }
 
   public End end() throws IOException {

@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * afterwards.
  */
 public final class KeyspaceArchiver {
+  /** The time of {@link #coveredAt} while no point can be restored. */
+  public static final long NEVER = 0;
+
   private static final long FIRST_PAUSE = 500;
   private static final long LONGEST_PAUSE = 10_000;
   private static final long LONGEST_PAUSE_OF_BASES = 300_000;
@@ -82,12 +85,12 @@ public final class KeyspaceArchiver {
     this.storedUpTo = end.number();
     this.number = storedUpTo + 1;
     this.base = end.base().orElse(null);
-    this.coveredAt = Math.min(now, end.usableMillis().orElse(now));
+    this.coveredAt = Math.min(now, end.usableMillis().orElse(NEVER));
     end.head()
         .ifPresent(head -> {
           settings = head.settings();
           lastMillis = head.latest().millis();
-          chain = head.droppedAt().isPresent() ? null : SegmentChain.after(head);
+          chain = SegmentChain.after(head);
           stored =
               new Sealed(
                   head.latest().segment(), head.chain(), head.latest().state().cursor(), coveredAt);
@@ -132,25 +135,13 @@ public final class KeyspaceArchiver {
     return true;
   }
 
-  /** The keyspace is gone. A last segment records that, so that later times restore without it. */
-  public void dropped(long now) {
-    if (chain != null) {
-      seal(chain, OptionalLong.empty(), OptionalLong.of(Math.max(now, lastMillis)));
-    }
-    chain = null;
-    opened = null;
-  }
-
   // ---- points and bases -------------------------------------------------------------------------
 
   public Task due(long now) {
     if (opened != null || now < pointAt) {
       return Task.NONE;
     }
-    if (nextBase == null
-        && now >= baseAt
-        && number - storedUpTo <= MOST_WAITING
-        && needsBase(now)) {
+    if (nextBase == null && now >= baseAt && number - storedUpTo <= MOST_WAITING && needsBase()) {
       return Task.BASE;
     }
     return chain != null && chain.hasWritesAfter(chain.latest().state().cursor())
@@ -158,15 +149,14 @@ public final class KeyspaceArchiver {
         : Task.NONE;
   }
 
-  private boolean needsBase(long now) {
+  private boolean needsBase() {
     if (chain == null || base == null || base.chain != chain.first()) {
       return true;
     }
     // a later release may replay an entry differently
     return !base.point.release().equals(chain.latest().state().release())
         || logBytes - base.logBytes > Math.max(base.bytes, policy.leastLogBytes())
-        || (chain.latest().segment() > base.id.segment()
-            && now - base.point.millis() > policy.baseEvery().toMillis());
+        || chain.latest().millis() - base.point.millis() > policy.baseEvery().toMillis();
   }
 
   /**
@@ -223,7 +213,7 @@ public final class KeyspaceArchiver {
       }
     }
     if (present.bytes() >= (long) policy.objectBytes() * (awaitsBase ? MOST_GROWTH : 1)) {
-      seal(present, OptionalLong.empty(), OptionalLong.empty());
+      seal(present, OptionalLong.empty());
     }
   }
 
@@ -235,13 +225,13 @@ public final class KeyspaceArchiver {
     unstored.add(new Sealed(segment, present.first(), point.point.cursor(), point.askedAt));
     OptionalLong baseId =
         present.hasSealedAfter(point.point.cursor()) ? OptionalLong.empty() : point.base;
-    seal(present, baseId, OptionalLong.empty());
+    seal(present, baseId);
     baseId.ifPresent(id ->
         nextBase = new Base(new BaseId(segment, id), present.first(), point.point, logBytes, 0));
   }
 
-  private void seal(SegmentChain present, OptionalLong baseId, OptionalLong droppedAt) {
-    Bytes segment = present.seal(number, settings, baseId, droppedAt);
+  private void seal(SegmentChain present, OptionalLong baseId) {
+    Bytes segment = present.seal(number, settings, baseId);
     uploads.add(segment);
     number++;
     logBytes += segment.length();
@@ -268,9 +258,14 @@ public final class KeyspaceArchiver {
     baseAt = now + pause(baseFailures++, LONGEST_PAUSE_OF_BASES);
   }
 
-  /** Others have deleted or damaged an object that later points would need. */
-  public void baseIsLost() {
+  /**
+   * Others have deleted or damaged an object that later points would need.
+   *
+   * @param usableMillis the time of the last point that is left, or {@link #NEVER}
+   */
+  public void baseIsLost(long usableMillis) {
     base = null;
+    coveredAt = Math.min(coveredAt, usableMillis);
   }
 
   // ---- the target -------------------------------------------------------------------------------

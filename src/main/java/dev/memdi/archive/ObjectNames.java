@@ -13,6 +13,8 @@ public final class ObjectNames {
       Pattern.compile("([^/]+)/base/(\\d{12})-([0-9a-f]{16})-(\\d{6,9})(\\.last)?");
   static final Pattern COPY = Pattern.compile("([^/]+)/copy/(\\d{14})-([0-9a-z]+)\\.backup");
 
+  static final Pattern DROP = Pattern.compile("([^/]+)/dropped/(\\d{14})");
+
   private ObjectNames() {}
 
   public static String segment(String keyspace, long number) {
@@ -34,11 +36,16 @@ public final class ObjectNames {
     return String.format(Locale.ROOT, "%s/copy/%014d-%s.backup", keyspace, millis, cluster);
   }
 
+  public static String drop(String keyspace, long millis) {
+    return String.format(Locale.ROOT, "%s/dropped/%014d", keyspace, millis);
+  }
+
   /** The keyspace of an archive's object; empty for any other name. */
   static Optional<String> keyspaceOf(String name) {
     return match(SEGMENT, name)
         .or(() -> match(PART, name))
         .or(() -> match(COPY, name))
+        .or(() -> match(DROP, name))
         .map(match -> match.group(1));
   }
 

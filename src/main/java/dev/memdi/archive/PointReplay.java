@@ -142,7 +142,9 @@ public final class PointReplay implements Closeable {
             "%s: point %d of %d"
                 .formatted(doing, point.count() - first.latest().count() + 1, points.size()));
         long index = point.state().cursor().index(shard);
-        while (state.appliedIndex() < index && refill(entries, spools.get(shard))) {
+        while (state.appliedIndex() < index
+            && refill(entries, spools.get(shard))
+            && entries.getFirst().first() <= state.appliedIndex() + 1) {
           state.apply(entries.removeFirst());
         }
         if (state.appliedIndex() != index) {

@@ -98,10 +98,8 @@ final class SegmentChain {
   }
 
   /** Ends the present segment, and returns its bytes. */
-  Bytes seal(
-      long number, SortedMap<String, String> settings, OptionalLong base, OptionalLong droppedAt) {
-    var head =
-        new SegmentHead(keyspace, settings, number, first, from, end(), latest, base, droppedAt);
+  Bytes seal(long number, SortedMap<String, String> settings, OptionalLong base) {
+    var head = new SegmentHead(keyspace, settings, number, first, from, end(), latest, base);
     Bytes segment = ArchiveObject.encode(ArchiveObject.Kind.SEGMENT, head.toBytes(), blocks);
     from = head.to();
     blocks.clear();

@@ -20,7 +20,6 @@ import java.util.TreeMap;
  * @param to where they end, which may be after its point
  * @param latest the last point of the chain, up to this segment
  * @param base the ID of the base that was begun at this segment's point, if any
- * @param droppedAt when the archiver saw that the keyspace is gone; this ends the chain
  */
 public record SegmentHead(
     String keyspace,
@@ -30,8 +29,7 @@ public record SegmentHead(
     LogCursor from,
     LogCursor to,
     Point latest,
-    OptionalLong base,
-    OptionalLong droppedAt) {
+    OptionalLong base) {
 
   /**
    * A restore point in an archive.
@@ -68,8 +66,8 @@ public record SegmentHead(
     out.putVarint(latest.segment);
     out.putVarint(latest.count);
     latest.state.write(out);
-    write(base, out);
-    write(droppedAt, out);
+    out.putBoolean(base.isPresent());
+    base.ifPresent(out::putLong);
     return out.toBytes();
   }
 
@@ -89,18 +87,8 @@ public record SegmentHead(
             LogCursor.read(in),
             LogCursor.read(in),
             new Point(in.takeVarint(), in.takeVarint(), RestorePoint.read(in)),
-            read(in),
-            read(in));
+            in.takeBoolean() ? OptionalLong.of(in.takeLong()) : OptionalLong.empty());
     in.expectEnd();
     return head;
-  }
-
-  private static void write(OptionalLong number, ByteWriter out) {
-    out.putBoolean(number.isPresent());
-    number.ifPresent(out::putLong);
-  }
-
-  private static OptionalLong read(ByteReader in) {
-    return in.takeBoolean() ? OptionalLong.of(in.takeLong()) : OptionalLong.empty();
   }
 }

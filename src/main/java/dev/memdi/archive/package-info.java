@@ -8,6 +8,7 @@
  *   KEYSPACE/log/NUMBER                 a segment: log entries of all shards, and perhaps a point
  *   KEYSPACE/base/NUMBER-ID-PART[.last] the state at the point of that segment, in parts from 0
  *   KEYSPACE/copy/MILLIS-CLUSTER.backup an ordinary backup of a leaderless keyspace
+ *   KEYSPACE/dropped/MILLIS             empty; the cluster lacked the keyspace at that time
  *
  *   object  = "memdi-archive" | version 2 bytes | records of api.codec.CheckedRecords
  *   segment = 1 head, see SegmentHead | 2 entries … | 5 end

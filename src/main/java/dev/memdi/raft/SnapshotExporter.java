@@ -45,6 +45,9 @@ public final class SnapshotExporter extends AbstractBehavior<SnapshotExporter.Co
   /** With a storage engine a shard may be far larger, and its snapshot takes disk, not heap. */
   static final Duration LONGEST_WITH_ENGINE = Duration.ofHours(24);
 
+  /** The page at this position is empty. Asking for it only keeps the snapshot open. */
+  public static final long BEHIND_ALL_KEYS = Long.MAX_VALUE;
+
   /** Asks only for a snapshot's position and time. */
   public static final int NO_CHUNK = -1;
 
@@ -208,7 +211,7 @@ public final class SnapshotExporter extends AbstractBehavior<SnapshotExporter.Co
     if (position == lastPosition && sender.bytesUnderWay(replyTo) > 0) {
       return this;
     }
-    lastPosition = position;
+    lastPosition = position == BEHIND_ALL_KEYS ? lastPosition : position;
     try {
       snapshot.ifPresent(reader);
       return this;

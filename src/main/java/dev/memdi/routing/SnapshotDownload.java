@@ -52,9 +52,6 @@ final class SnapshotDownload extends AbstractBehavior<SnapshotDownload.Command> 
   /** How often a snapshot that waits for its turn reminds its exporter that it is needed. */
   private static final Duration KEEP_ALIVE = Duration.ofSeconds(5);
 
-  /** The page at this position is empty. */
-  private static final long BEHIND_ALL_KEYS = Long.MAX_VALUE;
-
   sealed interface Command {}
 
   private record Reply(SnapshotExporter.Reply told) implements Command {}
@@ -234,7 +231,8 @@ final class SnapshotDownload extends AbstractBehavior<SnapshotDownload.Command> 
       }
       case Close() -> close("the snapshot was closed");
       case KeepAlive() -> {
-        reader.ifPresent(open -> open.tell(new SnapshotExporter.Pull(BEHIND_ALL_KEYS, repliesTo)));
+        reader.ifPresent(open ->
+            open.tell(new SnapshotExporter.Pull(SnapshotExporter.BEHIND_ALL_KEYS, repliesTo)));
         yield this;
       }
       case Transferred() -> {

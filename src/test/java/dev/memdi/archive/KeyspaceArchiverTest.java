@@ -4,10 +4,16 @@ import static dev.memdi.archive.KeyspaceArchiver.Task.BASE;
 import static dev.memdi.archive.KeyspaceArchiver.Task.NONE;
 import static dev.memdi.archive.KeyspaceArchiver.Task.POINT;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import dev.memdi.api.Burst;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.codec.BurstEncoder;
 import dev.memdi.archive.feed.RestorePoint;
+import dev.memdi.raft.LogPage;
+import dev.memdi.raft.SnapshotExporter;
+import dev.memdi.raft.core.log.Entry;
+import dev.memdi.raft.core.log.LogPosition;
 import dev.memdi.raft.core.log.Payload;
 import dev.memdi.store.transaction.BatchId;
 import dev.memdi.store.transaction.CommitMessage;
@@ -52,6 +58,35 @@ class KeyspaceArchiverTest {
   }
 
   @Test
+  void aCommandOfALaterReleaseIsArchivedAsAWrite() throws IOException {
+    keyspace.base();
+    var unknown = new Payload.Commands(List.of(new Burst(1, Bytes.wrap(new byte[] {127, 127}))));
+    var after = keyspace.archiver.cursor().orElseThrow();
+    var page =
+        new LogPage(LogPage.Status.COMPLETE, List.of(new Entry(1, after.index(0) + 1, 0, unknown)));
+    keyspace.archiver.received(
+        after, List.of(page, LogPage.of(LogPage.Status.COMPLETE)), keyspace.now);
+    assertThat(keyspace.archiver.due(keyspace.now)).isEqualTo(POINT);
+  }
+
+  @Test
+  void aBaseWhoseLastPartFailsIsNotCompleteAndLeavesNothing() throws IOException {
+    var base = new BaseId(1, 1);
+    var writer =
+        new BaseWriter(
+            store, "default", base, 1, new ArchivePolicy(Duration.ZERO, Duration.ZERO, 1, 0));
+    writer.add(new SnapshotExporter.Chunk(LogPosition.NOWHERE, 0, 0, 2, 0, Bytes.EMPTY));
+    String taken = ObjectNames.part("default", base, 1, true);
+    store.create(taken, Bytes.EMPTY);
+    assertThatIOException()
+        .isThrownBy(() ->
+            writer.add(new SnapshotExporter.Chunk(LogPosition.NOWHERE, 0, 1, 2, 0, Bytes.EMPTY)));
+    assertThat(writer.isComplete()).isFalse();
+    writer.abort();
+    assertThat(store.objects).containsOnlyKeys(taken);
+  }
+
+  @Test
   void aWriteAgesUntilItsPointIsStored() throws IOException {
     long covered = keyspace.base();
     keyspace.set("a", "1");
@@ -87,6 +122,7 @@ class KeyspaceArchiverTest {
     keyspace.point();
     assertThat(due()).isEqualTo(NONE);
     keyspace.now += Duration.ofDays(1).toMillis();
+    keyspace.point();
     assertThat(due()).isEqualTo(BASE);
 
     keyspace.base();

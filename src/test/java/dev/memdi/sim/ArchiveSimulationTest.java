@@ -3,17 +3,20 @@ package dev.memdi.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.memdi.api.Ack;
 import dev.memdi.api.Bytes;
+import dev.memdi.api.Consistency;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
+import dev.memdi.api.Request;
 import dev.memdi.archive.ArchiveRules;
 import dev.memdi.raft.core.SafetyRules;
 import dev.memdi.raft.core.log.Log;
 import dev.memdi.raft.core.log.LogPosition;
+import dev.memdi.routing.Router;
 import dev.memdi.sim.engine.DiskFaultPlan;
 import dev.memdi.sim.engine.DiskFaultScript;
 import dev.memdi.sim.engine.DiskNemesis;
-import dev.memdi.sim.engine.LinkProfile;
 import dev.memdi.sim.engine.Nemesis;
 import dev.memdi.sim.engine.SimNode;
 import dev.memdi.sim.invariant.RevisionsOnlyGrow;
@@ -23,10 +26,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
@@ -167,20 +172,28 @@ class ArchiveSimulationTest {
         .hasMessageContaining("retention keeps all points");
   }
 
-  /** Messages arrive twice, so a base may fall between two copies of a write. */
+  /** A node hears no answers of one leader, so it repeats its writes across a base. */
   private static void repeatWrites(Scenario scenario) throws IOException {
-    try (ArchiveRun run = new ArchiveRun(2, scenario, ROOMY)) {
-      run.world
-          .network()
-          .profile(
-              LinkProfile.LAN
-                  .withDuplication(0.5)
-                  .withDelay(Duration.ofMillis(1), Duration.ofMillis(30))
-                  .withReordering());
-      run.play();
-      var _ = run.startArchiver();
-      run.world.run(Duration.ofSeconds(15));
-      assertThat(run.check()).isGreaterThan(5);
+    try (ArchiveRun run = new ArchiveRun(1, scenario, ROOMY)) {
+      Cluster cluster = run.bank.cluster;
+      List<SimNode> leaders =
+          IntStream.range(0, 3).mapToObj(n -> cluster.leaderOf(n).orElseThrow()).toList();
+      run.onlyAt = cluster.life(leaders.get(0));
+      var cut = run.world.network().cutOneWay(leaders.get(1), leaders.get(2));
+      Router deaf = cluster.life(leaders.get(2)).orElseThrow().routers().byDefault();
+      for (int key = 0; key < 10; key++) {
+        var increment = new Operation.Increment(Key.utf8("#count" + key), 1);
+        deaf.submit(
+            new Request(increment, Ack.QUORUM, Consistency.LINEARIZABLE, Duration.ofSeconds(9)),
+            _ -> {});
+      }
+      run.world.run(Duration.ofMillis(50));
+      SimArchiver archiver = run.startArchiver();
+      run.awaitCover(archiver);
+      run.world.run(Duration.ofSeconds(2));
+      cut.heal();
+      run.awaitCover(archiver);
+      assertThat(run.check()).isGreaterThan(1);
     }
   }
 
@@ -238,6 +251,26 @@ class ArchiveSimulationTest {
         };
     assertThatThrownBy(() -> deposeLeader(SCENARIO.with(Bug.of("serves all entries", bent))))
         .hasMessageContaining("only committed entries");
+  }
+
+  /** The log in memory keeps a few dozen entries here, and far more are written in the pause. */
+  @ParameterizedTest
+  @CsvSource({"5, 0", "40, 1"})
+  void leadersKeepTheEntriesOfAnArchiverThatRestartsSoon(int seconds, int gaps) throws IOException {
+    try (ArchiveRun run = new ArchiveRun(1, SCENARIO, "")) {
+      SimArchiver first = run.startArchiver();
+      run.awaitCover(first);
+      first.kill();
+      for (int write = 0; write < 400; write++) {
+        run.bank.submit(new Operation.Increment(Key.utf8("#count"), 1), () -> {});
+        run.world.run(Duration.ofMillis(10));
+      }
+      run.world.run(Duration.ofSeconds(seconds));
+      SimArchiver second = run.startArchiver();
+      run.awaitCover(second);
+      assertThat(run.check()).isEqualTo(2);
+      assertThat(second.gaps).isEqualTo(gaps);
+    }
   }
 
   /** All nodes lose power, and with it entries that are in the archive. */
@@ -302,6 +335,6 @@ class ArchiveSimulationTest {
   @Test
   void anObjectThatIsOverwrittenIsNoticed() {
     assertThatThrownBy(() -> runTwoArchivers(true))
-        .hasMessageContaining("every listed point restores");
+        .hasMessageContaining("does not continue the segment before it");
   }
 }

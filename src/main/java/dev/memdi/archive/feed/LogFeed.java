@@ -35,6 +35,20 @@ public final class LogFeed {
     }
     return CompletableFuture.allOf(pages.toArray(CompletableFuture[]::new))
         .thenApply(_ ->
-            new FeedCodec.LogAnswer(cluster, pages.stream().map(CompletableFuture::join).toList()));
+            new FeedCodec.LogAnswer(
+                cluster, bounded(pages.stream().map(CompletableFuture::join).toList())));
+  }
+
+  /** Each page may be one huge entry. An answer has at most one of these, and the others follow. */
+  static List<LogPage> bounded(List<LogPage> pages) {
+    List<LogPage> kept = new ArrayList<>();
+    boolean hasHuge = false;
+    for (LogPage page : pages) {
+      boolean isHuge =
+          page.bytes() > Math.max(2L * LEAST_PAGE_BYTES, 2L * ANSWER_BYTES / pages.size());
+      kept.add(isHuge && hasHuge ? LogPage.of(LogPage.Status.MORE) : page);
+      hasHuge |= isHuge;
+    }
+    return kept;
   }
 }

@@ -134,13 +134,10 @@ public final class ArchiveCommand implements Callable<Integer> {
               .formatted(context.nodes, context.store.locate(""), every, keep));
       archiver.start();
       Throwable failure = context.failure.get();
-      return switch (failure) {
-        case IOException _, ArchiverContext.FatalException _ ->
-            new IOException(failure.getMessage(), failure);
-        case OutOfMemoryError _ ->
-            new IOException("the archiver has run out of heap: give it more with -Xmx", failure);
-        default -> throw new IllegalStateException(failure);
-      };
+      if (failure instanceof IOException || failure instanceof ArchiverContext.FatalException) {
+        return new IOException(failure.getMessage(), failure);
+      }
+      throw new IllegalStateException(failure);
     } catch (ExecutionException e) {
       throw new IllegalStateException(e);
     }

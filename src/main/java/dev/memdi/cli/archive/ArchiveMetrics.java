@@ -3,9 +3,9 @@ package dev.memdi.cli.archive;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.HttpServer;
+import dev.memdi.archive.KeyspaceArchiver;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.util.Locale;
 import java.util.Map;
 import java.util.function.LongSupplier;
 
@@ -60,16 +60,13 @@ final class ArchiveMetrics implements AutoCloseable {
 
   private static void append(
       Map<String, Long> coveredAt, String mode, long now, StringBuilder text) {
-    coveredAt.forEach((keyspace, millis) ->
-        text.append(
-                String.format(
-                    Locale.ROOT,
-                    "%s{keyspace=\"%s\",mode=\"%s\"} %.3f",
-                    NAME,
-                    keyspace,
-                    mode,
-                    Math.max(0, now - millis) / 1e3))
-            .append('\n'));
+    coveredAt.forEach((keyspace, millis) -> {
+      String age =
+          millis == KeyspaceArchiver.NEVER
+              ? "+Inf"
+              : String.valueOf(Math.max(0, now - millis) / 1e3);
+      text.append(NAME + "{keyspace=\"" + keyspace + "\",mode=\"" + mode + "\"} " + age + "\n");
+    });
   }
 
   @Override

@@ -51,7 +51,7 @@ final class ArchiveReport {
               doing -> progress.update(archive.keyspace() + ": " + doing));
       try {
         faults.addAll(ArchiveCheck.run(archive, workspace));
-      } catch (MalformedBytesException | EngineException e) {
+      } catch (MalformedBytesException | EngineException | IllegalStateException e) {
         throw new IOException(
             "keyspace %s can't be replayed: %s".formatted(archive.keyspace(), e.getMessage()), e);
       }
@@ -105,6 +105,10 @@ final class ArchiveReport {
     copies.forEach(copy -> out.printf("%s: a copy of %s%n", name, ArchiverLog.time(copy.millis())));
     if (spans.isEmpty() && copies.isEmpty()) {
       out.printf("%s: no point, since no base is complete%n", name);
+    } else if (copies.isEmpty() && archive.lastMillis() > spans.getLast().last().millis()) {
+      out.printf(
+          "%s: the later points, up to %s, can't be restored: they lack a base or a segment%n",
+          name, ArchiverLog.time(archive.lastMillis()));
     }
     out.flush();
   }

@@ -1,18 +1,21 @@
 package dev.memdi.cli.archive;
 
+import dev.memdi.api.Bytes;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.codec.MalformedBytesException;
 import dev.memdi.archive.ArchiveRetention;
 import dev.memdi.archive.ArchiveRules;
 import dev.memdi.archive.KeyspaceArchive;
+import dev.memdi.archive.KeyspaceArchiver;
+import dev.memdi.archive.ObjectNames;
+import dev.memdi.archive.SegmentHead;
 import dev.memdi.archive.feed.FeedCodec;
 import dev.memdi.archive.feed.LogCursor;
 import dev.memdi.cli.backup.KeyspaceList;
 import dev.memdi.cli.backup.Part;
 import dev.memdi.cli.client.NodeClient;
 import java.io.IOException;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +24,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 
 /** Keeps a worker for each keyspace of a cluster, and deletes what retention no longer needs. */
 final class Archiver {
@@ -32,15 +36,18 @@ final class Archiver {
   private final LeaderlessCopies copies;
   private final Map<String, KeyspaceWorker> workers = new ConcurrentHashMap<>();
   private volatile Set<String> present; // the keyspaces with leaders
-  private final long startedAt;
+  private final Set<String> undropped = new HashSet<>(); // keyspaces, by the archive
 
   /** Finds where each keyspace's archive ends. */
   Archiver(ArchiverContext context) throws IOException {
     this.context = context;
-    this.startedAt = context.now();
+
     SortedMap<String, KeyspaceArchive> all = KeyspaceArchive.listAll(context.store);
     for (KeyspaceArchive archive : all.values()) {
       archive.cluster().ifPresent(context::requireCluster);
+      if (archive.droppedSince(archive.lastMillis()).isEmpty()) {
+        undropped.add(archive.keyspace());
+      }
       if (!archive.segments().isEmpty()) {
         workers.put(archive.keyspace(), new KeyspaceWorker(context, archive.end()));
       }
@@ -61,7 +68,9 @@ final class Archiver {
     for (String name : present) {
       times.put(
           name,
-          Optional.ofNullable(workers.get(name)).map(KeyspaceWorker::coveredAt).orElse(startedAt));
+          Optional.ofNullable(workers.get(name))
+              .map(KeyspaceWorker::coveredAt)
+              .orElse(KeyspaceArchiver.NEVER));
     }
     return times;
   }
@@ -118,12 +127,18 @@ final class Archiver {
     }
     present = names;
     copies.keyspacesAre(listed.tailMap(Keyspaces.FIRST_LEADERLESS).values());
-    Set<String> missing = new HashSet<>();
-    workers.forEach((name, worker) -> {
-      if (!names.contains(name) && missing.add(name) && missedBefore.contains(name)) {
-        worker.dropped();
+    Set<String> all = listed.values().stream().map(Part.Keyspace::name).collect(Collectors.toSet());
+    undropped.addAll(all);
+    Set<String> missing = new HashSet<>(undropped);
+    missing.removeAll(all);
+    for (String name : missing) {
+      Optional.ofNullable(workers.get(name)).ifPresent(KeyspaceWorker::dropped);
+      if (missedBefore.contains(name)) {
+        context.store.create(ObjectNames.drop(name, context.now()), Bytes.EMPTY);
+        context.log.print(name + ": the keyspace is gone; its last point stays");
+        undropped.remove(name);
       }
-    });
+    }
     return missing;
   }
 
@@ -134,14 +149,14 @@ final class Archiver {
     // soon after the start, or an archiver that often restarts would never delete
     for (long next = Math.min(pause, 12 * REVIEW_MILLIS); ; next = pause) {
       Thread.sleep(next);
-      Map<String, Optional<Long>> usable = new HashMap<>();
-      workers.forEach((name, worker) -> usable.put(name, worker.usablePoint()));
       try {
+        for (Map.Entry<String, KeyspaceWorker> worker : workers.entrySet()) {
+          check(worker.getKey(), worker.getValue());
+        }
         for (KeyspaceArchive archive : KeyspaceArchive.listAll(context.store).values()) {
-          check(archive, usable.getOrDefault(archive.keyspace(), Optional.empty()));
-          delete(
-              archive.keyspace(),
-              ArchiveRetention.expired(archive, context.now() - keep, ArchiveRules.SOUND));
+          // by two clocks, so that one that is ahead deletes nothing early
+          long limit = Math.min(context.now(), archive.lastMillis()) - keep;
+          delete(archive.keyspace(), ArchiveRetention.expired(archive, limit, ArchiveRules.SOUND));
         }
         context.log.succeeded(task);
       } catch (IOException e) {
@@ -151,14 +166,15 @@ final class Archiver {
   }
 
   /** Points would go on without a base if others have deleted objects. */
-  private void check(KeyspaceArchive archive, Optional<Long> usable) throws IOException {
-    long listed = archive.lastPointUntil(Long.MAX_VALUE).map(it -> it.point().segment()).orElse(0L);
-    KeyspaceWorker worker = workers.get(archive.keyspace());
-    if (worker != null && usable.filter(segment -> segment > listed).isPresent()) {
+  private void check(String keyspace, KeyspaceWorker worker) throws IOException {
+    long usable = worker.usablePoint().orElse(0L);
+    KeyspaceArchive archive = KeyspaceArchive.list(context.store, keyspace, ArchiveRules.SOUND);
+    var listed = archive.lastPointUntil(Long.MAX_VALUE).map(KeyspaceArchive.Found::point);
+    if (usable > listed.map(SegmentHead.Point::segment).orElse(0L)) {
       String why =
           archive.faults().stream().reduce((_, last) -> last).orElse("objects are missing");
-      context.log.print("%s: %s; points go on after a new base".formatted(archive.keyspace(), why));
-      worker.baseIsLost();
+      context.log.print("%s: %s; points go on after a new base".formatted(keyspace, why));
+      worker.baseIsLost(listed.map(SegmentHead.Point::millis).orElse(KeyspaceArchiver.NEVER));
     }
   }
 

@@ -18,10 +18,13 @@ final class FeedClient {
 
   private static final Duration MOST_PATIENCE = Duration.ofMinutes(1);
 
+  private static final long MOST_SKEW_MILLIS = 60_000;
+
   private final NodeClient node;
   private final String parameters;
   private final long reader;
   private int failures; // in a row
+  private long skewMillis; // of the last point against this machine's clock
 
   FeedClient(NodeClient node, String keyspace, long reader) {
     this.node = node;
@@ -45,6 +48,26 @@ final class FeedClient {
       failures = 0;
       return point;
     }
+  }
+
+  /**
+   * Refuses a point whose clock has jumped, unless the next attempt agrees, which asks another
+   * node. The times of points only rise, so one from a clock that is ahead would spoil all that
+   * follow.
+   */
+  RestorePoint checked(RestorePoint point) throws IOException {
+    long before = skewMillis;
+    skewMillis = point.millis() - System.currentTimeMillis();
+    if (Math.abs(skewMillis) > MOST_SKEW_MILLIS
+        && Math.abs(skewMillis - before) > MOST_SKEW_MILLIS) {
+      throw new IOException(
+          "the clock of %s shows %s, and this machine's %s: set both by NTP"
+              .formatted(
+                  node.reached(),
+                  ArchiverLog.time(point.millis()),
+                  ArchiverLog.time(System.currentTimeMillis())));
+    }
+    return point;
   }
 
   /** Opens a stream with a point and its chunks. */

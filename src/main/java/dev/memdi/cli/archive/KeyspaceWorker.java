@@ -68,8 +68,6 @@ final class KeyspaceWorker {
 
   synchronized void dropped() {
     isPresent = false;
-    archiver.dropped(context.now());
-    changed();
   }
 
   synchronized long coveredAt() {
@@ -80,8 +78,8 @@ final class KeyspaceWorker {
     return archiver.usablePoint();
   }
 
-  synchronized void baseIsLost() {
-    archiver.baseIsLost();
+  synchronized void baseIsLost(long usableMillis) {
+    archiver.baseIsLost(usableMillis);
   }
 
   /** Spools new segments, and wakes the other threads. */
@@ -185,7 +183,7 @@ final class KeyspaceWorker {
         if (due == KeyspaceArchiver.Task.BASE) {
           openBase(feed, askedAt);
         } else {
-          opened(feed.point(), OptionalLong.empty(), askedAt);
+          opened(feed.checked(feed.point()), OptionalLong.empty(), askedAt);
         }
         context.log.succeeded(task);
       } catch (IOException | MalformedBytesException e) {
@@ -219,7 +217,7 @@ final class KeyspaceWorker {
     boolean isHandedOn = false;
     try {
       var records = new CheckedRecords.Reader(stream);
-      RestorePoint point = FeedCodec.readPoint(records);
+      RestorePoint point = feed.checked(FeedCodec.readPoint(records));
       Optional<BaseId> base;
       synchronized (this) {
         opened(point, OptionalLong.of(new SecureRandom().nextLong()), askedAt);
@@ -258,6 +256,7 @@ final class KeyspaceWorker {
       }
     } catch (IOException | MalformedBytesException e) {
       context.failed(task, e);
+      abort(writer);
     }
     synchronized (this) {
       if (writer.isComplete()) {
@@ -273,6 +272,16 @@ final class KeyspaceWorker {
         archiver.baseFailed(context.now());
       }
       changed();
+    }
+  }
+
+  private static void abort(BaseWriter writer) {
+    try {
+      if (!writer.isComplete()) {
+        writer.abort();
+      }
+    } catch (IOException e) {
+      // Retention deletes the parts later.
     }
   }
 

@@ -2,6 +2,7 @@ package dev.memdi.cli.archive;
 
 import dev.memdi.api.codec.MalformedBytesException;
 import dev.memdi.archive.KeyspaceArchive;
+import dev.memdi.archive.KeyspaceArchiver;
 import dev.memdi.archive.ObjectNames;
 import dev.memdi.cli.backup.BackupDownload;
 import dev.memdi.cli.backup.Part;
@@ -28,13 +29,13 @@ final class LeaderlessCopies {
   private static final Duration RETRY = Duration.ofSeconds(30);
 
   private final ArchiverContext context;
-  private final long startedAt;
+
   private final Map<String, Long> copiedAt = new ConcurrentHashMap<>();
   private volatile List<String> keyspaces = List.of();
 
   LeaderlessCopies(ArchiverContext context, Collection<KeyspaceArchive> archived) {
     this.context = context;
-    this.startedAt = context.now();
+
     archived.stream()
         .filter(archive -> !archive.copies().isEmpty())
         .forEach(archive -> copiedAt.put(archive.keyspace(), archive.copies().lastKey()));
@@ -47,7 +48,7 @@ final class LeaderlessCopies {
   /** For each keyspace, the time at which its last copy began. */
   SortedMap<String, Long> coveredAt() {
     SortedMap<String, Long> times = new TreeMap<>();
-    keyspaces.forEach(name -> times.put(name, copiedAt.getOrDefault(name, startedAt)));
+    keyspaces.forEach(name -> times.put(name, copiedAt.getOrDefault(name, KeyspaceArchiver.NEVER)));
     return times;
   }
 

@@ -90,9 +90,11 @@ public final class ArchiveRestore {
         firstShard += one.keyspace.shards();
       }
       writer.finish();
-    } catch (MalformedBytesException | EngineException e) {
+    } catch (MalformedBytesException | EngineException | IllegalStateException e) {
       throw new IOException(
-          "%s can't be replayed: %s".formatted(store.locate(""), e.getMessage()), e);
+          "%s can't be replayed: %s. If a later release wrote it, use that one"
+              .formatted(store.locate(""), e.getMessage()),
+          e);
     }
   }
 
@@ -101,7 +103,9 @@ public final class ArchiveRestore {
     Optional<KeyspaceArchive.Found> found = archive.lastPointUntil(until);
     var copy = archive.copies().floorEntry(until);
     if (copy != null && found.filter(it -> it.point().millis() > copy.getKey()).isEmpty()) {
-      return Optional.of(ofCopy(name, copy.getValue()));
+      return !isNamed && wasDropped(archive, copy.getKey())
+          ? Optional.empty()
+          : Optional.of(ofCopy(name, copy.getValue()));
     }
     requireLatest(archive, found);
     if (found.isEmpty()) {
@@ -119,13 +123,13 @@ public final class ArchiveRestore {
       return Optional.empty();
     }
     SegmentHead head = found.get().head();
-    Optional<Long> dropped =
-        archive.droppedAfter(head.latest()).filter(at -> at <= until && !isNamed);
-    if (dropped.isPresent()) {
-      progress.print(
-          "memdi: keyspace %1$s is left out: it was gone at %2$s. --keyspace %1$s restores it"
-              .formatted(name, time(dropped.get())));
+    if (!isNamed && wasDropped(archive, head.latest().millis())) {
       return Optional.empty();
+    }
+    if (until == Long.MAX_VALUE && archive.lastMillis() > head.latest().millis()) {
+      progress.print(
+          "memdi: warning: keyspace %s has points up to %s, but no complete base for them"
+              .formatted(name, time(archive.lastMillis())));
     }
     progress.print("keyspace %s: the point of %s".formatted(name, time(head.latest().millis())));
     return Optional.of(
@@ -135,6 +139,15 @@ public final class ArchiveRestore {
             (writer, firstShard) -> replay(archive, found.get(), writer, firstShard)));
   }
 
+  private boolean wasDropped(KeyspaceArchive archive, long since) {
+    Optional<Long> dropped = archive.droppedSince(since).filter(at -> at <= until);
+    dropped.ifPresent(at ->
+        progress.print(
+            "memdi: keyspace %1$s is left out: it was gone at %2$s. --keyspace %1$s restores it"
+                .formatted(archive.keyspace(), time(at))));
+    return dropped.isPresent();
+  }
+
   /** The user must agree to an earlier point than the archive once had. */
   private void requireLatest(KeyspaceArchive archive, Optional<KeyspaceArchive.Found> found)
       throws IOException {
@@ -142,7 +155,8 @@ public final class ArchiveRestore {
     boolean endsSpan = found.map(it -> it.point().equals(it.span().last())).orElse(true);
     if (endsSpan && point.filter(it -> it.millis() == until).isEmpty()) {
       Optional<String> fault =
-          archive.faultAfter(point.map(SegmentHead.Point::segment).orElse(0L), until);
+          archive.faultAfter(
+              point.map(SegmentHead.Point::segment).orElse(0L), until, until == Long.MAX_VALUE);
       if (fault.isPresent()) {
         throw new IOException(fault.get() + ". " + advice(archive, found));
       }

@@ -44,27 +44,27 @@ public final class TimeText {
   private static final Pattern MONTH_AND_DAY = Pattern.compile("\\b" + MONTH + " (\\d{1,2})\\b");
   private static final Pattern YEAR = Pattern.compile("(?<![\\d+-])(2\\d{3})\\b");
   private static final Pattern DAY_WORD = Pattern.compile("\\b(today|yesterday)\\b");
-  private static final Pattern FILLER =
-      Pattern.compile("^(?:mon|tue|wed|thu|fri|sat|sun)[a-z]*\\b|,|\\bat\\b");
+  private static final Pattern FILLER = Pattern.compile(",|\\bat\\b");
+  private static final Pattern WEEKDAY =
+      Pattern.compile("^(?:mon|tue|wed|thu|fri|sat|sun)[a-z]*\\b(?!/)");
   private static final Pattern ZONE_IN_BRACKETS =
       Pattern.compile("(?<=[+-]\\d\\d:\\d\\d|\\dz|utc) *[\\[(][^\\[(]+[\\])]$");
 
-  /** Only abbreviations that mean one offset in the whole world. */
-  private static final Map<String, Integer> HOURS_OF_ZONES =
-      Map.ofEntries(
-          Map.entry("wet", 0),
-          Map.entry("west", 1),
-          Map.entry("cet", 1),
-          Map.entry("cest", 2),
-          Map.entry("eet", 2),
-          Map.entry("eest", 3),
-          Map.entry("jst", 9),
-          Map.entry("est", -5),
-          Map.entry("edt", -4),
-          Map.entry("mst", -7),
-          Map.entry("mdt", -6),
-          Map.entry("pst", -8),
-          Map.entry("pdt", -7));
+  /** People write CET in summer too, so an abbreviation stands for its region. */
+  private static final Map<String, String> REGIONS =
+      Map.of(
+          "wes?t",
+          "Europe/Lisbon",
+          "ces?t",
+          "Europe/Berlin",
+          "ees?t",
+          "Europe/Athens",
+          "jst",
+          "Asia/Tokyo",
+          "e[sd]?t",
+          "America/New_York",
+          "p[sd]?t",
+          "America/Los_Angeles");
 
   private String rest;
 
@@ -109,10 +109,12 @@ public final class TimeText {
             .map(it -> date(it, 1, 2, 3))
             .or(() -> take(DAY_FIRST).map(it -> date(it, 3, 2, 1)));
     Optional<LocalTime> time = take(TIME).map(TimeText::time);
+    boolean hasWeekday = take(WEEKDAY).isPresent();
     rest = FILLER.matcher(rest).replaceAll(" ").strip().replaceAll(" +", " ");
     Optional<LocalDate> date = numeric.or(() -> namedDate(now.toLocalDate()));
     Optional<Integer> daysAgo = take(DAY_WORD).map(word -> word.group().equals("today") ? 0 : 1);
-    if ((date.isPresent() && daysAgo.isPresent())
+    if ((hasWeekday && date.isEmpty())
+        || (date.isPresent() && daysAgo.isPresent())
         || (date.isEmpty() && daysAgo.isEmpty() && time.isEmpty())) {
       throw unreadable();
     }
@@ -177,9 +179,10 @@ public final class TimeText {
 
   private static ZoneId zone(String text) {
     String name = text.replaceFirst("^([+-]\\d{4}) [a-z]+$", "$1"); // as Go prints it
-    Integer hours = HOURS_OF_ZONES.get(name);
-    if (hours != null) {
-      return ZoneOffset.ofHours(hours);
+    Optional<String> region =
+        REGIONS.keySet().stream().filter(name::matches).findAny().map(REGIONS::get);
+    if (region.isPresent()) {
+      return ZoneId.of(region.get());
     } else if (name.matches("z|(utc|gmt)?[+-]\\d{1,2}(:?\\d\\d)?")) {
       return ZoneId.of(name.toUpperCase(Locale.ROOT)).normalized();
     }

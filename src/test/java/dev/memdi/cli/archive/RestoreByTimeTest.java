@@ -2,6 +2,8 @@ package dev.memdi.cli.archive;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.api.Bytes;
+import dev.memdi.archive.ObjectNames;
 import dev.memdi.archive.ScriptedKeyspace;
 import dev.memdi.archive.store.DirectoryStore;
 import dev.memdi.cli.admin.Ended;
@@ -129,6 +131,22 @@ class RestoreByTimeTest {
   }
 
   @Test
+  void pointsWhoseBaseIsGoneAreNotPassedOverInSilence() throws IOException {
+    keyspace.loseLog();
+    long after = keyspace.base();
+    try (Stream<Path> parts = Files.list(target.resolve("default/base"))) {
+      Files.delete(parts.max(Path::compareTo).orElseThrow());
+    }
+    assertThat(restore(text(after)).err())
+        .contains(
+            firstPartOf(6) + " was never completed", "--time '%s'".formatted(text(times.get(4))));
+    Ended latest = restore("latest");
+    assertThat(keys(latest)).containsExactly("default n=5");
+    assertThat(latest.err()).contains("has points up to " + text(after));
+    assertThat(archive("--list").out()).contains("can't be restored");
+  }
+
+  @Test
   void aDamagedBaseIsReplacedByAnEarlierOne() throws IOException {
     damage(firstPartOf(3), 20);
     Ended restored = restore("latest");
@@ -167,8 +185,7 @@ class RestoreByTimeTest {
     jobs.now = times.get(1);
     jobs.set("j", "1");
     jobs.base();
-    jobs.archiver.dropped(times.get(3));
-    jobs.upload();
+    new DirectoryStore(target).create(ObjectNames.drop("jobs", times.get(3)), Bytes.EMPTY);
     assertThat(keys(restore(text(times.get(0))))).containsExactly("default n=1");
     assertThat(keys(restore(text(times.get(2))))).containsExactly("default n=3", "jobs j=1");
     assertThat(keys(restore("latest"))).containsExactly("default n=5");

@@ -66,6 +66,7 @@ class TimeTextTest {
     means("2027-01-04T23:00:00Z", "2027-01-05", "today", "12am");
     means("2026-12-31T22:00:00Z", "Dec 31 23:00");
     means("2027-01-05T14:00:00Z", "an hour ago");
+    means("2026-07-01T12:00:00Z", "2026-07-01 14:00 CET", "2026-07-01 05:00 PST");
   }
 
   @Test
@@ -81,6 +82,7 @@ class TimeTextTest {
         List.of(
             "",
             "soon",
+            "monday 14:03",
             "10",
             "10m",
             "01/05/2027 14:03",
