@@ -111,3 +111,22 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The certificate of {{ $labels.instance }} expires in {{ $value | humanize }} days"
+      # Without the job "memdi-archive", the next three never fire.
+      - alert: MemdiArchiverDown
+        expr: up{job="memdi-archive"} == 0
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: "Prometheus cannot reach the archiver at {{ $labels.instance }}; new writes may have no backup"
+      - alert: MemdiArchiveBehind
+        expr: memdi_archive_age_seconds{mode="leader"} > 300
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "The archive of {{ $labels.keyspace }} is {{ $value | humanizeDuration }} behind; read the archiver's log"
+      - alert: MemdiArchiveCopyOld
+        expr: memdi_archive_age_seconds{mode="leaderless"} / 3600 > 26
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "The daily copy of {{ $labels.keyspace }} is {{ $value | humanize }} hours old; read the archiver's log"

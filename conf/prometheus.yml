@@ -15,3 +15,5 @@ scrape_configs:
     # With TLS:
     #scheme: https
     #tls_config: { ca_file: ca.crt }
+  # If you run `memdi archive --metrics 9381`:
+  #- { job_name: memdi-archive, static_configs: [{ targets: ["127.0.0.1:9381"] }] }

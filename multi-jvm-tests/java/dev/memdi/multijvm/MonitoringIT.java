@@ -32,6 +32,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -47,7 +48,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.yaml.snakeyaml.Yaml;
 
-/** Runs what docs/monitoring.md and docs/backup.md show against one node of the container image. */
+/** Runs the files in conf for monitoring and backups against one node of the container image. */
 @Tag("long")
 class MonitoringIT {
   private static final HttpClient HTTP = HttpClient.newHttpClient();
@@ -58,6 +59,7 @@ class MonitoringIT {
   private static final Pattern SELECTOR =
       Pattern.compile("\\b(?:up\\b|(?:memdi|jvm|process|system)_\\w+)(?:\\{[^}]*})?");
   private static final Pattern LABEL = Pattern.compile("\\{\\{ ?(?:\\$labels\\.)?(\\w+) ?}}");
+  private static final String ARCHIVER_ADDRESS = "127.0.0.1:9381";
   private static final List<String> LINKS = List.of("memdi.jar", "lib", "conf");
 
   private static final int http = Ports.free();
@@ -67,6 +69,7 @@ class MonitoringIT {
   @TempDir private static Path folder;
 
   private final int prometheus = Ports.free();
+  private final int archiver = Ports.free();
 
   /** The node has TLS, an engine and a leaderless keyspace, since some metrics need these. */
   @BeforeAll
@@ -212,7 +215,53 @@ class MonitoringIT {
 
   @Test
   void prometheusAnswersEachQueryOfTheDashboardAndTheAlerts() throws Exception {
-    startPrometheus();
+    Process service = startArchiveService();
+    try {
+      startPrometheus();
+      Await.until(
+          "each keyspace is archived",
+          () -> {
+            String log = Files.readString(folder.resolve("archiver.out"));
+            return Await.unless(
+                log.lines().filter(line -> line.contains(": stored a ")).count() >= 3
+                    && query("memdi_archive_age_seconds").size() == 3,
+                log + Files.readString(folder.resolve("archiver.log")));
+          });
+      assertEachQueryIsAnswered();
+    } finally {
+      service.destroyForcibly().waitFor();
+    }
+  }
+
+  /** Runs the unit's command with its variables, and with those of an environment file. */
+  private Process startArchiveService() throws IOException {
+    String unit = Files.readString(Path.of("conf/memdi-archive.service"));
+    Map<String, String> environment = new HashMap<>();
+    Pattern.compile("(?m)^Environment=(\\w+)=(.*)$")
+        .matcher(unit)
+        .results()
+        .forEach(found -> environment.put(found.group(1), found.group(2)));
+    assertThat(environment.put("ARCHIVE_METRICS", "127.0.0.1:" + archiver))
+        .isEqualTo(ARCHIVER_ADDRESS);
+    environment.putAll(
+        Map.of(
+            "MEMDI_URL",
+            "http://127.0.0.1:" + http,
+            "MEMDI_USER",
+            "admin",
+            "MEMDI_SECRET",
+            SECRET,
+            "ARCHIVE_TARGET",
+            "archived",
+            "TMPDIR",
+            folder.toString()));
+    Matcher command = Pattern.compile("(?m)^ExecStart=/usr/bin/memdi (.*)$").matcher(unit);
+    assertThat(command.find()).isTrue();
+    return start(
+        "archiver", environment, "sh", "-c", "exec conf/container-start " + command.group(1));
+  }
+
+  private void assertEachQueryIsAnswered() throws Exception {
     var _ = metrics(); // pauses are counted from now on
     assertThat(
             start(
@@ -270,7 +319,8 @@ class MonitoringIT {
     Files.writeString(
         folder.resolve("prometheus.yml"),
         Files.readString(Path.of("conf/prometheus.yml"))
-            .replaceAll("#(?=\\w)", "")
+            .replaceAll("#(?=[\\w-])", "")
+            .replace(ARCHIVER_ADDRESS, "127.0.0.1:" + archiver)
             .replace("username: prometheus", "username: admin")
             .replace("15s", "1s")
             .replaceFirst("targets: .*", "targets: [\"127.0.0.1:" + http + "\"]"));

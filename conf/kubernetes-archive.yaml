@@ -1,0 +1,71 @@
+# A continuous backup of the cluster of kubernetes.yaml: see docs/archive.md. Set "image" as there,
+# and your bucket. Then:
+#
+#   kubectl create secret generic memdi-archive --from-literal=AWS_REGION=… \
+#     --from-literal=AWS_ACCESS_KEY_ID=… --from-literal=AWS_SECRET_ACCESS_KEY=…
+#   kubectl apply -f conf/kubernetes-archive.yaml
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: memdi-archive
+spec:
+  # A target takes only one archiver, also during an update.
+  replicas: 1
+  strategy:
+    type: Recreate
+  selector:
+    matchLabels:
+      app: memdi-archive
+  template:
+    metadata:
+      labels:
+        app: memdi-archive
+    spec:
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 10001
+        fsGroup: 10001
+        seccompProfile:
+          type: RuntimeDefault
+      containers:
+        - name: archive
+          image: memdi
+          command: ["conf/container-start", "archive", "s3://backups/shop", "--metrics", "0.0.0.0:9381"]
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop: ["ALL"]
+          ports:
+            # Scrape it as the job memdi-archive.
+            - name: metrics
+              containerPort: 9381
+          envFrom:
+            - secretRef:
+                name: memdi-archive
+          env:
+            - name: MEMDI_URL
+              value: http://memdi-client:3001
+            # A user with the role operator is enough.
+            - name: MEMDI_USER
+              value: admin
+            - name: MEMDI_SECRET
+              valueFrom:
+                secretKeyRef:
+                  name: memdi-admin
+                  key: secret
+            - name: TMPDIR
+              value: /scratch
+          resources:
+            requests:
+              cpu: 250m
+              memory: 1536Mi
+            limits:
+              # The heap gets 70 % of it.
+              memory: 1536Mi
+          volumeMounts:
+            - name: scratch
+              mountPath: /scratch
+      volumes:
+        # Holds up to 1 GiB for each keyspace while the bucket is down, and the copy of a leaderless keyspace.
+        - name: scratch
+          emptyDir: {}
