@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 class DocumentedCommandsTest {
   private static final Path NOT_RUN = Path.of("src/test/resources/dev/memdi/not-run.txt");
 
-  /** By TourIT, DocumentedExamplesTest and RedisPageExamplesTest. */
+  /** By TourIT, RecoveryPageIT, DocumentedExamplesTest and RedisPageExamplesTest. */
   private static final List<Path> RUN =
       List.of(
           Path.of("README.md"),
@@ -41,6 +41,7 @@ class DocumentedCommandsTest {
           docs("scripts.md"),
           docs("keyspaces.md"),
           docs("leaderless.md"),
+          docs("recovery.md"),
           docs("cli.md"));
 
   private static final Pattern MEMDI =
