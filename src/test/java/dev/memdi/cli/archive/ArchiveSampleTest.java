@@ -45,7 +45,7 @@ class ArchiveSampleTest {
 
   @Test
   void secondPointHasTheTransaction() throws IOException {
-    assertThat(keysAt("2026-12-30T06:18:31Z"))
+    assertThat(keysAt("2026-12-30T06:26:19.331Z"))
         .containsExactlyInAnyOrder(
             "default/a [70]",
             "default/b [10]",
