@@ -10,11 +10,11 @@ import dev.memdi.api.WriteBounds;
 import dev.memdi.api.codec.Freeze;
 import dev.memdi.api.codec.FreezeChange;
 import dev.memdi.api.codec.LoggedCommand;
+import dev.memdi.command.registry.FrozenOperations;
 import dev.memdi.routing.BlindSets;
 import dev.memdi.routing.ShardCopy;
 import dev.memdi.routing.command.CommandBatch;
 import dev.memdi.store.transaction.BatchAnswer;
-import dev.memdi.store.transaction.FrozenOperations;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
 

@@ -5,6 +5,7 @@ import dev.memdi.api.OperationSize;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
+import dev.memdi.api.codec.Freeze;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
@@ -100,10 +101,15 @@ final class Backlog {
     return waiting.isEmpty();
   }
 
-  /** Passes a request on to the pending ones, unless others wait before it. */
+  /**
+   * Passes a request on to the pending ones, unless others wait before it. A read passes paused
+   * writes: its connection sends it only after the writes that it depends on.
+   */
   void add(Request request, Consumer<Outcome> whenDone) {
     Entry entry = new Entry(request, whenDone);
-    if (waiting.isEmpty()) {
+    if (pending.passesPausedWrites(request)) {
+      entry.send().ifPresent(entry::refused);
+    } else if (waiting.isEmpty()) {
       entry.sendWithinWindow().ifPresent(entry::refused);
     } else {
       enqueue(entry);
@@ -137,6 +143,20 @@ final class Backlog {
       any |= refusal.isEmpty();
     }
     return any;
+  }
+
+  /** During a pause, drops the requests whose clients have left, and passes the reads on. */
+  void reviewPaused() {
+    for (int left = pending.hasMetPause() ? waiting.size() : 0; left > 0; left--) {
+      Entry entry = waiting.removeFirst();
+      if (Abandonable.isAbandoned(entry.whenDone)) {
+        entry.whenDone.accept(new Outcome.Refused(Freeze.PAUSED));
+      } else if (!pending.passesPausedWrites(entry.request) || entry.send().isPresent()) {
+        waiting.add(entry);
+        continue;
+      }
+      memory.removeFromBacklog(entry.bytes());
+    }
   }
 
   void refuseAll(Refusal refusal) {

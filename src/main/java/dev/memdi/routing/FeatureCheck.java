@@ -12,8 +12,6 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.SetRun;
 import dev.memdi.api.Step;
-import dev.memdi.api.codec.Freeze;
-import dev.memdi.api.codec.FreezeChange;
 import dev.memdi.api.feature.Feature;
 import dev.memdi.command.registry.ScriptCommand;
 import java.util.List;
@@ -75,8 +73,6 @@ public final class FeatureCheck {
       case Operation.Steps steps when steps.isAllOrNothing() -> Feature.TRANSACTIONS;
       case Operation.Elements read -> needed(read.type());
       case Operation.Call call -> Feature.ofCommand(call.call().level());
-      case Operation.Exec exec when FreezeChange.of(exec).isPresent() -> Feature.FREEZES;
-      case Operation.Fetch fetch when fetch.equals(Freeze.QUESTION) -> Feature.FREEZES;
       case Operation.Exec exec when BlindSets.isMarked(exec) -> Feature.ORDERED_PIPELINES;
       case Operation.Exec _, Operation.Coordination _, Operation.Fetch _ -> Feature.TRANSACTIONS;
       case SetRun _ -> Feature.SET_RUNS;

@@ -20,11 +20,10 @@ public record PacedCallback(boolean divisible, Consumer<Outcome> whenDone)
     return new PacedCallback(false, whenDone);
   }
 
-  /** Returns a callback that stands in for {@code original}, and is paced like it. */
+  /** Returns a callback that stands in for {@code original}, and is treated like it. */
   public static Consumer<Outcome> like(Consumer<Outcome> original, Consumer<Outcome> wrapper) {
-    return original instanceof PacedCallback paced
-        ? new PacedCallback(paced.divisible, wrapper)
-        : wrapper;
+    Consumer<Outcome> own = Abandonable.like(original, wrapper);
+    return original instanceof PacedCallback paced ? new PacedCallback(paced.divisible, own) : own;
   }
 
   public static boolean isDivisible(Consumer<Outcome> whenDone) {

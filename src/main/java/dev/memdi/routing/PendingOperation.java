@@ -38,8 +38,10 @@ final class PendingOperation {
   ClientMemory.@Nullable Reservation room; // for the answer, if that has proved large
   @Nullable Refusal withdrawn; // the reason, if it is repeated without its steps
   boolean needsRoom; // the reservation is not granted yet
-  boolean paused; // it waits for the end of a pause, and is tried again at resumesAt
+  boolean paused; // it waits for the end of a pause, which is checked at resumesAt
   long resumesAt;
+  boolean metPause; // a shard has refused it for a pause, or a write that it follows
+  int pausedBytes; // its part of those of the session
   boolean holdsOrder; // it has met a pause, and later writes must not overtake it
 
   PendingOperation(Request request, Consumer<Outcome> whenDone, long deadline, int bytes) {
@@ -116,6 +118,11 @@ final class PendingOperation {
         && session == OWN
         && request.operation() instanceof Operation.Write
         && whenDone instanceof PacedCallback;
+  }
+
+  /** Whether a pause holds it, it has had no effect, and its client has left. */
+  boolean isAbandoned() {
+    return paused && session == OWN && Abandonable.isAbandoned(whenDone);
   }
 
   boolean isDivisible() {

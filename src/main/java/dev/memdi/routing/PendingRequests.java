@@ -1,5 +1,6 @@
 package dev.memdi.routing;
 
+import dev.memdi.api.Ack;
 import dev.memdi.api.Answers;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.Consistency;
@@ -18,6 +19,7 @@ import dev.memdi.api.codec.FreezeChange;
 import dev.memdi.api.codec.MessageCopies;
 import dev.memdi.api.feature.Feature;
 import dev.memdi.command.Popped;
+import dev.memdi.command.registry.FrozenOperations;
 import dev.memdi.config.Limits;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -59,8 +61,11 @@ final class PendingRequests {
   /** With more bytes pending, repetitions would slow down a leader that holds writes back. */
   private static final long MANY_BYTES = 32 << 10;
 
-  /** How often an operation is tried during a pause of the clients, unless many bytes wait. */
-  private static final long PAUSE_NANOS = 200_000_000L;
+  /** How often the leader is asked whether a pause of the clients has ended. */
+  private static final long PAUSE_NANOS = 100_000_000L;
+
+  private static final Request PAUSE_QUESTION =
+      new Request(Freeze.QUESTION, Ack.QUORUM, Consistency.LINEARIZABLE, Duration.ofSeconds(1));
 
   /** The timeout of a write whose outcome must be known, since it may hold an element. */
   static final Duration FOREVER = Duration.ofDays(36_500);
@@ -91,9 +96,12 @@ final class PendingRequests {
   private long lastSequence;
   private long lastBurst;
   private int holdingOrder; // the number of such writes
+  private int metPause; // the number of such operations
+  private boolean asksAboutPause;
   private long bytes;
   private long coordinatorBytes; // a part of these
   private long oversizedBytes; // another part: the others have the limit beside it
+  private long pausedBytes; // a part of the client bytes: the writes that have met a pause
   private final QueueProgress ofWrites = new QueueProgress();
   private final QueueProgress ofReads = new QueueProgress();
   private final QueueProgress reported = new QueueProgress();
@@ -160,6 +168,21 @@ final class PendingRequests {
     return bytes - coordinatorBytes - oversizedBytes;
   }
 
+  /** Whether an operation has met a pause, and has no outcome yet. */
+  boolean hasMetPause() {
+    return metPause > 0;
+  }
+
+  /** Whether a request need not wait for the room that paused writes take. */
+  boolean passesPausedWrites(Request request) {
+    return pausedBytes > 0 && worksWhileWritesPause(request.operation());
+  }
+
+  private static boolean worksWhileWritesPause(Operation operation) {
+    return !FrozenOperations.stops(Freeze.State.WRITES_PAUSED, operation)
+        || operation.equals(ShardCopy.Transferable.OPEN_ALL);
+  }
+
   Refusal queueIsFull() {
     return new Refusal.Busy("this node's queue for shard " + shard);
   }
@@ -177,7 +200,7 @@ final class PendingRequests {
       if (refusal.isPresent()) {
         return refusal;
       }
-    } else if (clientBytes() + size > limit) {
+    } else if (clientBytes() - (passesPausedWrites(request) ? pausedBytes : 0) + size > limit) {
       return Optional.of(queueIsFull());
     }
     Optional<Refusal> unreadable = fitToLevel(pending);
@@ -471,23 +494,49 @@ final class PendingRequests {
     if (setAside(pending)) {
       pending.waiting = true;
       pending.paused = true;
-      pending.resumesAt = now + Math.clamp(bytes * NANOS_PER_BYTE, PAUSE_NANOS, 10 * PAUSE_NANOS);
+      pending.resumesAt = now + PAUSE_NANOS;
+      if (!pending.metPause) {
+        pending.metPause = true;
+        metPause++;
+        boolean takesRoom =
+            !pending.oversized && !worksWhileWritesPause(pending.request.operation());
+        pending.pausedBytes = takesRoom ? pending.bytes : 0;
+        pausedBytes += pending.pausedBytes;
+      }
       if (pending.request.patience() != Request.Patience.NONE) {
         pending.deadline = pending.resumesAt + pending.request.timeout().toNanos();
       }
     }
   }
 
-  /** Tries the paused operations again when the first one is due, so that they keep their order. */
-  void resumePaused(long now) {
-    if (all().stream().anyMatch(each -> each.paused && now - each.resumesAt >= 0)) {
-      resumePaused();
+  /**
+   * Drops the paused operations whose clients have left, and asks whether the others may go on. To
+   * try them instead would put the writes into the log again and again.
+   */
+  void reviewPaused(long now) {
+    if (metPause == 0
+        || asksAboutPause
+        || all().stream().noneMatch(each -> each.paused && now - each.resumesAt >= 0)) {
+      return;
     }
+    remove(PendingOperation::isAbandoned)
+        .forEach(each -> conclude(each, new Outcome.Refused(Freeze.PAUSED)));
+    all().stream().filter(each -> each.paused).forEach(each -> pause(each, now));
+    ofLock.answered(now, now); // so the backlog waits too
+    asksAboutPause = add(PAUSE_QUESTION, now, this::pauseIs).isEmpty();
   }
 
-  private void resumePaused() {
+  /** Without an answer, all are tried again, and their timeouts count. */
+  private void pauseIs(Outcome answer) {
+    asksAboutPause = false;
+    Freeze.State state = Freeze.stateIn(answer).orElse(Freeze.State.OPEN);
+    resumePaused(each ->
+        state == Freeze.State.FROZEN || !FrozenOperations.stops(state, each.request.operation()));
+  }
+
+  private void resumePaused(Predicate<PendingOperation> which) {
     List<PendingOperation> paused =
-        new ArrayList<>(all().stream().filter(it -> it.paused).toList());
+        new ArrayList<>(all().stream().filter(it -> it.paused && which.test(it)).toList());
     paused.sort(Comparator.comparingLong(each -> each.sequence));
     for (PendingOperation pending : paused) {
       pending.paused = false;
@@ -513,9 +562,11 @@ final class PendingRequests {
     bytes -= pending.bytes;
     oversizedBytes -= pending.oversized ? pending.bytes : 0;
     coordinatorBytes -= isOfCoordinator(pending.request) ? pending.bytes : 0;
+    pausedBytes -= pending.pausedBytes;
+    metPause -= pending.metPause ? 1 : 0;
     Popped.withTickets(pending.steps, outcome).forEach(whenTicketed);
     if (pending.holdsOrder && --holdingOrder == 0) {
-      resumePaused();
+      resumePaused(PendingOperation::isOrdered);
     }
     pending.end(outcome);
   }

@@ -222,9 +222,7 @@ public interface Router {
     whenDone.accept(new Outcome.Refused(Refusal.Invalid.needsLeader("a freeze")));
   }
 
-  /**
-   * Whether the keyspace serves clients, by a replica of its first shard. Empty if none answers.
-   */
+  /** Whether the keyspace serves clients, by a replica of each shard. Empty if none answers. */
   default CompletionStage<Optional<Freeze.State>> freezeState() {
     return CompletableFuture.completedFuture(Optional.of(Freeze.State.OPEN));
   }

@@ -32,6 +32,7 @@ import dev.memdi.raft.core.log.LogPosition;
 import dev.memdi.routing.BlockingCall.KeyShards;
 import dev.memdi.routing.OutcomeCollector.Part;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -132,8 +133,6 @@ public final class ShardRouter implements Router {
     if (refusal.isEmpty() && coordinators.isNeededFor(operation) && hasCoordinators()) {
       if (ScriptKills.isKill(operation)) {
         kills.kill(whenDone);
-      } else if (FreezeChange.of(operation).isPresent()) {
-        whenDone.accept(new Outcome.Refused(new Refusal.Invalid("a script needs words")));
       } else if (DoubleRead.takes(operation, shards())) {
         readAcrossShards(request, whenDone);
       } else {
@@ -404,7 +403,30 @@ public final class ShardRouter implements Router {
 
   @Override
   public void freeze(FreezeChange change, Duration timeout, Consumer<Outcome> whenDone) {
-    send(0, new Request(change.request(), Ack.QUORUM, Consistency.LINEARIZABLE, timeout), whenDone);
+    send(
+        0,
+        new Request(change.request(), Ack.QUORUM, Consistency.LINEARIZABLE, timeout),
+        outcome -> {
+          boolean freezes = change.kind() == FreezeChange.Kind.FREEZE;
+          if (outcome instanceof Outcome.Done
+              && (freezes || change.kind() == FreezeChange.Kind.THAW)) {
+            confirm(freezes, timeout, outcome, whenDone);
+          } else {
+            whenDone.accept(outcome);
+          }
+        });
+  }
+
+  /** A shard that loses its data between its lock and its release does not apply the change. */
+  private void confirm(boolean frozen, Duration timeout, Outcome done, Consumer<Outcome> whenDone) {
+    var _ =
+        statesOfShards(Consistency.LINEARIZABLE, timeout)
+            .thenAccept(states ->
+                whenDone.accept(
+                    states.size() == shards()
+                            && states.stream().allMatch(it -> (it == Freeze.State.FROZEN) == frozen)
+                        ? done
+                        : new Outcome.Unknown("not all shards have confirmed it")));
   }
 
   @Override
@@ -412,11 +434,33 @@ public final class ShardRouter implements Router {
     if (!knowsCluster() || !has(Feature.FREEZES)) {
       return CompletableFuture.completedFuture(Optional.empty());
     }
-    CompletableFuture<Outcome> answer = new CompletableFuture<>();
-    send(
-        0,
-        new Request(Freeze.QUESTION, Ack.QUORUM, Consistency.LOCAL, STATE_TIMEOUT),
-        answer::complete);
-    return answer.thenApply(Freeze::stateIn);
+    return freezeState(Consistency.LOCAL)
+        .thenCompose(state ->
+            state.equals(Optional.of(Freeze.State.PARTLY_FROZEN)) // or a replica lags
+                ? freezeState(Consistency.LINEARIZABLE).thenApply(exact -> exact.or(() -> state))
+                : CompletableFuture.completedFuture(state));
+  }
+
+  private CompletionStage<Optional<Freeze.State>> freezeState(Consistency consistency) {
+    return statesOfShards(consistency, STATE_TIMEOUT)
+        .thenApply(states -> states.stream().reduce(Freeze.State::and));
+  }
+
+  /** The states of the shards that answer. */
+  private CompletionStage<List<Freeze.State>> statesOfShards(
+      Consistency consistency, Duration timeout) {
+    CompletionStage<List<Freeze.State>> all = CompletableFuture.completedFuture(new ArrayList<>());
+    for (int shard = 0; shard < shards(); shard++) {
+      CompletableFuture<Outcome> answer = new CompletableFuture<>();
+      send(shard, new Request(Freeze.QUESTION, Ack.QUORUM, consistency, timeout), answer::complete);
+      all =
+          all.thenCombine(
+              answer,
+              (states, outcome) -> {
+                Freeze.stateIn(outcome).ifPresent(states::add);
+                return states;
+              });
+    }
+    return all;
   }
 }

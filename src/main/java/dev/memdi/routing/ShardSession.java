@@ -567,7 +567,8 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
       pending.inTransit(now);
     }
     pending.expire(now);
-    pending.resumePaused(now);
+    backlog.reviewPaused();
+    pending.reviewPaused(now);
     var _ = backlog.admit();
     if (pending.isEmpty() && backlog.isEmpty()) {
       ticking = false;

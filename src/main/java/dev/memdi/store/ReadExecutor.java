@@ -8,7 +8,7 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.codec.Allowance;
 import dev.memdi.api.codec.Freeze;
-import dev.memdi.store.transaction.FrozenOperations;
+import dev.memdi.command.registry.FrozenOperations;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;

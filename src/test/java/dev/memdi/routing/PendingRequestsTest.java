@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.api.Ack;
 import dev.memdi.api.Answers;
+import dev.memdi.api.Assurance;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.ClientSession;
 import dev.memdi.api.ClusterView;
@@ -13,6 +14,7 @@ import dev.memdi.api.Consistency;
 import dev.memdi.api.Expiry;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
+import dev.memdi.api.OperationSize;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
@@ -20,6 +22,7 @@ import dev.memdi.api.Step;
 import dev.memdi.api.WriteNumber;
 import dev.memdi.api.codec.Allowance;
 import dev.memdi.api.codec.BurstDecoder;
+import dev.memdi.api.codec.Freeze;
 import dev.memdi.api.codec.LoggedCommand;
 import dev.memdi.api.feature.Feature;
 import dev.memdi.command.RandomCalls;
@@ -400,6 +403,93 @@ class PendingRequestsTest {
     answer(1, new Outcome.Unknown("any outcome"));
     assertThat(backlog.admit()).isTrue();
     assertThat(pending.writeBursts(0)).hasSize(1);
+  }
+
+  private static Request setOf(int bytes) {
+    Operation set = Operation.Set.of(Key.utf8("k"), Bytes.wrap(new byte[bytes]));
+    return new Request(set, Ack.QUORUM, Consistency.LINEARIZABLE, Duration.ofSeconds(5))
+        .patiently();
+  }
+
+  private void meetPause() {
+    answer(onlySentWrite().sequence(), new Outcome.Refused(Freeze.PAUSED));
+  }
+
+  /** Answers the session's question about the pause. */
+  private void shardHas(Freeze freeze, long now) {
+    pending.expire(now);
+    pending.reviewPaused(now);
+    long question = pending.reads(now).orElseThrow().reads().getFirst().sequence();
+    answer(question, new Outcome.Done(freeze.answer(0), new Assurance.Linearizable()));
+  }
+
+  @Test
+  void readsPassTheWindowThatPausedWritesFill() {
+    Backlog backlog =
+        new Backlog(pending, new ClientMemory(1 << 30, Runnable::run), new ManualClock());
+    Request get = setOf(0).of(new Operation.Get(Key.utf8("k")));
+    backlog.add(setOf(2 << 20), _ -> {});
+    backlog.add(setOf(1), _ -> {});
+    backlog.add(get, _ -> {});
+    backlog.reviewPaused();
+    assertThat(pending.reads(0)).as("without a pause").isEmpty();
+
+    meetPause();
+    backlog.add(get, _ -> {});
+    backlog.reviewPaused();
+
+    assertThat(pending.reads(0).orElseThrow().reads()).hasSize(2);
+    assertThat(pending.writeBursts(0)).isEmpty();
+  }
+
+  @Test
+  void backupPassesTheLimitThatPausedWritesFill() {
+    seeCluster(ClusterView.Node.LATEST);
+    int limit = (int) Settings.from(ConfigFactory.empty()).limits().sessionPendingBytes();
+    Request all = setOf(limit - OperationSize.of(setOf(0).operation()));
+    Request backup = all.of(ShardCopy.Transferable.OPEN_ALL);
+    assertThat(pending.add(all, 0, _ -> {})).isEmpty();
+    assertThat(pending.add(backup, 0, _ -> {})).isPresent();
+
+    answer(1, new Outcome.Refused(Freeze.PAUSED));
+
+    assertThat(pending.add(backup, 0, _ -> {})).isEmpty();
+    assertThat(pending.add(setOf(1), 0, _ -> {})).isPresent();
+  }
+
+  @Test
+  void pausedWriteGoesToTheLogAgainOnlyAfterThePause() {
+    assertThat(pending.add(setOf(1), 0, _ -> {})).isEmpty();
+    meetPause();
+    for (int second = 1; second < 10; second++) {
+      shardHas(new Freeze(false, 1, 0), second * 1000 * MILLI);
+      assertThat(pending.writeBursts(0)).isEmpty();
+    }
+
+    shardHas(Freeze.NONE, 10_000 * MILLI);
+
+    assertThat(pending.writeBursts(0)).hasSize(1);
+  }
+
+  @Test
+  void pausedWritesOfClientsThatHaveLeftAreDropped() {
+    Backlog backlog =
+        new Backlog(pending, new ClientMemory(1 << 30, Runnable::run), new ManualClock());
+    List<Outcome> outcomes = new ArrayList<>();
+    backlog.add(setOf(2 << 20), PacedCallback.of(new Abandonable(() -> true, outcomes::add)));
+    backlog.add(setOf(1), new Abandonable(() -> true, outcomes::add));
+    backlog.add(setOf(1), new Abandonable(() -> false, outcomes::add));
+    backlog.reviewPaused();
+    assertThat(outcomes).as("without a pause").isEmpty();
+
+    meetPause();
+    backlog.reviewPaused();
+    shardHas(Freeze.NONE, 1000 * MILLI);
+
+    assertThat(outcomes).hasSize(2).allMatch(Freeze::isPaused);
+    assertThat(backlog.admit()).isTrue();
+    assertThat(pending.writeBursts(0)).singleElement().matches(burst -> burst.bytes() < 100);
+    assertThat(pending.hasMetPause()).isFalse();
   }
 
   @Test

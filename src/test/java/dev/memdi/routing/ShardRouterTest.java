@@ -2,7 +2,9 @@ package dev.memdi.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.typesafe.config.ConfigFactory;
 import dev.memdi.api.Ack;
+import dev.memdi.api.Assurance;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Clock;
 import dev.memdi.api.ClusterView;
@@ -12,11 +14,18 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.OnMajorityLoss;
 import dev.memdi.api.Operation;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
+import dev.memdi.api.Result;
 import dev.memdi.api.WriteBounds.Room;
+import dev.memdi.api.codec.Freeze;
+import dev.memdi.api.codec.FreezeChange;
 import dev.memdi.cluster.peer.Peers;
 import dev.memdi.command.PlainShard;
+import dev.memdi.config.Settings;
 import dev.memdi.raft.DirectReads;
+import dev.memdi.routing.guard.SizeCheck;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,6 +55,7 @@ class ShardRouterTest {
 
   private final List<TestInbox<ShardSession.Command>> sessions = new ArrayList<>();
   private final ShardRouter router;
+  private final ClusterLimits limits = limitsWithoutCoordinators();
   private boolean full;
 
   ShardRouterTest() {
@@ -69,7 +79,7 @@ class ShardRouterTest {
             sessions.stream().map(TestInbox::getRef).toList(),
             reads,
             Long.MAX_VALUE,
-            limitsWithoutCoordinators(),
+            limits,
             Peers.none());
   }
 
@@ -117,6 +127,47 @@ class ShardRouterTest {
     assertThat(asked(sets("a", "c"))).as("shards that have room").hasSize(2);
     assertThat(asked(sets("{t}a", "{t}b"))).hasSize(1);
     assertThat(asked(new Operation.Count(Bytes.EMPTY))).hasSize(SHARDS);
+  }
+
+  @Test
+  void aShardThatHasLostItsFreezeIsNoticed() {
+    limits.viewChanged(new ClusterView(List.of(ClusterLimitsTest.node(ClusterView.Node.LATEST))));
+    List<Outcome> outcomes = new ArrayList<>();
+    router.freeze(new FreezeChange(FreezeChange.Kind.FREEZE), Duration.ofSeconds(5), outcomes::add);
+    answer(0, new Result.Counted(0));
+    assertThat(outcomes).isEmpty();
+    answerFrozenExcept(5);
+    assertThat(outcomes).singleElement().isInstanceOf(Outcome.Unknown.class);
+
+    var state = router.freezeState();
+    answerFrozenExcept(5);
+    answerFrozenExcept(5);
+    assertThat(state).isCompletedWithValue(Optional.of(Freeze.State.PARTLY_FROZEN));
+
+    var ofLaggingReplica = router.freezeState();
+    answerFrozenExcept(5);
+    answerFrozenExcept(-1);
+    assertThat(ofLaggingReplica).isCompletedWithValue(Optional.of(Freeze.State.FROZEN));
+  }
+
+  private void answerFrozenExcept(int open) {
+    for (int shard = 0; shard < SHARDS; shard++) {
+      answer(shard, new Freeze(shard != open, 0, 0).answer(0));
+    }
+  }
+
+  private void answer(int shard, Result result) {
+    var submit = (ShardSession.Submit) sessions.get(shard).receiveMessage();
+    submit.whenDone().accept(new Outcome.Done(result, new Assurance.Linearizable()));
+  }
+
+  @Test
+  void noClientCanSendTheScriptOfAFreeze() {
+    Operation.Exec freeze = new FreezeChange(FreezeChange.Kind.FREEZE).request();
+    for (Operation form : List.of(freeze, freeze.steps())) {
+      assertThat(SizeCheck.refuse(form, Settings.from(ConfigFactory.empty()).limits()))
+          .contains(new Refusal.Invalid("a script needs words"));
+    }
   }
 
   private ClusterLimits limitsWithoutCoordinators() {

@@ -5,15 +5,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
+import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
 import dev.memdi.api.WriteBounds;
+import dev.memdi.api.codec.BurstEncoder;
+import dev.memdi.api.codec.Freeze;
+import dev.memdi.api.codec.FreezeChange;
 import dev.memdi.api.feature.Feature;
 import dev.memdi.command.PopReceipt;
 import dev.memdi.command.Popped;
 import dev.memdi.command.RandomCalls;
+import dev.memdi.store.transaction.BatchId;
+import dev.memdi.store.transaction.CommitMessage;
+import dev.memdi.store.transaction.ShardEffects;
+import dev.memdi.store.transaction.TransactionCodec;
 import dev.memdi.table.layered.FlushRules;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -88,6 +98,34 @@ class UnconfirmedPopsTest {
     assertThat(shard.state.pops().isEmpty()).isTrue();
     assertThat(Stream.of("RPOPLPUSH l m", "BLMOVE l m LEFT LEFT 0", "SPOP s").map(RandomCalls::of))
         .noneMatch(Popped::isPop);
+  }
+
+  @Test
+  void frozenShardNeitherReturnsPopsNorEvicts() {
+    run("RPUSH l a");
+    shard.apply(write(ticketed("LPOP l", 1)));
+    Operation.Steps back = write(shard.state.pops().all().getFirst().step(LATEST));
+    shard.apply(TestShard.set("k", "v"));
+    var evict = BurstEncoder.evict(Map.of(TestShard.key("k"), shard.state.appliedIndex()));
+
+    change(FreezeChange.Kind.FREEZE, 1);
+    shard.entry(evict);
+    assertThat(shard.get("k")).isEqualTo("v");
+    assertThat(shard.apply(back)).isEqualTo(new Outcome.Refused(Freeze.FROZEN));
+    assertThat(shard.state.pops().all()).hasSize(1);
+
+    change(FreezeChange.Kind.THAW, 2);
+    shard.entry(evict);
+    assertThat(shard.get("k")).isNull();
+    shard.apply(back);
+    assertThat(run("LLEN l")).isEqualTo(new Result.Replied(ReplyValue.integer(1)));
+  }
+
+  private void change(FreezeChange.Kind kind, long batch) {
+    var id = new BatchId(0, 1, batch);
+    var effects = Optional.of(new ShardEffects(new FreezeChange(kind)).toBytes());
+    shard.apply(TransactionCodec.operation(new CommitMessage.Lock(id, List.of(), true)));
+    shard.apply(TransactionCodec.operation(new CommitMessage.Release(id, effects)));
   }
 
   @Test

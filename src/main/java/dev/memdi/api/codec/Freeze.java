@@ -37,7 +37,17 @@ public record Freeze(boolean frozen, long writesPausedUntil, long readsPausedUnt
     OPEN,
     WRITES_PAUSED,
     PAUSED,
-    FROZEN;
+    FROZEN,
+    /** Only of a keyspace: some shards are frozen, and others have lost that with their data. */
+    PARTLY_FROZEN;
+
+    /** The state of a keyspace whose shards have these. Pauses end at slightly different times. */
+    public State and(State other) {
+      if (this != other && (this == FROZEN || other == FROZEN)) {
+        return PARTLY_FROZEN;
+      }
+      return compareTo(other) < 0 ? other : this;
+    }
 
     public boolean stopsReads() {
       return this == PAUSED || this == FROZEN;

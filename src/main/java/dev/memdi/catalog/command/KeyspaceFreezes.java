@@ -62,6 +62,11 @@ record KeyspaceFreezes(Routers routers, IntSupplier level, Duration timeout) {
           Optional.of(
               "Keyspace %1$s is frozen, and refuses its clients. To end that: memdi keyspace thaw %1$s"
                   .formatted(name));
+      case PARTLY_FROZEN ->
+          Optional.of(
+              ("Only some shards of keyspace %1$s are frozen, and the others accept writes. Run"
+                      + " memdi keyspace freeze %1$s or memdi keyspace thaw %1$s")
+                  .formatted(name));
       case PAUSED, WRITES_PAUSED ->
           Optional.of(
               "The clients of keyspace %s are paused. To end that early, send CLIENT UNPAUSE."

@@ -157,6 +157,7 @@ final class CommandPipeline {
         sets,
         options.ack(),
         options.timeout(),
+        options.givesUp(),
         this::finishPlainSets)) {
       return false;
     }

@@ -13,9 +13,11 @@ import dev.memdi.api.Result;
 import dev.memdi.api.SizeEstimate;
 import dev.memdi.api.Step;
 import dev.memdi.api.codec.Allowance;
+import dev.memdi.api.codec.Freeze;
 import dev.memdi.api.feature.Feature;
 import dev.memdi.command.StepAnswers;
 import dev.memdi.command.registry.KeyUses;
+import dev.memdi.routing.Abandonable;
 import dev.memdi.routing.BlindSets;
 import dev.memdi.routing.ClientMemory;
 import dev.memdi.routing.ExecRouting;
@@ -31,6 +33,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -54,8 +57,18 @@ public final class CommandBatch {
    * The ack, consistency and timeout that a client has chosen.
    *
    * @param locally the shards of the keyspace whose replica on this node it may always read
+   * @param givesUp see {@link Abandonable}
    */
-  public record Options(Ack ack, Consistency consistency, IntPredicate locally, Duration timeout) {
+  public record Options(
+      Ack ack,
+      Consistency consistency,
+      IntPredicate locally,
+      Duration timeout,
+      BooleanSupplier givesUp) {
+    public Options(Ack ack, Consistency consistency, IntPredicate locally, Duration timeout) {
+      this(ack, consistency, locally, timeout, () -> false);
+    }
+
     public Consistency consistencyOf(int shard) {
       return locally.test(shard) ? Consistency.LOCAL : consistency;
     }
@@ -121,6 +134,7 @@ public final class CommandBatch {
   private Runnable whenDone = () -> {};
   private boolean pauses;
   private boolean overflowed; // an operation of this round was deferred
+  private boolean abandoned; // during a pause: later writes must not run without the dropped ones
   private int window; // the commands of a round of deferred steps
   private int answered; // the first step without an outcome, between two rounds
   private int forgotten; // steps
@@ -429,9 +443,15 @@ public final class CommandBatch {
 
   private void submit(ShardSteps group) {
     waiting.incrementAndGet();
+    if (abandoned) {
+      onOutcome(group, new Outcome.Refused(Freeze.PAUSED));
+      return;
+    }
     // only the first command waits for room, since later replies would be held behind it
     boolean divisible = pauses && commands > 1 && group.reachesBeyond(answered);
-    PacedCallback callback = new PacedCallback(divisible, outcome -> onOutcome(group, outcome));
+    PacedCallback callback =
+        new PacedCallback(
+            divisible, new Abandonable(options.givesUp(), outcome -> onOutcome(group, outcome)));
     // the next round must not overtake a set that only the leader has
     Ack ack =
         rounds != null && end < steps.size() && options.ack() == Ack.LEADER
@@ -487,6 +507,9 @@ public final class CommandBatch {
   }
 
   private void onOutcome(ShardSteps group, Outcome outcome) {
+    if (Freeze.isPaused(outcome)) {
+      abandoned = true;
+    }
     if (outcome instanceof Outcome.Done(Result.Many(var results), Assurance assurance)) {
       for (int i = 0; i < results.size(); i++) {
         outcomes[group.numbers[i]] = outcomeOf(results.get(i), assurance);

@@ -9,7 +9,9 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.SetRun;
+import dev.memdi.api.codec.Freeze;
 import dev.memdi.api.feature.Feature;
+import dev.memdi.routing.Abandonable;
 import dev.memdi.routing.Router;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,6 +19,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +48,7 @@ public final class SetRuns {
   /**
    * Submits the sets of one pipeline, or returns false if they must take the general path.
    *
+   * @param givesUp see {@link Abandonable}
    * @param whenDone runs later on the loop. It gets no outcomes if all sets were done, and
    *     otherwise one for each set
    */
@@ -54,6 +58,7 @@ public final class SetRuns {
       PlainSets sets,
       Ack ack,
       Duration timeout,
+      BooleanSupplier givesUp,
       Consumer<List<Outcome>> whenDone) {
     Router router = guard.unguardedFor(sets);
     if (router == null
@@ -69,7 +74,7 @@ public final class SetRuns {
       open = group;
       loop.execute(this::flush);
     }
-    if (group.add(Database.prefix(database), sets, whenDone) >= fullBytes) {
+    if (group.add(Database.prefix(database), sets, givesUp, whenDone) >= fullBytes) {
       flush();
     }
     return true;
@@ -107,8 +112,9 @@ public final class SetRuns {
 
     /** Returns the bytes of the largest run that it has added to. */
     @SuppressWarnings("ReferenceEquality") // pipelines have no value
-    int add(Bytes prefix, PlainSets sets, Consumer<List<Outcome>> whenDone) {
-      Pipeline pipeline = new Pipeline(sets, runs, whenDone);
+    int add(
+        Bytes prefix, PlainSets sets, BooleanSupplier givesUp, Consumer<List<Outcome>> whenDone) {
+      Pipeline pipeline = new Pipeline(sets, runs, givesUp, whenDone);
       int largest = 0;
       for (int i = 0; i < sets.count(); i++) {
         int shard = pipeline.shardOf(i);
@@ -164,7 +170,11 @@ public final class SetRuns {
       group.router.submit(
           shard,
           new Request(run, group.ack, Consistency.LINEARIZABLE, group.timeout).patiently(),
-          ofAll -> loop.execute(() -> end(run, ofAll)));
+          new Abandonable(this::hasLostClient, ofAll -> loop.execute(() -> end(run, ofAll))));
+    }
+
+    boolean hasLostClient() {
+      return pipelines.stream().anyMatch(pipeline -> pipeline.givesUp.getAsBoolean());
     }
 
     void submitEach(List<SetRun> writes) {
@@ -183,6 +193,10 @@ public final class SetRuns {
     void end(SetRun run, Outcome ofAll) {
       if (ofAll instanceof Outcome.Done done && done.result().equals(SetRun.LOCKED)) {
         submitEach(run.split()); // the shard has answered, so the timeout begins again
+        return;
+      }
+      if (Freeze.isPaused(ofAll) && pipelines.size() > 1) {
+        submitEach(run.split()); // the other clients wait on
         return;
       }
       outcome = ofAll;
@@ -205,13 +219,19 @@ public final class SetRuns {
 
   private static final class Pipeline {
     final PlainSets sets;
+    final BooleanSupplier givesUp;
     final Consumer<List<Outcome>> whenDone;
     final int[] places; // of each set in its run
     @Nullable Run[] runs; // by shard; shared with the group until a run is split
     int missing; // runs without an outcome
     boolean allDone = true;
 
-    Pipeline(PlainSets sets, @Nullable Run[] runs, Consumer<List<Outcome>> whenDone) {
+    Pipeline(
+        PlainSets sets,
+        @Nullable Run[] runs,
+        BooleanSupplier givesUp,
+        Consumer<List<Outcome>> whenDone) {
+      this.givesUp = givesUp;
       this.sets = sets;
       this.runs = runs;
       this.whenDone = whenDone;

@@ -88,6 +88,8 @@ public final class SizeCheck {
       case Step.Look look -> key(look.key(), limits);
       case Step.Make make -> change(make.change(), limits);
       case Step.Call(CommandCall call, _) -> call(call, limits);
+      case Step.Script script when script.words().isEmpty() -> // memdi's own requests have none
+          new Refusal.Invalid("a script needs words");
       case Step.Script script ->
           either(
               first(script.keys(), limits, SizeCheck::key),

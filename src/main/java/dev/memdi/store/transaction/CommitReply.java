@@ -13,11 +13,7 @@ public sealed interface CommitReply {
    *
    * @param freeze that of the home, for the whole epoch
    */
-  record Begun(long epoch, Optional<CommitDecision> last, Freeze freeze) implements CommitReply {
-    public Begun(long epoch, Optional<CommitDecision> last) {
-      this(epoch, last, Freeze.NONE);
-    }
-  }
+  record Begun(long epoch, Optional<CommitDecision> last, Freeze freeze) implements CommitReply {}
 
   /** The keys are locked, and have these revisions; 0 for an absent key. */
   record Locked(long index, long shardTime, WriteBounds.Room room, List<Long> revisions)

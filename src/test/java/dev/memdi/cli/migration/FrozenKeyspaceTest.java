@@ -2,6 +2,8 @@ package dev.memdi.cli.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.RefusedException;
+import dev.memdi.api.Key;
 import dev.memdi.cli.admin.Ended;
 import dev.memdi.cli.admin.KeyspaceCommand;
 import dev.memdi.cli.admin.MonitoringCommands;
@@ -15,6 +17,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -65,6 +68,7 @@ class FrozenKeyspaceTest {
   void frozenKeyspaceRefusesClientsAndIsStillCopied() throws Exception {
     assertThat(memdi.resp.call("FLUSHALL")).isEqualTo("+OK");
     assertThat(memdi.resp.call("MSET", "a", "1", "b", "2")).isEqualTo("+OK");
+    assertThat(memdi.resp.call("SCRIPT", "LOAD", "return 1")).doesNotStartWith("-");
     try (RawRespClient waiting = blocked("jobs")) {
       assertThat(printed(new KeyspaceCommand.FreezeOne(), "default")).contains("is frozen");
       assertThat(waiting.read()).startsWith("-FROZEN");
@@ -88,11 +92,17 @@ class FrozenKeyspaceTest {
     }
     assertThat(get("/kv/a")).startsWith("423").contains("urn:memdi:frozen", "memdi keyspace thaw");
     assertThat(get("/health/ready")).startsWith("200");
-    assertThat(memdi.resp.call("INFO")).contains("redis_version");
+    assertThat(memdi.resp.call("INFO")).contains("db0:keys=2", "number_of_cached_scripts:1");
+    assertThat(memdi.kit.keyValues(0).get(Key.utf8("a")))
+        .failsWithin(Duration.ofSeconds(30))
+        .withThrowableOfType(ExecutionException.class)
+        .havingCause()
+        .isInstanceOf(RefusedException.class)
+        .withMessageContaining("memdi keyspace thaw");
     assertThat(printed(new KeyspaceCommand.ListAll())).contains("frozen");
     assertThat(memdi.run(new MonitoringCommands.Health()).out()).contains("thaw default");
     assertThat(printed(new BackupCommand(), directory.resolve("backup")))
-        .contains("2 keys")
+        .contains("3 keys") // one holds the script
         .doesNotContainIgnoringCase("warning");
     assertThat(printed(new ExportCommand(), directory.resolve("dump.rdb"))).contains("2 keys");
 
@@ -107,6 +117,32 @@ class FrozenKeyspaceTest {
     assertThat(memdi.run(new KeyspaceCommand.FreezeOne(), "carts").err()).contains("is leaderless");
     assertThat(memdi.run(new KeyspaceCommand.FreezeOne(), "cart").err()).contains("no keyspace");
     var _ = printed(new KeyspaceCommand.Drop(), "carts", "--yes");
+  }
+
+  @Test
+  void pausedWritesHoldUpNoReadAndLeaveWithTheirClients() {
+    assertThat(memdi.resp.call("FLUSHALL")).isEqualTo("+OK");
+    assertThat(memdi.resp.call("CLIENT", "PAUSE", "600000", "WRITE")).isEqualTo("+OK");
+    try (RawRespClient large = new RawRespClient(memdi.respPort)) {
+      large.send(
+          "RPUSH", "{a}large", "x".repeat(800_000), "y".repeat(800_000), "z".repeat(800_000));
+      for (String write :
+          List.of(
+              "INCR a\r\nINCR b\r\nECHO last",
+              "*3\r\n$3\r\nSET\r\n$1\r\nb\r\n$1\r\n1",
+              "EVAL \"redis.call('incr', KEYS[1])\" 1 c",
+              "MULTI\r\nINCR a\r\nINCR b\r\nEXEC")) {
+        try (RawRespClient leaving = new RawRespClient(memdi.respPort)) {
+          assertThat(leaving.call("CLIENT", "SETNAME", "leaving")).isEqualTo("+OK");
+          leaving.write(write + "\r\n");
+        }
+      }
+      Await.that("they are dropped", () -> !memdi.resp.call("CLIENT", "LIST").contains("leaving"));
+      assertThat(memdi.resp.call("EVAL_RO", "return 1", "1", "a")).isEqualTo(":1");
+      assertThat(memdi.resp.call("CLIENT", "UNPAUSE")).isEqualTo("+OK");
+      assertThat(large.read()).isEqualTo(":3");
+    }
+    assertThat(memdi.resp.call("DEL", "a", "b", "c", "{a}large")).isEqualTo(":1");
   }
 
   @Test

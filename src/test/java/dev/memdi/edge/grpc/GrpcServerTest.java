@@ -8,6 +8,7 @@ import com.google.protobuf.UnknownFieldSet;
 import dev.memdi.access.Need;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.codec.Freeze;
 import dev.memdi.edge.grpc.call.CallFailure;
 import dev.memdi.edge.grpc.call.ResponseSource;
 import dev.memdi.edge.grpc.call.Rpc;
@@ -141,6 +142,7 @@ class GrpcServerTest extends GrpcEdgeFixture {
   void onlyARefusedWriteIsUnavailable() {
     failedWith(CallFailure.of(new Refusal.Unavailable("no leader")))
         .isRefused(Code.UNAVAILABLE, "no leader");
+    failedWith(CallFailure.of(Freeze.FROZEN)).isRefused(Code.FAILED_PRECONDITION, "frozen");
     failedWith(CallFailure.of(Refusal.Busy.FULL)).isRefused(Code.RESOURCE_EXHAUSTED, "memory");
     failedWith(CallFailure.of(new Outcome.Unknown("no answer")))
         .endsWith(Code.UNKNOWN, "unknown", "no answer");

@@ -178,7 +178,9 @@ class PlainSetsTest {
       sets.add(0, 1, 1, 1);
     }
     assertThat(submit(AuditLog.NONE, Ack.QUORUM)).isTrue();
-    assertThat(runs.submit(guard(AuditLog.NONE), 0, sets, Ack.QUORUM, TIMEOUT, answers::add))
+    assertThat(
+            runs.submit(
+                guard(AuditLog.NONE), 0, sets, Ack.QUORUM, TIMEOUT, () -> false, answers::add))
         .isTrue();
     loop.tasks.remove().run();
 
@@ -234,7 +236,7 @@ class PlainSetsTest {
   private boolean submit(AuditLog audit, Ack ack) {
     PlainSets sets = new PlainSets(new byte[2], 1);
     sets.add(0, 1, 1, 1);
-    return runs.submit(guard(audit), 0, sets, ack, TIMEOUT, answers::add);
+    return runs.submit(guard(audit), 0, sets, ack, TIMEOUT, () -> false, answers::add);
   }
 
   private GuardedRouter guard(AuditLog audit) {

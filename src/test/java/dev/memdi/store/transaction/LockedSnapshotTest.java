@@ -11,6 +11,7 @@ import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
 import dev.memdi.api.codec.BurstEncoder;
+import dev.memdi.api.codec.Freeze;
 import dev.memdi.store.ShardSnapshot;
 import dev.memdi.store.StateMachine;
 import dev.memdi.store.StateMachines;
@@ -69,7 +70,8 @@ class LockedSnapshotTest {
     restart();
 
     assertThat(send(new CommitMessage.Begin(1, 0)))
-        .isEqualTo(new CommitReply.Begun(epoch + 1, Optional.of(commit.decisionAt(index))));
+        .isEqualTo(
+            new CommitReply.Begun(epoch + 1, Optional.of(commit.decisionAt(index)), Freeze.NONE));
     assertThat(state.isSettled(9, 1)).isTrue();
   }
 

@@ -18,6 +18,7 @@ import dev.memdi.api.SetRun;
 import dev.memdi.api.WriteBounds;
 import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
+import dev.memdi.api.codec.Freeze;
 import dev.memdi.api.codec.MalformedBytesException;
 import dev.memdi.store.transaction.ShardEffects.ElementWrite;
 import dev.memdi.store.transaction.ShardEffects.KeyWrite;
@@ -90,7 +91,7 @@ class TransactionCodecTest {
         message(new CommitMessage.Release(ID, Optional.of(Bytes.utf8("e"))), "0400ac0207010165"),
         message(new CommitMessage.Release(ID, Optional.empty()), "0400ac020700"),
         reply(
-            new CommitReply.Begun(301, Optional.of(DECISION)),
+            new CommitReply.Begun(301, Optional.of(DECISION), Freeze.NONE),
             "01ad020100ac0207b6020102016501fffffffffffffffb1202010304010201"),
         reply(
             new CommitReply.Locked(9, -2, WriteBounds.Room.FULL, List.of(0L, 4L)),

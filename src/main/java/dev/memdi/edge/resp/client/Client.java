@@ -147,7 +147,20 @@ public final class Client {
         ack == null ? defaults.ack() : ack,
         tracks ? Consistency.LINEARIZABLE : read == null ? defaults.read() : read,
         shard -> !tracks && readsLocally.test(first + shard),
-        defaults.timeout());
+        defaults.timeout(),
+        this::closeIfGone);
+  }
+
+  /**
+   * As in Redis, a paused client that has closed its output gets no replies. The connection closes,
+   * so that its later commands do not run without the dropped one. Thread-safe.
+   */
+  private boolean closeIfGone() {
+    boolean gone = stats.connection().isInputClosed() || !stats.connection().channel().isActive();
+    if (gone) {
+      close.run();
+    }
+    return gone;
   }
 
   /** Whether it may read this node's replica of a shard. */

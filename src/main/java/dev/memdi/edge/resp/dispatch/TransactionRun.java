@@ -23,6 +23,7 @@ import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Reply;
 import dev.memdi.edge.resp.protocol.ReplyWriter;
 import dev.memdi.edge.resp.protocol.WireRequest;
+import dev.memdi.routing.Abandonable;
 import dev.memdi.routing.ExecRouting;
 import dev.memdi.routing.PacedCallback;
 import dev.memdi.routing.command.CommandBatch;
@@ -196,7 +197,13 @@ public final class TransactionRun {
     Operation operation = coordinated ? new Operation.Exec(all, false) : all;
     Request request = client.options().request(operation, Consistency.LINEARIZABLE);
     return Plan.<Outcome>after(
-        whenDone -> client.router().submit(request, PacedCallback.of(whenDone)), this::written);
+        whenDone ->
+            client
+                .router()
+                .submit(
+                    request,
+                    PacedCallback.of(new Abandonable(client.options().givesUp(), whenDone))),
+        this::written);
   }
 
   private Plan written(Outcome outcome) {

@@ -22,6 +22,7 @@ import dev.memdi.command.scan.KeyPages;
 import dev.memdi.edge.resp.dispatch.Call;
 import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Reply;
+import dev.memdi.routing.Abandonable;
 import dev.memdi.routing.command.CommandBatch;
 import java.util.List;
 import java.util.Optional;
@@ -170,7 +171,9 @@ final class ConnectionPages implements KeyPages {
   }
 
   private void submit(Operation operation, Consumer<Outcome> next) {
-    call.router().submit(call.client().options().request(operation, consistency), next);
+    CommandBatch.Options options = call.client().options();
+    call.router()
+        .submit(options.request(operation, consistency), new Abandonable(options.givesUp(), next));
   }
 
   private void ifDone(StepAnswers answers, Runnable next) {

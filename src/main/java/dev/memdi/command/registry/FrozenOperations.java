@@ -1,11 +1,13 @@
-package dev.memdi.store.transaction;
+package dev.memdi.command.registry;
 
+import dev.memdi.api.ElementQuery;
+import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Step;
 import dev.memdi.api.codec.Freeze;
 import dev.memdi.command.PopReceipt;
-import dev.memdi.command.registry.ScriptCommand;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Set;
 
 /** Decides which operations a {@link Freeze} stops. Replay depends on each answer. */
@@ -28,7 +30,7 @@ public final class FrozenOperations {
     }
     return switch (operation) {
       case Operation.Coordination _, Operation.Fetch _ -> false; // coordinators check each request
-      case Operation.Read _ -> state.stopsReads();
+      case Operation.Read read -> state.stopsReads() && !isOfInfo(read);
       case Operation.Exec exec -> stops(state, exec.steps());
       case Operation.Steps all when all.steps().isEmpty() && all.checks().isEmpty() -> false;
       case Operation.Steps all when PopReceipt.of(all.steps()) != null -> false; // changes no key
@@ -36,6 +38,14 @@ public final class FrozenOperations {
           state.stopsReads() || !all.steps().stream().allMatch(FrozenOperations::onlyReads);
       case Operation.Write _ -> true;
     };
+  }
+
+  /** The figures of {@code INFO}. An operator must not take a frozen keyspace for an empty one. */
+  private static boolean isOfInfo(Operation.Read read) {
+    return read instanceof Operation.ReadEach(List<Operation.Read> each)
+        ? each.stream().allMatch(Operation.Count.class::isInstance)
+        : read instanceof Operation.Elements(Key key, _, ElementQuery.Size _)
+            && key.equals(ScriptCommand.LOADED);
   }
 
   private static boolean onlyReads(Step step) {
