@@ -32,7 +32,7 @@ record CheckedBackup(
             name,
             _ -> true,
             (keyspace, _, page) -> {
-              if (!needLeaders.contains(keyspace) && page.needsCommands()) {
+              if (!needLeaders.contains(keyspace) && page.needsLeaders()) {
                 needLeaders.add(keyspace);
               }
               long bytes = page.entries().stream().mapToLong(SizeEstimate::of).sum();

@@ -113,7 +113,8 @@ final class ClusterRestore {
       } else if (first.get() >= Keyspaces.FIRST_LEADERLESS
           && backup.needLeaders().contains(old.name())) {
         throw new UnfitException(
-            "the leaderless keyspace %s can't hold the backup's lists, sorted sets, streams or TTLs of fields"
+            ("the leaderless keyspace %s can't hold the backup's lists, sorted sets, streams, TTLs of"
+                    + " fields, scripts or databases 1 to 15")
                 .formatted(name),
             "Give it leaders");
       } else if (!plan.intoExisting) {

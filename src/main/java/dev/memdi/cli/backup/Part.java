@@ -1,5 +1,6 @@
 package dev.memdi.cli.backup;
 
+import dev.memdi.api.Database;
 import dev.memdi.api.Result;
 import dev.memdi.api.codec.CollectionPart;
 import dev.memdi.api.codec.CopyStream;
@@ -79,6 +80,11 @@ public sealed interface Part {
     boolean needsCommands() {
       return collections
           && entries.stream().anyMatch(entry -> CollectionPart.of(entry.value()).needsCommands());
+    }
+
+    /** Whether a leaderless keyspace can't hold it. That has only database 0, and no scripts. */
+    boolean needsLeaders() {
+      return needsCommands() || entries.stream().anyMatch(entry -> Database.of(entry.key()) != 0);
     }
 
     /** The number of keys that begin in this page. */

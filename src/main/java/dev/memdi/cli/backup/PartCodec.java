@@ -90,11 +90,11 @@ final class PartCodec {
     return CheckedRecords.encode(number, kind, out.toBytes());
   }
 
-  /** Decodes a record. Throws a {@link MalformedBytesException} if it is invalid. */
   static boolean isPage(CheckedRecords.One record) {
     return record.kind() == PAGE || record.kind() == COLLECTIONS;
   }
 
+  /** Decodes a record. Throws a {@link MalformedBytesException} if it is invalid. */
   static Part decode(CheckedRecords.One record) throws IOException {
     ByteReader in = new ByteReader(record.payload());
     Part part =

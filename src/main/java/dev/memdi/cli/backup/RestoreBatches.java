@@ -29,7 +29,7 @@ final class RestoreBatches implements AutoCloseable {
   private long batchBytes;
   private final List<Result.Entry> parts = new ArrayList<>(); // of the last key, which may go on
   private long partsBytes;
-  private boolean isInPieces; // the last key
+  private RestoredKeys.@Nullable Pieces pieces; // if the last key is sent in pieces
   private CompletableFuture<?> sent = CompletableFuture.completedFuture(null);
 
   /**
@@ -50,7 +50,6 @@ final class RestoreBatches implements AutoCloseable {
       if (!parts.isEmpty() && !parts.getFirst().key().equals(entry.key())) {
         endKey(keyspace);
       } else if (!parts.isEmpty() && partsBytes + size > MAX_BYTES) {
-        isInPieces = true;
         sendPiece(keyspace, 0);
       }
       parts.add(entry);
@@ -59,9 +58,9 @@ final class RestoreBatches implements AutoCloseable {
   }
 
   private void endKey(RestoredKeys keyspace) throws IOException {
-    if (isInPieces) {
+    if (pieces != null) {
       sendPiece(keyspace, 1);
-      isInPieces = false;
+      pieces = null;
       return;
     }
     if (batchBytes + partsBytes > MAX_BYTES) {
@@ -79,7 +78,9 @@ final class RestoreBatches implements AutoCloseable {
 
   private void sendPiece(RestoredKeys keyspace, int keys) throws IOException {
     List<Result.Entry> piece = List.copyOf(parts);
-    send(keyspace, keys, partsBytes, () -> keyspace.writePiece(piece));
+    RestoredKeys.Pieces ofKey = pieces == null ? keyspace.inPieces() : pieces;
+    pieces = ofKey;
+    send(keyspace, keys, partsBytes, () -> ofKey.write(piece));
     parts.clear();
     partsBytes = 0;
   }

@@ -16,6 +16,7 @@ import dev.memdi.api.Result;
 import dev.memdi.api.Step;
 import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
+import dev.memdi.api.codec.CollectionPart;
 import dev.memdi.api.codec.CopyStream;
 import dev.memdi.api.codec.MalformedBytesException;
 import dev.memdi.api.codec.OperationCodec;
@@ -29,6 +30,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 
@@ -38,6 +40,8 @@ import java.util.stream.IntStream;
  */
 public final class RestoredKeys {
   private static final Retry RETRY = new Retry(Duration.ofMinutes(1));
+
+  private static final Map<String, String> ABSENT = Map.of("If-None-Match", "*");
 
   /** The keys of one {@code /mset}, which may be a transaction of several shards. */
   private static final int MSET_KEYS = 256;
@@ -128,7 +132,7 @@ public final class RestoredKeys {
             .boxed()
             .toList();
     if (starts.isEmpty()) {
-      writePiece(parts);
+      inPieces().write(parts);
     } else {
       int half = starts.get(starts.size() / 2);
       writeCollections(parts.subList(0, half));
@@ -136,28 +140,54 @@ public final class RestoredKeys {
     }
   }
 
-  /**
-   * Writes some parts of one collection. A late duplicate of its first part would delete the later
-   * ones. So each attempt holds only for the revision that the key had before it.
-   */
-  void writePiece(List<Result.Entry> parts) throws IOException {
-    Retry.Attempt attempt =
-        () -> {
-          try {
-            postParts(parts, hasLeaders ? unchanged(parts.getFirst().key()) : Map.of());
-          } catch (NodeClient.RefusedException e) {
-            throw e.is("condition-failed") ? new IOException(e.getMessage(), e) : e;
-          }
-        };
-    if (!fits(parts, attempt)) {
-      writePiece(parts.subList(0, parts.size() / 2));
-      writePiece(parts.subList(parts.size() / 2, parts.size()));
+  Pieces inPieces() {
+    return new Pieces();
+  }
+
+  /** Writes one large collection, piece by piece. */
+  final class Pieces {
+    private final long begunNanos = System.nanoTime();
+    private Optional<Duration> ttl = Optional.empty();
+    private boolean isGone;
+
+    /**
+     * A late duplicate of the first piece would delete the later ones. So each attempt holds only
+     * for the revision that the key had before it.
+     */
+    void write(List<Result.Entry> parts) throws IOException {
+      Result.Entry first = parts.getFirst();
+      boolean begins = CollectionPart.of(first.value()).first();
+      ttl = ttl.or(first::ttl);
+      Retry.Attempt attempt =
+          () -> {
+            Map<String, String> condition = unchanged(first.key());
+            isGone = !begins && condition.equals(ABSENT);
+            try {
+              if (!isGone) {
+                postParts(parts, hasLeaders ? condition : Map.of());
+              }
+            } catch (NodeClient.RefusedException e) {
+              throw e.is("condition-failed") ? new IOException(e.getMessage(), e) : e;
+            }
+          };
+      if (!isGone && !fits(parts, attempt)) {
+        write(parts.subList(0, parts.size() / 2));
+        write(parts.subList(parts.size() / 2, parts.size()));
+      }
+      Duration age = Duration.ofNanos(System.nanoTime() - begunNanos);
+      if (isGone && ttl.filter(left -> left.compareTo(age) <= 0).isEmpty()) {
+        throw new IOException(
+            first.key()
+                + " was deleted or evicted while its parts were written. Keep clients out, and"
+                + " give the keyspace room for all keys");
+      }
     }
   }
 
   /** The condition that a key stays as it is. Earlier releases have none, or ignore it. */
   private Map<String, String> unchanged(Key key) throws IOException {
-    String target = path(key) + "/type?read=linearizable&timeout=15s&keyspace=" + name();
+    String read = hasLeaders ? "linearizable" : "quorum";
+    String target = path(key) + "/type?read=" + read + "&timeout=15s&keyspace=" + name();
     try {
       return node.header(target, "Memdi-Revision")
           .map(revision -> Map.of("If-Match", '"' + revision + '"'))
@@ -166,7 +196,7 @@ public final class RestoredKeys {
       if (e.isTransient()) {
         throw e;
       }
-      return e.is("not-found") ? Map.of("If-None-Match", "*") : Map.of();
+      return e.is("not-found") ? ABSENT : Map.of();
     }
   }
 

@@ -8,6 +8,7 @@ import com.typesafe.config.ConfigFactory;
 import dev.memdi.access.FixedAccess;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.CollectionType;
+import dev.memdi.api.Database;
 import dev.memdi.api.Element;
 import dev.memdi.api.Key;
 import dev.memdi.api.Result;
@@ -20,6 +21,7 @@ import dev.memdi.cli.admin.Ended;
 import dev.memdi.cli.admin.HttpOf;
 import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.client.NodesOption;
+import dev.memdi.cli.client.Retry;
 import dev.memdi.cli.terminal.StandardStreams;
 import dev.memdi.testkit.MemdiTestKit;
 import java.io.ByteArrayInputStream;
@@ -42,6 +44,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiFunction;
 import java.util.stream.IntStream;
@@ -188,19 +191,13 @@ class BackupPlacesTest {
 
   @Test
   void lateDuplicateDoesNotCutALargeCollection() throws Exception {
-    List<Result.Entry> parts = new ArrayList<>();
-    for (int i = 0; i < 6; i++) {
-      Element field = new Element(Bytes.utf8("f" + i), Bytes.wrap(new byte[400_000]));
-      Bytes part = new CollectionPart(CollectionType.HASH, i == 0, List.of(field)).toBytes();
-      parts.add(new Result.Entry(Key.utf8("h"), part, new Revision(1), Optional.empty()));
-    }
     List<HttpRequest> late = new CopyOnWriteArrayList<>();
 
     // Each piece is first held back with an unknown outcome, and arrives after the restore.
     int[] seen = {0};
     restoreThrough(
         "late",
-        new Part.Page(parts, true),
+        hashOfThreePieces(Optional.empty()),
         (path, request) ->
             path.equals("/collections") && seen[0]++ % 2 == 0 && late.add(request) ? 504 : 0);
     assertThat(late).hasSize(3);
@@ -211,6 +208,73 @@ class BackupPlacesTest {
     for (int i = 0; i < 6; i++) {
       assertThat(node.send("GET", "/kv/h/fields/f" + i + "?keyspace=late")).hasSize(400_000);
     }
+  }
+
+  private static Part.Page hashOfThreePieces(Optional<Duration> ttl) {
+    List<Result.Entry> parts = new ArrayList<>();
+    for (int i = 0; i < 6; i++) {
+      Element field = new Element(Bytes.utf8("f" + i), Bytes.wrap(new byte[400_000]));
+      Bytes part = new CollectionPart(CollectionType.HASH, i == 0, List.of(field)).toBytes();
+      parts.add(new Result.Entry(Key.utf8("h"), part, new Revision(1), ttl));
+    }
+    return new Part.Page(parts, true);
+  }
+
+  @Test
+  void collectionThatVanishesBetweenItsPiecesLeavesNoTail() throws Exception {
+    createLeaderless("loose");
+    for (String name : List.of("deleted", "loose")) {
+      Ended ended = restoreAndDeleteAfterFirstPiece(name, Optional.of(Duration.ofHours(1)));
+
+      assertFails(ended, "h was deleted or evicted");
+      assertThat(node.send("GET", "/kv?keyspace=" + name)).contains("\"entries\":[]");
+    }
+  }
+
+  @Test
+  void collectionThatExpiresBetweenItsPiecesIsNoError() throws Exception {
+    assertSucceeds(restoreAndDeleteAfterFirstPiece("expired", Optional.of(Duration.ofMillis(1))));
+
+    assertThat(node.send("GET", "/kv?keyspace=expired")).contains("\"entries\":[]");
+  }
+
+  private Ended restoreAndDeleteAfterFirstPiece(String keyspace, Optional<Duration> ttl)
+      throws IOException {
+    List<String> paths = new CopyOnWriteArrayList<>();
+    return tryRestoreThrough(
+        keyspace,
+        hashOfThreePieces(ttl),
+        (path, _) -> {
+          if (!paths.isEmpty() && paths.indexOf("/collections") == paths.size() - 1) {
+            URI key = URI.create(url + "/kv/h?keyspace=" + keyspace);
+            HTTP.sendAsync(
+                    HttpRequest.newBuilder(key).DELETE().build(),
+                    HttpResponse.BodyHandlers.discarding())
+                .join();
+          }
+          paths.add(path);
+          return 0;
+        });
+  }
+
+  @Test
+  void leaderlessKeyspaceIsRefusedOtherDatabasesBeforeTheFirstWrite() throws Exception {
+    createLeaderless("flat");
+    for (int database : new int[] {1, Database.SCRIPTS}) {
+      Key key = Database.key(database, Bytes.utf8("k"));
+      var entry = new Result.Entry(key, Bytes.utf8("v"), new Revision(1), Optional.empty());
+
+      assertFails(
+          tryRestoreThrough("flat", new Part.Page(List.of(entry), false), (_, _) -> 0),
+          "nothing was written. Give it leaders");
+    }
+  }
+
+  private static void createLeaderless(String name) throws Exception {
+    KeyspaceList.create(
+        node,
+        new Part.Keyspace(name, 1, new TreeMap<>(Map.of("mode", "leaderless"))),
+        new Retry(Duration.ofMinutes(1)));
   }
 
   @Test
@@ -240,12 +304,18 @@ class BackupPlacesTest {
     }
   }
 
+  private void restoreThrough(
+      String keyspace, Part.Page page, BiFunction<String, HttpRequest, Integer> fault)
+      throws IOException {
+    assertSucceeds(tryRestoreThrough(keyspace, page, fault));
+  }
+
   /**
    * Restores a page into a new keyspace through a proxy.
    *
    * @param fault returns the proxy's own status for a request, or 0 to pass it on
    */
-  private void restoreThrough(
+  private Ended tryRestoreThrough(
       String keyspace, Part.Page page, BiFunction<String, HttpRequest, Integer> fault)
       throws IOException {
     Path file = directory.resolve(keyspace);
@@ -261,12 +331,11 @@ class BackupPlacesTest {
     proxy.createContext("/", exchange -> forward(exchange, fault));
     proxy.start();
     try {
-      assertSucceeds(
-          run(
-              Map.of(),
-              new RestoreCommand(),
-              "--at http://127.0.0.1:%d --keyspace default --as %s --create-keyspaces %s"
-                  .formatted(proxy.getAddress().getPort(), keyspace, file)));
+      return run(
+          Map.of(),
+          new RestoreCommand(),
+          "--at http://127.0.0.1:%d --keyspace default --as %s --create-keyspaces %s"
+              .formatted(proxy.getAddress().getPort(), keyspace, file));
     } finally {
       proxy.stop(0);
     }
