@@ -11,7 +11,11 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
 import dev.memdi.cli.backup.BackupReader;
 import dev.memdi.cli.salvage.SalvageCommand;
+import dev.memdi.durable.ReadOnlyLogs;
+import dev.memdi.durable.disk.Disk;
+import dev.memdi.durable.disk.DiskFile;
 import dev.memdi.durable.disk.FileDisk;
+import dev.memdi.durable.disk.ReadOnlyDisk;
 import dev.memdi.engine.EngineException;
 import dev.memdi.node.engine.NodeEngines;
 import dev.memdi.node.storage.StoppedNodes;
@@ -19,6 +23,7 @@ import dev.memdi.salvage.Survivors;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -63,7 +68,8 @@ class SalvageTest {
 
     assertSalvages("n0", "n2");
 
-    assertThat(output).contains("have every write that a quorum has acknowledged");
+    assertThat(output)
+        .contains("If no directory is an older copy", "every write that a quorum has acknowledged");
     try (SampleCluster cluster = new SampleCluster(elsewhere)) {
       cluster.start(3, CollectionSamples.SETTINGS);
       cluster.restore(folder.resolve(BACKUP).toString());
@@ -155,6 +161,94 @@ class SalvageTest {
     Files.writeString(folder.resolve("n0/plugin-directories.txt"), elsewhere.toString());
     assertSalvages("n0");
     assertThat(output).contains(ITS_KEYS + " keys");
+  }
+
+  @Test
+  void nodesThatNameTheSameJournalAreRefused() throws IOException {
+    unpack(WITH_ROCKSDB);
+    for (String node : List.of("n1", "n0")) {
+      Path journal = Files.createDirectory(elsewhere.resolve(node));
+      for (Path segment : named(node, "journal-0")) {
+        Files.move(segment, journal.resolve(segment.getFileName()));
+      }
+      Files.writeString(
+          folder.resolve(node + "/plugin-directories.txt"), elsewhere.resolve("n0").toString());
+    }
+
+    assertRefuses("into a copy of its data directory", "--accept-loss", "n0", "n1");
+  }
+
+  @Test
+  void unusableDirectoriesAreSkippedWhileAnotherRemains() throws IOException {
+    unpack(WITH_ROCKSDB);
+    for (Path segment : named("n0", "journal-0")) {
+      Files.delete(segment);
+    }
+    Files.write(elsewhere.resolve("memdi.properties"), new byte[64]);
+    String blank = elsewhere.toString();
+
+    assertSalvages("n0", blank, "n1");
+    assertThat(output).contains(ITS_KEYS + " keys", "n0 is skipped", blank + " is skipped");
+    assertRefuses("has no journal", "--overwrite", "n0", blank);
+    damage("n1", "snapshot-memdi%2fn1%2fcache");
+    assertRefuses("n0 is skipped", "--overwrite", "n0", "n1");
+  }
+
+  @Test
+  void directoryOfFormat1HasTheDefaultKeyspace() throws IOException {
+    unpack("killed.tar.zst");
+    Files.writeString(folder.resolve("n1/memdi.properties"), "format=1\nnode=n1\nshards=3\n");
+
+    assertSalvages("n1");
+
+    assertThat(keys("default")).isEqualTo(StringSamples.keysOfDefault());
+  }
+
+  @Test
+  void unreadableSegmentIsANamedHole() throws IOException {
+    unpack(WITH_ROCKSDB);
+    String segment =
+        named("n0", "journal-0").stream().sorted().toList().getLast().getFileName().toString();
+    Survivors.Opener real = opener;
+    opener =
+        (directories, scratch) -> {
+          Survivors all = real.open(directories, scratch);
+          Survivors.Node node = all.nodes().getFirst();
+          Disk disk = failingIn(segment, ReadOnlyDisk.open(directories.getFirst()));
+          ReadOnlyLogs logs = new ReadOnlyLogs(disk, disk, (same, _) -> same);
+          return new Survivors(
+              List.of(new Survivors.Node(node.name(), node.place(), logs, node.stores())),
+              all.keyspaces(),
+              all.catalog(),
+              all.warnings(),
+              all);
+        };
+
+    assertRefuses(segment + " at byte 0: it can't be read (Input/output error)", "n0");
+    assertSalvages("--accept-loss", "n0");
+    assertThat(keys("archive")).isNotEmpty();
+  }
+
+  private static Disk failingIn(String name, Disk disk) {
+    ClassLoader loader = Disk.class.getClassLoader();
+    Object file =
+        Proxy.newProxyInstance(
+            loader,
+            new Class<?>[] {DiskFile.class},
+            (_, method, _) ->
+                switch (method.getName()) {
+                  case "name" -> name;
+                  case "close" -> null;
+                  default -> throw new IOException("Input/output error");
+                });
+    return (Disk)
+        Proxy.newProxyInstance(
+            loader,
+            new Class<?>[] {Disk.class},
+            (_, method, arguments) ->
+                method.getName().equals("open") && arguments[0].equals(name)
+                    ? file
+                    : method.invoke(disk, arguments));
   }
 
   @Test

@@ -118,9 +118,13 @@ public final class DataDirectory {
     if (refusal.isPresent()) {
       throw new IOException(refusal.get());
     }
-    return found.map(file ->
-        new Owner(
-            file.getProperty(NAME, "?"), KeyspaceLayout.parse(file.getProperty(KEYSPACES, ""))));
+    return found.map(
+        file -> new Owner(file.getProperty(NAME, "?"), KeyspaceLayout.parse(layout(file))));
+  }
+
+  /** Format 1 has only the number of shards. */
+  private static String layout(Properties file) {
+    return file.getProperty(KEYSPACES, "default:%s:sync".formatted(file.getProperty(SHARDS, "?")));
   }
 
   /** The text that was last given to {@link #noteCreated}; empty if there is none. */

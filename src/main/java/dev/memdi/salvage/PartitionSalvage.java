@@ -13,15 +13,16 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /** Merges all replicas that are left of one leaderless partition. It holds two at a time. */
-final class PartitionSalvage {
+final class PartitionSalvage implements ReplicaAttempts.Candidates<PartitionSalvage.Replica> {
 
   /**
    * @param isWhole whether its log has no damage, and the partition belongs on its node
    */
-  private record Replica(Survivors.Node node, ReadOnlyLogs.Copy copy, boolean isWhole) {}
+  record Replica(Survivors.Node node, ReadOnlyLogs.Copy copy, boolean isWhole) {}
 
   private final StoredKeyspace keyspace;
   private final LeaderlessKeyspace leaderless;
@@ -29,7 +30,6 @@ final class PartitionSalvage {
   private final List<String> assigned;
   private final List<Replica> replicas = new ArrayList<>();
   private final Set<String> flaws = new LinkedHashSet<>();
-  private boolean begun;
   final String name;
 
   PartitionSalvage(Survivors survivors, StoredKeyspace keyspace, int partition, SalvageOutput out)
@@ -57,8 +57,19 @@ final class PartitionSalvage {
     }
   }
 
+  @Override
+  public Optional<Replica> best() {
+    return replicas.stream().findFirst();
+  }
+
+  @Override
+  public void dropBest(String why) {
+    flaws.add(replicas.removeFirst().node.place() + ": " + why);
+  }
+
   /** Whether no replica is left that has no damage. */
-  boolean isLost() {
+  @Override
+  public boolean isLost() {
     return replicas.stream().noneMatch(Replica::isWhole);
   }
 
@@ -70,38 +81,35 @@ final class PartitionSalvage {
 
   /** Passes on the merged keys, and returns their number. */
   long salvage(int number, long nowMillis) throws IOException {
-    while (!replicas.isEmpty()) {
-      if (begun) {
-        out.discardShard();
-        begun = false;
-      }
-      Replica first = replicas.getFirst();
-      try (Survivors.Copies copies = first.node.stores().of(keyspace)) {
-        PartitionReplay merged = load(first, copies);
-        List<Replica> unmerged = new ArrayList<>();
-        List<String> reasons = new ArrayList<>();
-        for (Replica other : replicas.subList(1, replicas.size())) {
-          try (Survivors.Copies its = other.node.stores().of(keyspace)) {
-            merged.merge(load(other, its), progress(other));
-          } catch (RuntimeException e) {
-            unmerged.add(other);
-            reasons.add(other.node.place() + ": " + ReplicaDamage.describe(e));
-          }
-        }
-        export(merged, number, nowMillis);
-        // Only now is it certain that the first replica has not caused these failures.
-        replicas.removeAll(unmerged);
-        flaws.addAll(reasons);
-        break;
-      } catch (RuntimeException e) {
-        flaws.add(first.node.place() + ": " + ReplicaDamage.describe(e));
-        replicas.removeFirst();
-      }
-    }
-    if (!begun) {
-      out.beginShard(number, 0);
-    }
+    List<Replica> all = List.copyOf(replicas);
+    ReplicaAttempts attempts = new ReplicaAttempts(out, number);
+    var _ =
+        attempts.run(
+            this,
+            first ->
+                merge(first, all.subList(all.indexOf(first) + 1, all.size()), attempts, nowMillis));
     return out.endShard();
+  }
+
+  private void merge(Replica first, List<Replica> others, ReplicaAttempts to, long nowMillis)
+      throws IOException {
+    try (Survivors.Copies copies = first.node.stores().of(keyspace)) {
+      PartitionReplay merged = load(first, copies);
+      List<Replica> unmerged = new ArrayList<>();
+      List<String> reasons = new ArrayList<>();
+      for (Replica other : others) {
+        try (Survivors.Copies its = other.node.stores().of(keyspace)) {
+          merged.merge(load(other, its), progress(other));
+        } catch (RuntimeException e) {
+          unmerged.add(other);
+          reasons.add(other.node.place() + ": " + ReplicaDamage.describe(e));
+        }
+      }
+      export(merged, to, nowMillis);
+      // Only now is it certain that the first replica has not caused these failures.
+      replicas.removeAll(unmerged);
+      flaws.addAll(reasons);
+    }
   }
 
   private PartitionReplay load(Replica replica, Survivors.Copies copies) {
@@ -114,16 +122,16 @@ final class PartitionSalvage {
     return () -> out.progress(work);
   }
 
-  private void export(PartitionReplay merged, int number, long nowMillis) throws IOException {
-    out.beginShard(number, 0);
-    begun = true;
+  private void export(PartitionReplay merged, ReplicaAttempts to, long nowMillis)
+      throws IOException {
+    to.begin(0);
     PartitionSnapshot keys = merged.snapshot(nowMillis, leaderless.siblings().shown());
     try {
       PartitionSnapshot.Page page;
       do {
         page = keys.next();
         if (!page.entries().isEmpty()) {
-          out.page(page.entries(), page.collections());
+          to.page(page.entries(), page.collections());
         }
       } while (!page.last());
     } finally {

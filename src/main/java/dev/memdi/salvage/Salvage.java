@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * One salvage. The constructor reads all logs once, so that missing shards are known before the
@@ -102,7 +103,10 @@ public final class Salvage {
     return report;
   }
 
-  /** Whether each shard with leaders and a disk has every write that a quorum has acknowledged. */
+  /**
+   * Whether each shard with leaders and a disk has every write that a quorum has acknowledged,
+   * provided that no directory is an older copy.
+   */
   public boolean hasMajorities() {
     return shards.values().stream().flatMap(List::stream).allMatch(ShardLogs::hasMajority);
   }
@@ -118,7 +122,15 @@ public final class Salvage {
   private void judge(StoredKeyspace keyspace, SalvageReport into) {
     List<String> unsure = new ArrayList<>();
     for (ShardLogs logs : shardsOf(keyspace)) {
-      judge(ShardSalvage.name(keyspace, logs.shard), logs.isLost(), logs.flaws(), into);
+      String name = ShardSalvage.name(keyspace, logs.shard);
+      Optional<String> lostEnd = logs.lostEnd().filter(_ -> logs.hasIntact());
+      if (lostEnd.isPresent()) {
+        into.losses.add(
+            "%s lacks writes: %s (%s)"
+                .formatted(name, lostEnd.get(), String.join("; ", logs.flaws())));
+      } else {
+        judge(name, logs.isLost(), logs.flaws(), into);
+      }
       if (!logs.hasMajority()) {
         unsure.add(Integer.toString(logs.shard));
       }

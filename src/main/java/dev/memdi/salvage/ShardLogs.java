@@ -11,6 +11,7 @@ import dev.memdi.raft.storage.DurableFold;
 import dev.memdi.raft.storage.LogEvent;
 import dev.memdi.raft.wire.LogSerializer;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -19,7 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** The logs that are left of one shard, the most up-to-date first. It holds no entries. */
-final class ShardLogs {
+final class ShardLogs implements ReplicaAttempts.Candidates<ShardLogs.Replica> {
   static final ReadOnlyLogs.Format<LogEvent, DurableState> FORMAT =
       new ReadOnlyLogs.Format<>(LogEvent.class, DurableFold.INSTANCE, new LogSerializer());
 
@@ -37,9 +38,15 @@ final class ShardLogs {
       long stamp,
       Configuration members,
       boolean isWhole,
-      boolean exposed) {}
+      boolean exposed) {
+
+    String ending() {
+      return stamp == 0 ? "is empty" : "ends at " + Instant.ofEpochMilli(stamp);
+    }
+  }
 
   final int shard;
+  private final Optional<Replica> newest; // even if it is dropped
   private final List<Replica> replicas = new ArrayList<>();
   private final Set<String> flaws = new LinkedHashSet<>();
 
@@ -60,6 +67,7 @@ final class ShardLogs {
         Comparator.comparing(Replica::end, rules.upToDate())
             .thenComparing(Replica::isWhole)
             .reversed());
+    this.newest = replicas.stream().findFirst();
     for (Replica other : replicas) {
       if (other.end.index() > 0 && lineage(other) != lineage(replicas.getFirst())) {
         throw new IOException(
@@ -98,28 +106,49 @@ final class ShardLogs {
             state.exposed()));
   }
 
-  Optional<Replica> best() {
+  @Override
+  public Optional<Replica> best() {
     return replicas.stream().findFirst();
   }
 
-  /** The best replica has turned out to be damaged. */
-  void dropBest(String why) {
+  @Override
+  public void dropBest(String why) {
     flaws.add(replicas.removeFirst().node.place() + ": " + why);
   }
 
-  /** Whether all that is left is damaged or behind. */
-  boolean isLost() {
-    return replicas.stream().noneMatch(Replica::isWhole);
+  @Override
+  public boolean isLost() {
+    return !hasIntact() || lostEnd().isPresent();
   }
 
-  /** Whether a majority of the voters is here with all that they have acknowledged. */
+  /** Whether a replica is left that is neither damaged nor catching up. */
+  boolean hasIntact() {
+    return replicas.stream().anyMatch(Replica::isWhole);
+  }
+
+  /**
+   * Describes the entries that only a dropped log has. If a majority lacks them, they were never
+   * acknowledged.
+   */
+  Optional<String> lostEnd() {
+    return best()
+        .filter(best -> !best.end.equals(newest.orElseThrow().end) && !hasMajority())
+        .map(best ->
+            "its newest log %s, but the newest that can be replayed %s"
+                .formatted(newest.orElseThrow().ending(), best.ending()));
+  }
+
+  /**
+   * Whether a majority of the voters is here with all that they have acknowledged. An older copy of
+   * a directory looks like that of a follower that was behind, so it counts too.
+   */
   boolean hasMajority() {
     List<NodeId> intact =
         replicas.stream()
             .filter(replica -> replica.isWhole && !replica.exposed)
             .map(replica -> replica.created.self())
             .toList();
-    return !intact.isEmpty() && replicas.getFirst().members.majority(intact::contains);
+    return !intact.isEmpty() && newest.orElseThrow().members.majority(intact::contains);
   }
 
   List<String> flaws() {

@@ -14,7 +14,6 @@ import dev.memdi.raft.core.log.Log;
 import dev.memdi.replay.ShardReplay;
 import dev.memdi.salvage.Survivors.StoredKeyspace;
 import java.io.IOException;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -29,7 +28,7 @@ final class ShardSalvage {
 
   private Optional<KnownCommits> commits = Optional.empty(); // until the first shard is replayed
   private List<Popped> popsOfFirst = List.of(); // a transaction may have popped from any shard
-  private boolean begun; // the output's present shard
+  private SalvageReport ofAttempt = new SalvageReport(); // counts only if its keys stay
 
   ShardSalvage(
       StoredKeyspace keyspace,
@@ -48,47 +47,41 @@ final class ShardSalvage {
     return "shard %d of %s".formatted(shard, keyspace.name());
   }
 
-  /**
-   * Passes on the keys of the best log. If its store is damaged, the next one follows. The keys
-   * before the damage stay only if there is no other log.
-   */
+  /** Passes on the keys of the best log. If its store is damaged, the next one follows. */
   void salvage(ShardLogs logs, int number) throws IOException {
-    String name = name(keyspace, logs.shard);
-    begun = false;
-    while (logs.best().isPresent()) {
-      ShardLogs.Replica replica = logs.best().get();
-      if (begun) {
-        out.discardShard();
-        begun = false;
-      }
-      try (Survivors.Copies copies = replica.node().stores().of(keyspace);
-          ShardReplay replay =
-              copies
-                  .stores()
-                  .map(stores -> ShardReplay.inStores(logs.shard, stores))
-                  .orElseGet(() -> ShardReplay.inHeap(logs.shard))) {
-        export(replica, replay, logs.shard, number);
-        report.found.add(
-            "%s: %s from %s; %s"
-                .formatted(
-                    name,
-                    counted(out.endShard(), "key"),
-                    replica.node().place(),
-                    replica.stamp() == 0
-                        ? "its log is empty"
-                        : "its log ends at " + Instant.ofEpochMilli(replica.stamp())));
-        return;
-      } catch (RuntimeException e) {
-        logs.dropBest(ReplicaDamage.describe(e));
-      }
+    ReplicaAttempts attempts = new ReplicaAttempts(out, number);
+    Optional<ShardLogs.Replica> used =
+        attempts.run(logs, replica -> attempt(replica, logs.shard, attempts));
+    String source =
+        used.map(replica ->
+                " from %s; %s"
+                    .formatted(
+                        replica.node().place(),
+                        used.equals(logs.best())
+                            ? "its log " + replica.ending()
+                            : "the keys after its damage are missing"))
+            .orElse("");
+    report.found.add(name(keyspace, logs.shard) + ": " + counted(out.endShard(), "key") + source);
+    if (used.isPresent()) {
+      report.losses.addAll(ofAttempt.losses);
+      report.warnings.addAll(ofAttempt.warnings);
     }
-    if (!begun) {
-      out.beginShard(number, 0);
-    }
-    report.found.add("%s: %s".formatted(name, counted(out.endShard(), "key")));
   }
 
-  private void export(ShardLogs.Replica replica, ShardReplay replay, int shard, int number)
+  private void attempt(ShardLogs.Replica replica, int shard, ReplicaAttempts to)
+      throws IOException {
+    ofAttempt = new SalvageReport();
+    try (Survivors.Copies copies = replica.node().stores().of(keyspace);
+        ShardReplay replay =
+            copies
+                .stores()
+                .map(stores -> ShardReplay.inStores(shard, stores))
+                .orElseGet(() -> ShardReplay.inHeap(shard))) {
+      export(replica, replay, shard, to);
+    }
+  }
+
+  private void export(ShardLogs.Replica replica, ShardReplay replay, int shard, ReplicaAttempts to)
       throws IOException {
     String name = name(keyspace, shard);
     String work = "%s: replaying the log in %s".formatted(name, replica.node().place());
@@ -121,16 +114,14 @@ final class ShardSalvage {
       }
     }
     int returned = returnPops(own, replay);
-
-    out.beginShard(number, revision);
-    begun = true;
-    replay.export(shardTime, page -> out.page(page.entries(), page.collections()));
-    torn.forEach(what -> report.losses.add(name + " " + what));
+    torn.forEach(what -> ofAttempt.losses.add(name + " " + what));
     if (returned > 0) {
-      report.warnings.add(
+      ofAttempt.warnings.add(
           "%s has %s again whose delivery was not confirmed"
               .formatted(name, counted(returned, "popped element")));
     }
+    to.begin(revision);
+    replay.export(shardTime, page -> to.page(page.entries(), page.collections()));
   }
 
   /** Applies the whole log, since it has no commit index. Returns its entries. */

@@ -41,6 +41,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** All nodes lose power, and their disks are salvaged. {@code -Dsim.seed=SEED} runs one seed. */
 @Tag("long")
@@ -160,6 +161,42 @@ class SalvageSimulationTest {
       shop.world.run(Duration.ofMillis(100));
       shop.cutPower();
       return shop.disks(survivor).salvage(SalvageRules.SOUND).report().losses();
+    }
+  }
+
+  @ParameterizedTest(name = "the older log has {0} keys")
+  @ValueSource(ints = {0, 1, 40})
+  void olderLogInPlaceOfADamagedStoreIsALossAndMostKeysAreKept(int olderKeys) {
+    try (Shop shop = new Shop(1, IN_HEAP.ofOneShard())) {
+      SimNode newest = shop.leader0;
+      SimNode older =
+          shop.world.nodes().stream().filter(node -> node != newest).findFirst().orElseThrow();
+      IntStream.range(0, olderKeys).forEach(_ -> shop.setAt(newest));
+      shop.world.run(Duration.ofSeconds(1));
+      shop.world.network().split(Set.of(older));
+      for (int i = 0; i < 25; i++) {
+        Key key = Key.utf8("big" + i);
+        shop.submit(newest, Operation.Set.of(key, Bytes.wrap(new byte[60_000])), List.of(key));
+        shop.await(() -> shop.acknowledged.contains(key));
+      }
+      shop.cutPower();
+
+      SimSalvage.Salvaged two =
+          new SimSalvage(shop.cluster, List.of(older, newest))
+              .withDamageIn(newest)
+              .salvage(SalvageRules.SOUND);
+      SimSalvage.Salvaged three =
+          new SimSalvage(shop.cluster, shop.world.nodes())
+              .withDamageIn(newest)
+              .salvage(SalvageRules.SOUND);
+
+      assertThat(two.values()).hasSizeGreaterThanOrEqualTo(Math.max(2, olderKeys));
+      assertThat(two.report().losses())
+          .singleElement()
+          .asString()
+          .matches(".*newest log ends at .*Z.* ends at .*Z.*a bad block.*");
+      assertThat(three.values()).containsOnlyKeys(shop.acknowledged);
+      assertThat(three.report().losses()).isEmpty();
     }
   }
 

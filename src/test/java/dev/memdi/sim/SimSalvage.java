@@ -10,6 +10,7 @@ import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.durable.ReadOnlyLogs;
 import dev.memdi.durable.disk.Disk;
 import dev.memdi.durable.disk.DiskFile;
+import dev.memdi.engine.EngineException;
 import dev.memdi.engine.SimEngine;
 import dev.memdi.salvage.Salvage;
 import dev.memdi.salvage.SalvageOutput;
@@ -40,6 +41,7 @@ final class SimSalvage {
   private final SplittableRandom random = new SplittableRandom(0);
   private final List<String> opened = new ArrayList<>(); // stores on the machines' own disks
   private boolean copiesStores = true;
+  private Optional<String> damaged = Optional.empty();
 
   SimSalvage(Cluster cluster, List<SimNode> machines) {
     this.keyspace = cluster.settings().cluster().keyspaces().inOrder().getFirst();
@@ -49,6 +51,12 @@ final class SimSalvage {
   /** Plants the bug that stores are opened in place. */
   SimSalvage withoutCopies() {
     copiesStores = false;
+    return this;
+  }
+
+  /** The replicas of that machine fail after their first page of keys. */
+  SimSalvage withDamageIn(SimNode machine) {
+    damaged = Optional.of(machine.name());
     return this;
   }
 
@@ -122,9 +130,10 @@ final class SimSalvage {
     return copy;
   }
 
-  private static final class Values implements SalvageOutput {
+  private final class Values implements SalvageOutput {
     final Map<Key, Bytes> all = new TreeMap<>();
     private final Map<Key, Bytes> ofShard = new TreeMap<>();
+    private boolean readsDamaged;
 
     @Override
     public void beginShard(int number, long revision) {
@@ -133,6 +142,9 @@ final class SimSalvage {
 
     @Override
     public void page(List<Result.Entry> entries, boolean collections) {
+      if (readsDamaged && !ofShard.isEmpty()) {
+        throw EngineException.damage("a bad block", null);
+      }
       entries.forEach(entry -> ofShard.put(entry.key(), entry.value()));
     }
 
@@ -146,6 +158,8 @@ final class SimSalvage {
     }
 
     @Override
-    public void progress(String work) {}
+    public void progress(String work) {
+      readsDamaged = damaged.filter(name -> work.endsWith(" in " + name)).isPresent();
+    }
   }
 }

@@ -1,5 +1,6 @@
 package dev.memdi.cli.backup;
 
+import dev.memdi.replay.ScratchDirectory;
 import java.io.Closeable;
 import java.io.FilterOutputStream;
 import java.io.IOException;
@@ -7,16 +8,13 @@ import java.io.OutputStream;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A temporary file for a backup on its way, in a directory that only this user can read. */
 public final class ScratchFile implements Closeable {
   private final Path parent;
-  private @Nullable Path directory;
+  private @Nullable ScratchDirectory directory;
 
   /**
    * @param environment may name the place in {@code TMPDIR}
@@ -33,21 +31,19 @@ public final class ScratchFile implements Closeable {
 
   /** The file's directory. Whatever else is put there is deleted with it. */
   public Path directory() throws IOException {
-    return Objects.requireNonNull(path().getParent());
+    if (directory == null) {
+      try {
+        directory = ScratchDirectory.below(parent);
+      } catch (IOException e) {
+        throw failure(e);
+      }
+    }
+    return directory.path();
   }
 
   /** Returns the name of the file, which the caller creates. */
   public Path path() throws IOException {
-    if (directory == null) {
-      try {
-        directory = Files.createTempDirectory(parent, "memdi-");
-      } catch (IOException e) {
-        throw failure(e);
-      }
-      directory.toFile().deleteOnExit(); // if the process is stopped
-      directory.resolve("backup").toFile().deleteOnExit();
-    }
-    return directory.resolve("backup");
+    return directory().resolve("backup");
   }
 
   /** Explains a failed write of the file. */
@@ -74,15 +70,9 @@ public final class ScratchFile implements Closeable {
   }
 
   @Override
-  public void close() throws IOException {
+  public void close() {
     if (directory != null) {
-      List<Path> left;
-      try (Stream<Path> files = Files.walk(directory)) {
-        left = files.toList();
-      }
-      for (Path file : left.reversed()) {
-        Files.deleteIfExists(file);
-      }
+      directory.close();
     }
   }
 }

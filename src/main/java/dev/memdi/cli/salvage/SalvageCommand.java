@@ -117,8 +117,6 @@ public final class SalvageCommand implements Callable<Integer> {
     requireOutside(file, beside, directories);
     requireOutside(parent, parent, directories);
     try (ScratchDirectory scratch = ScratchDirectory.below(parent)) {
-      Thread cleanUp = new Thread(scratch::close); // after Ctrl+C
-      Runtime.getRuntime().addShutdownHook(cleanUp);
       var _ = Zstandard.load(scratch.path());
       try (Survivors survivors = opener.open(directories, scratch.path())) {
         return write(survivors, file);
@@ -127,17 +125,7 @@ public final class SalvageCommand implements Callable<Integer> {
             ("%s. The scratch directory in %s needs room for one shard's store, and for two of a"
                     + " leaderless partition. Choose another with --scratch")
                 .formatted(e.getMessage(), parent));
-      } finally {
-        removeHook(cleanUp);
       }
-    }
-  }
-
-  private static void removeHook(Thread hook) {
-    try {
-      Runtime.getRuntime().removeShutdownHook(hook);
-    } catch (IllegalStateException _) {
-      // The process is ending, and the hook runs.
     }
   }
 
@@ -158,7 +146,7 @@ public final class SalvageCommand implements Callable<Integer> {
     try (SalvagedBackup backup = new SalvagedBackup(file, survivors, err)) {
       Salvage salvage = new Salvage(survivors, SalvageRules.SOUND, backup);
       if (!acceptLoss && !salvage.losses().isEmpty()) {
-        return refuse(salvage.losses(), err);
+        return refuse(survivors, salvage.losses(), err);
       }
       long now = System.currentTimeMillis();
       SalvageReport report;
@@ -167,7 +155,7 @@ public final class SalvageCommand implements Callable<Integer> {
         backup.begin(salvage.shardTime() == 0 ? now : salvage.shardTime());
         report = salvage.run(now);
         if (!acceptLoss && !report.losses().isEmpty()) {
-          return refuse(report.losses(), err);
+          return refuse(survivors, report.losses(), err);
         }
         summary = backup.finish();
       } catch (IOException e) {
@@ -179,7 +167,9 @@ public final class SalvageCommand implements Callable<Integer> {
       report.warnings().forEach(warning -> err.print("memdi: warning: " + warning));
       report.losses().forEach(loss -> err.print("memdi: accepted loss: " + loss));
       if (salvage.hasMajorities() && report.losses().isEmpty()) {
-        out.println("The shards on disk have every write that a quorum has acknowledged.");
+        out.println(
+            "If no directory is an older copy, the shards on disk have every write that a quorum"
+                + " has acknowledged.");
       }
       out.println("The backup may have writes that were never acknowledged.");
       out.println("To restore it into a new cluster: memdi restore --create-keyspaces " + file);
@@ -188,7 +178,8 @@ public final class SalvageCommand implements Callable<Integer> {
     }
   }
 
-  private int refuse(List<String> losses, ProgressPrinter err) {
+  private int refuse(Survivors survivors, List<String> losses, ProgressPrinter err) {
+    survivors.warnings().forEach(warning -> err.print("memdi: warning: " + warning));
     losses.forEach(loss -> err.print("memdi: " + loss));
     return fail("add the directories of more nodes, or take what is left with --accept-loss");
   }

@@ -51,11 +51,9 @@ final class SalvagedBackup implements SalvageOutput, Closeable {
                 "",
                 "",
                 Freeze.State.OPEN));
-    if (!settings.isEmpty()) {
-      settings.putIfAbsent("mode", "leader");
-      for (String name : LIVE) {
-        survivors.setting(stored, name).ifPresent(value -> settings.put(name, value));
-      }
+    settings.putIfAbsent("mode", "leader");
+    for (String name : LIVE) {
+      survivors.setting(stored, name).ifPresent(value -> settings.put(name, value));
     }
     return new Part.Keyspace(stored.name(), stored.keyspace().shards(), settings);
   }

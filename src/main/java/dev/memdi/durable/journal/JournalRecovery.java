@@ -5,6 +5,7 @@ import dev.memdi.durable.disk.DiskFile;
 import dev.memdi.durable.disk.SegmentName;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.AccessDeniedException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -23,15 +24,15 @@ final class JournalRecovery {
 
   private final Disk disk;
   private final Consumer<String> log;
-  private final boolean deletesLeftovers;
+  private final boolean repairs; // unless it only reads
   private final SegmentCatalog catalog = new SegmentCatalog();
   private final List<Damage> damages = new ArrayList<>();
   private @Nullable Tail tail;
   private @Nullable Seal seal;
   private long lastNumber;
 
-  private JournalRecovery(Disk disk, Consumer<String> log, boolean deletesLeftovers) {
-    this.deletesLeftovers = deletesLeftovers;
+  private JournalRecovery(Disk disk, Consumer<String> log, boolean repairs) {
+    this.repairs = repairs;
     this.disk = disk;
     this.log = log;
   }
@@ -59,7 +60,10 @@ final class JournalRecovery {
         });
   }
 
-  /** Finds the records that {@link #open} would find, and changes no file. */
+  /**
+   * Finds the records that {@link #open} would find, and changes no file. A segment that can't be
+   * read is a hole.
+   */
   static SegmentCatalog read(Disk disk) throws IOException {
     var recovery = new JournalRecovery(disk, _ -> {}, false);
     recovery.readAll();
@@ -67,7 +71,7 @@ final class JournalRecovery {
   }
 
   private void deleteLeftover(String name) throws IOException {
-    if (deletesLeftovers) {
+    if (repairs) {
       disk.delete(name);
     }
   }
@@ -94,7 +98,13 @@ final class JournalRecovery {
     try {
       for (Map.Entry<Long, String> file : names.entrySet()) {
         lastNumber = file.getKey();
-        open(lastNumber, file.getValue(), lastNumber == names.lastKey());
+        String name = file.getValue();
+        boolean last = lastNumber == names.lastKey();
+        if (repairs) {
+          open(lastNumber, name, disk.open(name), last);
+        } else {
+          openOrSkip(lastNumber, name, last);
+        }
       }
     } catch (IOException | RuntimeException e) {
       catalog.close();
@@ -120,8 +130,22 @@ final class JournalRecovery {
     return names;
   }
 
-  private void open(long number, String name, boolean last) throws IOException {
-    DiskFile file = disk.open(name);
+  private void openOrSkip(long number, String name, boolean last) throws IOException {
+    DiskFile file = null;
+    try {
+      file = disk.open(name);
+      open(number, name, file, last);
+    } catch (AccessDeniedException e) {
+      throw e; // another user can read all of it
+    } catch (IOException e) {
+      hole(number, new Damage(name, 0, "it can't be read (%s)".formatted(e.getMessage())));
+      if (file != null) {
+        file.close();
+      }
+    }
+  }
+
+  private void open(long number, String name, DiskFile file, boolean last) throws IOException {
     Source source = SegmentName.isPacked(name) ? PackedSource.open(file) : new Source.Plain(file);
     SegmentHeader header = SegmentHeader.read(source);
     if (header == null || header.number() != number) {

@@ -52,7 +52,7 @@ record StoppedNode(
         data.owner()
             .orElseThrow(() ->
                 new IOException(
-                    "%s is no data directory of a node: it lacks memdi.properties. %s"
+                    "%s is no data directory of a node: memdi.properties is missing or blank. %s"
                         .formatted(path, OTHER_JOURNAL)));
     List<Path> places = new ArrayList<>(List.of(path));
     Note.inFile(disk, StorageCheck.PLACES).read().lines().map(Path::of).forEach(places::add);

@@ -8,11 +8,15 @@ import dev.memdi.engine.EngineOptions;
 import dev.memdi.salvage.Survivors;
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.BiFunction;
 
@@ -46,17 +50,30 @@ public final class StoppedNodes implements Closeable {
   private Survivors open(List<Path> directories) throws IOException {
     List<String> warnings = new ArrayList<>();
     List<StoppedNode> nodes = new ArrayList<>();
+    List<String> unusable = new ArrayList<>();
     Set<Path> seen = new HashSet<>();
     for (Path directory : directories) {
       ReadOnlyDisk.open(directory).close(); // its messages name a wrong path
       if (seen.add(directory.toRealPath())) {
         lock(directory);
-        nodes.add(StoppedNode.read(directory));
+        try {
+          nodes.add(StoppedNode.read(directory));
+        } catch (AccessDeniedException e) {
+          throw e; // another user can read all of it
+        } catch (IOException | UncheckedIOException e) {
+          String why = String.valueOf(e.getMessage());
+          unusable.add(why.contains(directory.toString()) ? why : directory + ": " + why);
+          warnings.add("%s is skipped: %s".formatted(directory, why));
+        }
       } else {
         warnings.add(directory + " was given twice, and counts once");
       }
     }
+    if (nodes.isEmpty()) {
+      throw new IOException(String.join("; ", unusable));
+    }
     requireOneCluster(nodes);
+    requireOwnPlaces(nodes);
     List<Survivors.Node> opened = new ArrayList<>();
     for (StoppedNode node : nodes) {
       opened.add(open(node));
@@ -76,6 +93,22 @@ public final class StoppedNodes implements Closeable {
         throw new IOException(
             "%s and %s are of different clusters: salvage each cluster by itself"
                 .formatted(known.getFirst().path(), node.path()));
+      }
+    }
+  }
+
+  /** Nodes on different machines may have used the same path. Here it has the files of only one. */
+  private static void requireOwnPlaces(List<StoppedNode> nodes) throws IOException {
+    Map<Path, StoppedNode> owners = new HashMap<>();
+    for (StoppedNode node : nodes) {
+      for (Path place : List.of(node.journal(), node.snapshots())) {
+        StoppedNode other = owners.putIfAbsent(place.toRealPath(), node);
+        if (other != null && !other.name().equals(node.name())) {
+          throw new IOException(
+              ("the nodes of %s and %s both had their journal or their snapshots in %s. Copy each"
+                      + " node's files into a copy of its data directory")
+                  .formatted(other.path(), node.path(), place));
+        }
       }
     }
   }
