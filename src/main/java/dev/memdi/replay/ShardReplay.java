@@ -4,6 +4,7 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.codec.BurstEncoder;
+import dev.memdi.api.codec.CopyStream;
 import dev.memdi.command.Popped;
 import dev.memdi.engine.Engine;
 import dev.memdi.engine.EngineOptions;
@@ -51,7 +52,7 @@ public final class ShardReplay implements AutoCloseable {
 
   /** Receives the keys of a shard. */
   public interface PageSink {
-    void accept(ShardSnapshot.Page page) throws IOException;
+    void accept(CopyStream.Page page) throws IOException;
   }
 
   private final int shard;
@@ -192,7 +193,7 @@ public final class ShardReplay implements AutoCloseable {
       do {
         page = snapshot.page(position, PAGE_BYTES, Math.max(shardTime, stampMillis()));
         if (!page.entries().isEmpty()) {
-          sink.accept(page);
+          sink.accept(new CopyStream.Page(page.entries(), page.collections()));
         }
         position = page.next();
       } while (!page.last());
