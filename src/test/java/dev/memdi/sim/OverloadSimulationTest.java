@@ -161,7 +161,8 @@ class OverloadSimulationTest {
   }
 
   /**
-   * Returns after the commit. Shard 1 has that many pages of keys, and each takes over a second.
+   * Returns after the commit. Shard 1 has that many pages of keys, and each takes over a second. A
+   * flush of all databases would be a large batch here, which is answered only at its end.
    */
   private void beginSlowFlush(int pages) {
     String tag = "{" + TransactionClients.keyIn("k", 1, SHARDS).bytes().utf8() + "}";
@@ -173,7 +174,7 @@ class OverloadSimulationTest {
       submit(0, request(new Operation.Batch(List.of(), sets)));
       assertAllDone();
     }
-    submit(0, exec(new Step.Script(List.of(Bytes.utf8("flushall")), List.of(), 0, 0, 0)));
+    submit(0, exec(new Step.Script(List.of(Bytes.utf8("flushdb")), List.of(), 0, 0, 0)));
     assertAllDone();
     delay("coordinator-0", Duration.ofMillis(400));
     outcomes.clear();
