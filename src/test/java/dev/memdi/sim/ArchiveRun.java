@@ -236,9 +236,7 @@ final class ArchiveRun implements AutoCloseable {
                         page -> {
                           addRows(page.entries(), page.collections(), rows);
                           if (!page.collections()) {
-                            page.entries()
-                                .forEach(
-                                    it -> numbers.put(it.key(), Long.valueOf(it.value().utf8())));
+                            Bank.addNumbers(page.entries(), numbers);
                           }
                         }));
       } catch (IOException | RuntimeException e) {

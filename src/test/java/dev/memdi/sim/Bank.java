@@ -11,6 +11,7 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Request;
+import dev.memdi.api.Result;
 import dev.memdi.api.Step;
 import dev.memdi.routing.ShardCopy;
 import dev.memdi.sim.engine.FaultKind;
@@ -187,6 +188,13 @@ final class Bank {
             TIMEOUT, copies -> read(new ArrayDeque<>(copies), new TreeMap<>(), check), _ -> {});
   }
 
+  /** Leaves out the hidden keys, in which a coordinator keeps the skews of clocks. */
+  static void addNumbers(List<Result.Entry> entries, Map<Key, Long> numbers) {
+    entries.stream()
+        .filter(entry -> entry.key().bytes().at(0) > ' ')
+        .forEach(entry -> numbers.put(entry.key(), Long.valueOf(entry.value().utf8())));
+  }
+
   private void read(Deque<ShardCopy> copies, Map<Key, Long> values, Consumer<Map<Key, Long>> then) {
     if (copies.isEmpty()) {
       then.accept(values);
@@ -199,7 +207,7 @@ final class Bank {
             copies.forEach(ShardCopy::close);
             return;
           }
-          page.entries().forEach(it -> values.put(it.key(), Long.valueOf(it.value().utf8())));
+          addNumbers(page.entries(), values);
           if (page.last()) {
             copies.removeFirst().close();
           }
