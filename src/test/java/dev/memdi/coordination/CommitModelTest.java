@@ -88,6 +88,7 @@ class CommitModelTest {
         .extracting(Method::getName)
         .filteredOn(name -> !name.equals("pausesForBackups")) // BackupSimulationTest breaks it
         .filteredOn(name -> !name.equals("locksBlindSets")) // PipelineSimulationTest breaks it
+        .filteredOn(name -> !name.matches(".*[fF]reeze.*")) // FreezeSimulationTest breaks these
         .isSubsetOf(broken.toList());
   }
 }

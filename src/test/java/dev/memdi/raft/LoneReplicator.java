@@ -112,6 +112,12 @@ final class LoneReplicator {
     return all.receiveMessage();
   }
 
+  /** The next message to an actor of its own node. Those to peers arrive later, as dead letters. */
+  Object nextAtHome() {
+    Object next = all.receiveMessage();
+    return next instanceof DeadLetter ? nextAtHome() : next;
+  }
+
   /** Waits until it has said that the log has failed it. */
   void expectLogFailed() {
     Object next = all.receiveMessage();

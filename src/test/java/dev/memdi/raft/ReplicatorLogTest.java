@@ -378,12 +378,12 @@ class ReplicatorLogTest {
     replicator.ref.tell(new ShardReplica.Settle(replicator.anyone()));
 
     if (saves) {
-      ((Store.Capture) replicator.next()).replyTo().tell(snapshotAt(1));
-      DurableLog.SaveSnapshot<LogEvent> keep = keep(List.of(replicator.next()));
+      ((Store.Capture) replicator.nextAtHome()).replyTo().tell(snapshotAt(1));
+      DurableLog.SaveSnapshot<LogEvent> keep = keep(List.of(replicator.nextAtHome()));
       keep.replyTo().tell(new DurableLog.Done(keep.ticket()));
       keep.replyTo().tell(new DurableLog.SnapshotSaved(keep.ticket()));
     }
-    assertThat(replicator.next()).isEqualTo(new ShardReplica.Settled(0));
+    assertThat(replicator.nextAtHome()).isEqualTo(new ShardReplica.Settled(0));
   }
 
   @Test

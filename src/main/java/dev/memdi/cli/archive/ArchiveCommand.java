@@ -73,8 +73,8 @@ public final class ArchiveCommand implements Callable<Integer> {
 
   @Option(
       names = "--metrics",
-      paramLabel = "[HOST:]PORT",
-      description = "Serve the archive's age at /metrics. The default host is 127.0.0.1.")
+      paramLabel = "ADDRESS",
+      description = "Serve the archive's age at /metrics, on a port of 127.0.0.1 or on HOST:PORT.")
   private Optional<String> metrics = Optional.empty();
 
   @Option(names = "--list", description = "Show the times that can be restored.")
