@@ -22,6 +22,8 @@ import dev.memdi.api.Revision;
 import dev.memdi.api.SetRun;
 import dev.memdi.api.Step;
 import dev.memdi.edge.http.data.ManualClock;
+import dev.memdi.raft.SnapshotExporter;
+import dev.memdi.raft.core.log.LogPosition;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.ShardCopy;
 import java.time.Duration;
@@ -218,6 +220,13 @@ public final class InMemoryRouter implements Router {
       pages.add(List.of());
       pages.add(last);
       openCopies.incrementAndGet();
+    }
+
+    @Override
+    public void chunk(int number, Consumer<Piece> whenDone) {
+      var position = new LogPosition(1, revision(), 1);
+      whenDone.accept(
+          new OfState(new SnapshotExporter.Chunk(position, 0, number, 1, 0, Bytes.EMPTY)));
     }
 
     @Override

@@ -3,10 +3,12 @@ package dev.memdi.edge.http.data;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Result;
 import dev.memdi.api.codec.CopyStream;
+import dev.memdi.cluster.admission.KnownCluster;
 import dev.memdi.edge.http.HttpEdgeFixture;
 import dev.memdi.edge.http.InMemoryRouter;
 import dev.memdi.testing.Await;
@@ -156,5 +158,21 @@ class CopyRouteTest extends HttpEdgeFixture {
     assertThat(router.openCopies()).isEqualTo(1);
     response.body().close();
     // and see everyCopyIsClosed
+  }
+
+  @Test
+  void aRestorePointClosesItsSnapshotsAndRubbishIsRefused() throws Exception {
+    KnownCluster.in(system());
+    assertThat(archiverAsks("point", "").statusCode()).isEqualTo(200);
+    assertThat(router.openCopies()).isZero();
+    assertThat(archiverAsks("log", "rubbish").body()).contains("no request of an archiver");
+    router.refusePause(new Refusal.Unavailable("nobody leads"));
+    assertThat(archiverAsks("base", "").statusCode()).isEqualTo(503);
+  }
+
+  private HttpResponse<String> archiverAsks(String route, String body) throws Exception {
+    return client.send(
+        request("POST", "/cluster/archive/" + route, Bytes.utf8(body).array()).build(),
+        BodyHandlers.ofString());
   }
 }

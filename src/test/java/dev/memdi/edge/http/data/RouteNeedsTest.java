@@ -13,6 +13,9 @@ import dev.memdi.api.CollectionType;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
+import dev.memdi.archive.feed.FeedCodec;
+import dev.memdi.archive.feed.LogCursor;
+import dev.memdi.cluster.admission.KnownCluster;
 import dev.memdi.edge.http.HttpEdge;
 import dev.memdi.edge.http.HttpEdgeFixture;
 import dev.memdi.edge.http.HttpSignInTest;
@@ -129,7 +132,11 @@ class RouteNeedsTest extends HttpEdgeFixture {
           Map.entry("POST /cluster/nodes/{name}/drain", new Example("/cluster/nodes/n1/drain")),
           Map.entry("DELETE /cluster/nodes/{name}/drain", new Example("/cluster/nodes/n1/drain")),
           Map.entry("GET /cluster/shards/{n}/copy", new Example("/cluster/shards/0/copy")),
-          Map.entry("POST /cluster/archive/log", new Example("/cluster/archive/log")),
+          Map.entry(
+              "POST /cluster/archive/log",
+              new Example(
+                  "/cluster/archive/log",
+                  FeedCodec.encode(new FeedCodec.LogRequest(1, LogCursor.NONE)).utf8())),
           Map.entry("POST /cluster/archive/point", new Example("/cluster/archive/point")),
           Map.entry("POST /cluster/archive/base", new Example("/cluster/archive/base")),
           Map.entry("GET /cluster/copy", new Example("/cluster/copy")),
@@ -168,6 +175,7 @@ class RouteNeedsTest extends HttpEdgeFixture {
 
   @BeforeEach
   void aKeyAndAUser() {
+    KnownCluster.in(system());
     access.reset();
     access.with("other", "other-secret");
     router.set("a", "1");
