@@ -53,11 +53,16 @@ final class RocksStores {
     }
   }
 
-  /** Flips some bits in the middle of a file. */
+  /**
+   * Flips some bits in the middle of a file and here and there before it, since a compaction may
+   * have put other keys there.
+   */
   static void damage(Path table) throws IOException {
     byte[] bytes = Files.readAllBytes(table);
-    for (int at = bytes.length / 2; at < bytes.length / 2 + 16; at++) {
-      bytes[at] ^= 0x55;
+    for (int from = bytes.length / 2; from > 0; from -= 128 << 10) {
+      for (int at = from; at < from + 16; at++) {
+        bytes[at] ^= 0x55;
+      }
     }
     Files.write(table, bytes);
   }
