@@ -3,6 +3,7 @@ package dev.memdi.sim.invariant;
 import dev.memdi.api.Burst;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Cause;
+import dev.memdi.api.Database;
 import dev.memdi.api.Key;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.Operation;
@@ -74,16 +75,25 @@ public final class KeysGoOnlyByEviction implements Invariant {
             expected.put(key, change.revision());
           }
         });
+    Set<Map.Entry<Key, Long>> present = revisions(state).entrySet();
     Invariant.require(
-        expected.equals(revisions(state)), "shard %d: %s has lost a key silently", shard, node);
+        expected.entrySet().equals(present),
+        "shard %d: %s has lost %s silently, and gained %s",
+        shard,
+        node,
+        expected.entrySet().stream().filter(it -> !present.contains(it)).toList(),
+        present.stream().filter(it -> !expected.entrySet().contains(it)).toList());
   }
 
+  /** A scan of all keys leaves out the hidden ones, such as a coordinator's skews of clocks. */
   private static Map<Key, Long> revisions(StateMachine state) {
-    var all = new Operation.Names(Bytes.EMPTY, Optional.empty(), Integer.MAX_VALUE);
     Map<Key, Long> revisions = new HashMap<>();
-    ((Result.Page) state.read(all, Long.MIN_VALUE / 2))
-        .entries()
-        .forEach(entry -> revisions.put(entry.key(), entry.revision().index()));
+    for (Bytes prefix : List.of(Bytes.EMPTY, Database.prefix(Database.SCRIPTS))) {
+      var all = new Operation.Names(prefix, Optional.empty(), Integer.MAX_VALUE);
+      ((Result.Page) state.read(all, Long.MIN_VALUE / 2))
+          .entries()
+          .forEach(entry -> revisions.put(entry.key(), entry.revision().index()));
+    }
     return revisions;
   }
 }
