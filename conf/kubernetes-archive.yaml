@@ -4,6 +4,9 @@
 #   kubectl create secret generic memdi-archive --from-literal=AWS_REGION=… \
 #     --from-literal=AWS_ACCESS_KEY_ID=… --from-literal=AWS_SECRET_ACCESS_KEY=…
 #   kubectl apply -f conf/kubernetes-archive.yaml
+#
+# Rendered from the chart in conf/helm by src/packaging/render-manifests.
+---
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -21,20 +24,25 @@ spec:
       labels:
         app: memdi-archive
     spec:
+      automountServiceAccountToken: false
+      enableServiceLinks: false
       securityContext:
         runAsNonRoot: true
         runAsUser: 10001
+        # Volumes belong to memdi's user.
         fsGroup: 10001
+        fsGroupChangePolicy: OnRootMismatch
         seccompProfile:
           type: RuntimeDefault
       containers:
         - name: archive
-          image: memdi
-          command: ["conf/container-start", "archive", "s3://backups/shop", "--metrics", "0.0.0.0:9381"]
+          image: "memdi"
           securityContext:
             allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
             capabilities:
               drop: ["ALL"]
+          command: ["conf/container-start", "archive", "s3://backups/shop", "--metrics", "0.0.0.0:9381"]
           ports:
             # Scrape it as the job memdi-archive.
             - name: metrics
@@ -43,29 +51,28 @@ spec:
             - secretRef:
                 name: memdi-archive
           env:
+            # A user with the role operator is enough.
             - name: MEMDI_URL
               value: http://memdi-client:3001
-            # A user with the role operator is enough.
             - name: MEMDI_USER
-              value: admin
+              value: "admin"
             - name: MEMDI_SECRET
               valueFrom:
                 secretKeyRef:
                   name: memdi-admin
                   key: secret
+            # Holds up to 1 GiB for each keyspace while the bucket is down, and the copy of a leaderless keyspace.
             - name: TMPDIR
-              value: /scratch
+              value: /tmp
           resources:
+            limits:
+              memory: 1536Mi
             requests:
               cpu: 250m
               memory: 1536Mi
-            limits:
-              # The heap gets 70 % of it.
-              memory: 1536Mi
           volumeMounts:
-            - name: scratch
-              mountPath: /scratch
+            - name: tmp
+              mountPath: /tmp
       volumes:
-        # Holds up to 1 GiB for each keyspace while the bucket is down, and the copy of a leaderless keyspace.
-        - name: scratch
+        - name: tmp
           emptyDir: {}

@@ -1,10 +1,15 @@
 # A daily backup of the cluster of kubernetes.yaml. Set "image" as there, and then:
 #
 #   kubectl apply -f conf/kubernetes-backup.yaml
+#
+# Rendered from the chart in conf/helm by src/packaging/render-manifests.
+---
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:
   name: memdi-backups
+  annotations:
+    helm.sh/resource-policy: keep
 spec:
   accessModes: ["ReadWriteOnce"]
   resources:
@@ -24,13 +29,24 @@ spec:
       template:
         spec:
           restartPolicy: Never
+          automountServiceAccountToken: false
+          enableServiceLinks: false
           securityContext:
             runAsNonRoot: true
             runAsUser: 10001
+            # Volumes belong to memdi's user.
             fsGroup: 10001
+            fsGroupChangePolicy: OnRootMismatch
+            seccompProfile:
+              type: RuntimeDefault
           containers:
             - name: backup
-              image: memdi
+              image: "memdi"
+              securityContext:
+                allowPrivilegeEscalation: false
+                readOnlyRootFilesystem: true
+                capabilities:
+                  drop: ["ALL"]
               command:
                 - sh
                 - -ec
@@ -39,11 +55,11 @@ spec:
                   conf/container-start backup "/backups/`date -u +%Y%m%dT%H%M%SZ`.backup"
                   find /backups -maxdepth 1 -name '*.backup' -mtime +13 -delete
               env:
+                # A user with the role operator is enough.
                 - name: MEMDI_URL
                   value: http://memdi-client:3001
-                # A user with the role operator is enough.
                 - name: MEMDI_USER
-                  value: admin
+                  value: "admin"
                 - name: MEMDI_SECRET
                   valueFrom:
                     secretKeyRef:
@@ -55,7 +71,11 @@ spec:
               volumeMounts:
                 - name: backups
                   mountPath: /backups
+                - name: tmp
+                  mountPath: /tmp
           volumes:
             - name: backups
               persistentVolumeClaim:
                 claimName: memdi-backups
+            - name: tmp
+              emptyDir: {}

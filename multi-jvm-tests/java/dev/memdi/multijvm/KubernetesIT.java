@@ -102,7 +102,7 @@ class KubernetesIT {
     assertThat(container.at("/startupProbe/httpGet/path").asText()).startsWith("/health/ready");
     assertThat(container.at("/readinessProbe/httpGet/path").asText()).isEqualTo("/health/serving");
     assertThat(find("PodDisruptionBudget", "memdi").at("/spec/unhealthyPodEvictionPolicy").asText())
-        .isEqualTo("AlwaysAllow");
+        .isEqualTo("IfHealthyBudget");
   }
 
   private static int status(Pod pod, String user) throws IOException, InterruptedException {

@@ -1,0 +1,45 @@
+{{- if .Values.archive.enabled }}
+{{- $name := print .Release.Name "-archive" }}
+{{- $archive := .Values.archive -}}
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: {{ $name }}
+spec:
+  # A target takes only one archiver, also during an update.
+  replicas: 1
+  strategy:
+    type: Recreate
+  selector:
+    matchLabels:
+      app: {{ $name }}
+  template:
+    metadata:
+      labels:
+        app: {{ $name }}
+    spec:
+      {{- include "memdi.pod" . | nindent 6 }}
+      containers:
+        - name: archive
+          {{- include "memdi.container" . | nindent 10 }}
+          command: ["conf/container-start", "archive", {{ quote $archive.target }}, "--metrics", "0.0.0.0:9381"]
+          ports:
+            # Scrape it as the job memdi-archive.
+            - name: metrics
+              containerPort: 9381
+          envFrom:
+            - secretRef:
+                name: {{ $archive.envSecretName | default $name }}
+          env:
+            # A user with the role operator is enough.
+            {{- include "memdi.signIn" (list . (print .Release.Name "-client") $archive.user $archive.secretName) | nindent 12 }}
+            # Holds up to 1 GiB for each keyspace while the bucket is down, and the copy of a leaderless keyspace.
+            - name: TMPDIR
+              value: /tmp
+          resources:
+            {{- toYaml $archive.resources | nindent 12 }}
+          volumeMounts:
+            {{- include "memdi.mounts" . | nindent 12 }}
+      volumes:
+        {{- include "memdi.clientVolumes" . | nindent 8 }}
+{{- end }}
