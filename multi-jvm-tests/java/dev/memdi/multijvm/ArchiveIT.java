@@ -54,6 +54,9 @@ class ArchiveIT {
         .isDirectoryContaining("glob:**/logback-classic-*")
         .isDirectoryContaining("glob:**/jline-terminal-ffm-*")
         .isDirectoryContaining("glob:**/netty-tcnative-boringssl-static-*");
+    assertThat(home.resolve("conf/helm/templates/_helpers.tpl")).isRegularFile();
+    assertThat(home.resolve("conf/helm/prometheus-alerts.yml"))
+        .hasSameBinaryContentAs(home.resolve("conf/prometheus-alerts.yml"));
     Path java = runtime(folder);
     Path data = Files.createDirectory(folder.resolve("data"));
     Files.setPosixFilePermissions(data, PosixFilePermissions.fromString("rwxrwxrwx"));
