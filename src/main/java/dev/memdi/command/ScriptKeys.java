@@ -24,6 +24,9 @@ public interface ScriptKeys {
     return run(step);
   }
 
+  /** A script begins that is not known to only read. */
+  default void mayWrite() {}
+
   /** Why there is no room for more data. Empty once the script has written, as in Redis. */
   default Optional<Refusal.Busy> lackOfRoom() {
     return Optional.empty();

@@ -135,6 +135,9 @@ final class BatchRun implements MergedTable.Shards {
     if (!request.hasScript() && !request.onlyReads()) {
       executor.nextMayNeedTurn(request.bytes);
     }
+    if (request.mustNotWrite) {
+      executor.nextMustNotWrite(request::scriptMayWrite);
+    }
     Outcome outcome = executor.execute(request.exec.steps(), presentBounds(), request.allowance);
     long size = SizeEstimate.of(outcome);
     // A read may run again, so no log needs to keep its answer.
@@ -142,7 +145,8 @@ final class BatchRun implements MergedTable.Shards {
         size <= context.limits().batchBytes()
             || !request.onlyReads()
             || (request.exec.needsRevisions() && PendingRevisions.areIn(outcome));
-    if (onLoop && (unusable.isPresent() || outcome instanceof Outcome.Refused)) {
+    if (request.refusal.isPresent() // by a pause
+        || (onLoop && (unusable.isPresent() || outcome instanceof Outcome.Refused))) {
       spoiled = true;
       return;
     }

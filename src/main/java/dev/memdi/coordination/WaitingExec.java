@@ -31,6 +31,11 @@ final class WaitingExec {
   final long arrivedMillis;
   private final long floor;
   private boolean stopped; // its refusal is that of a freeze or a pause
+  private boolean mayWrite; // a run has shown that of one of its scripts
+
+  /** Writes are paused. Only a run can tell whether its scripts have the flag no-writes. */
+  boolean mustNotWrite;
+
   ActorRef<Answers> replyTo; // of the latest repetition
 
   /** Its edge has sent it again, so the follower there may have stalled. */
@@ -77,9 +82,18 @@ final class WaitingExec {
       refusal = late ? Optional.of(Refusal.Busy.TRANSACTIONS) : Optional.empty();
     }
     stopped = refusal.isEmpty() && FrozenOperations.stops(state, exec) && !needsOwnBatch();
+    mustNotWrite =
+        stopped && !mayWrite && !state.stopsReads() && FrozenOperations.onlyScriptsMayWrite(exec);
+    stopped &= !mustNotWrite;
     if (stopped) {
       refusal = Optional.of(state.refusal());
     }
+  }
+
+  /** Refuses a request that {@link #mustNotWrite}. */
+  void scriptMayWrite() {
+    mayWrite = true;
+    meet(Freeze.State.WRITES_PAUSED);
   }
 
   boolean onlyReads() {

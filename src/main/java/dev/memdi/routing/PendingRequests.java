@@ -1,6 +1,5 @@
 package dev.memdi.routing;
 
-import dev.memdi.api.Ack;
 import dev.memdi.api.Answers;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.Consistency;
@@ -19,11 +18,9 @@ import dev.memdi.api.codec.FreezeChange;
 import dev.memdi.api.codec.MessageCopies;
 import dev.memdi.api.feature.Feature;
 import dev.memdi.command.Popped;
-import dev.memdi.command.registry.FrozenOperations;
 import dev.memdi.config.Limits;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -61,12 +58,6 @@ final class PendingRequests {
   /** With more bytes pending, repetitions would slow down a leader that holds writes back. */
   private static final long MANY_BYTES = 32 << 10;
 
-  /** How often the leader is asked whether a pause of the clients has ended. */
-  private static final long PAUSE_NANOS = 100_000_000L;
-
-  private static final Request PAUSE_QUESTION =
-      new Request(Freeze.QUESTION, Ack.QUORUM, Consistency.LINEARIZABLE, Duration.ofSeconds(1));
-
   /** The timeout of a write whose outcome must be known, since it may hold an element. */
   static final Duration FOREVER = Duration.ofDays(36_500);
 
@@ -95,13 +86,10 @@ final class PendingRequests {
   private int level = ClusterLimits.UNKNOWN;
   private long lastSequence;
   private long lastBurst;
-  private int holdingOrder; // the number of such writes
-  private int metPause; // the number of such operations
-  private boolean asksAboutPause;
+  private final PausedOperations paused = new PausedOperations(this::all, this::resume);
   private long bytes;
   private long coordinatorBytes; // a part of these
   private long oversizedBytes; // another part: the others have the limit beside it
-  private long pausedBytes; // a part of the client bytes: the writes that have met a pause
   private final QueueProgress ofWrites = new QueueProgress();
   private final QueueProgress ofReads = new QueueProgress();
   private final QueueProgress reported = new QueueProgress();
@@ -170,17 +158,12 @@ final class PendingRequests {
 
   /** Whether an operation has met a pause, and has no outcome yet. */
   boolean hasMetPause() {
-    return metPause > 0;
+    return !paused.isEmpty();
   }
 
   /** Whether a request need not wait for the room that paused writes take. */
   boolean passesPausedWrites(Request request) {
-    return pausedBytes > 0 && worksWhileWritesPause(request.operation());
-  }
-
-  private static boolean worksWhileWritesPause(Operation operation) {
-    return !FrozenOperations.stops(Freeze.State.WRITES_PAUSED, operation)
-        || operation.equals(ShardCopy.Transferable.OPEN_ALL);
+    return paused.bytesPassedBy(request) > 0;
   }
 
   Refusal queueIsFull() {
@@ -200,7 +183,7 @@ final class PendingRequests {
       if (refusal.isPresent()) {
         return refusal;
       }
-    } else if (clientBytes() - (passesPausedWrites(request) ? pausedBytes : 0) + size > limit) {
+    } else if (clientBytes() - paused.bytesPassedBy(request) + size > limit) {
       return Optional.of(queueIsFull());
     }
     Optional<Refusal> unreadable = fitToLevel(pending);
@@ -218,7 +201,7 @@ final class PendingRequests {
       same.join(pending);
     } else if (pending.takesTurn()) {
       reserve(pending, size);
-    } else if (holdingOrder > 0 && pending.isOrdered()) {
+    } else if (paused.wouldOvertake(pending)) {
       pause(pending, now);
     }
     bytes += size;
@@ -407,10 +390,7 @@ final class PendingRequests {
       }
       if (Freeze.isPaused(answer.outcome())) {
         ofLock.answered(now, now); // so the backlog waits too
-        if (!pending.holdsOrder && pending.isOrdered()) {
-          pending.holdsOrder = true;
-          holdingOrder++;
-        }
+        paused.refused(pending);
         pause(pending, now);
         continue;
       }
@@ -489,23 +469,9 @@ final class PendingRequests {
     return true;
   }
 
-  /** The pause does not count as a timeout, unless the client has chosen one. */
   private void pause(PendingOperation pending, long now) {
     if (setAside(pending)) {
-      pending.waiting = true;
-      pending.paused = true;
-      pending.resumesAt = now + PAUSE_NANOS;
-      if (!pending.metPause) {
-        pending.metPause = true;
-        metPause++;
-        boolean takesRoom =
-            !pending.oversized && !worksWhileWritesPause(pending.request.operation());
-        pending.pausedBytes = takesRoom ? pending.bytes : 0;
-        pausedBytes += pending.pausedBytes;
-      }
-      if (pending.request.patience() != Request.Patience.NONE) {
-        pending.deadline = pending.resumesAt + pending.request.timeout().toNanos();
-      }
+      paused.hold(pending, now);
     }
   }
 
@@ -514,36 +480,22 @@ final class PendingRequests {
    * try them instead would put the writes into the log again and again.
    */
   void reviewPaused(long now) {
-    if (metPause == 0
-        || asksAboutPause
-        || all().stream().noneMatch(each -> each.paused && now - each.resumesAt >= 0)) {
+    if (!paused.isQuestionDue(now)) {
       return;
     }
     remove(PendingOperation::isAbandoned)
         .forEach(each -> conclude(each, new Outcome.Refused(Freeze.PAUSED)));
     all().stream().filter(each -> each.paused).forEach(each -> pause(each, now));
     ofLock.answered(now, now); // so the backlog waits too
-    asksAboutPause = add(PAUSE_QUESTION, now, this::pauseIs).isEmpty();
+    if (add(PausedOperations.QUESTION, now, paused::answered).isEmpty()) {
+      paused.asked();
+    }
   }
 
-  /** Without an answer, all are tried again, and their timeouts count. */
-  private void pauseIs(Outcome answer) {
-    asksAboutPause = false;
-    Freeze.State state = Freeze.stateIn(answer).orElse(Freeze.State.OPEN);
-    resumePaused(each ->
-        state == Freeze.State.FROZEN || !FrozenOperations.stops(state, each.request.operation()));
-  }
-
-  private void resumePaused(Predicate<PendingOperation> which) {
-    List<PendingOperation> paused =
-        new ArrayList<>(all().stream().filter(it -> it.paused && which.test(it)).toList());
-    paused.sort(Comparator.comparingLong(each -> each.sequence));
-    for (PendingOperation pending : paused) {
-      pending.paused = false;
-      if (refusedWrites.remove(pending.sequence, pending)) {
-        pending.sequence = ++lastSequence;
-        writes.put(pending.sequence, pending);
-      }
+  private void resume(PendingOperation pending) {
+    if (refusedWrites.remove(pending.sequence, pending)) {
+      pending.sequence = ++lastSequence;
+      writes.put(pending.sequence, pending);
     }
   }
 
@@ -562,12 +514,8 @@ final class PendingRequests {
     bytes -= pending.bytes;
     oversizedBytes -= pending.oversized ? pending.bytes : 0;
     coordinatorBytes -= isOfCoordinator(pending.request) ? pending.bytes : 0;
-    pausedBytes -= pending.pausedBytes;
-    metPause -= pending.metPause ? 1 : 0;
     Popped.withTickets(pending.steps, outcome).forEach(whenTicketed);
-    if (pending.holdsOrder && --holdingOrder == 0) {
-      resumePaused(PendingOperation::isOrdered);
-    }
+    paused.ended(pending);
     pending.end(outcome);
   }
 

@@ -77,6 +77,9 @@ final class ScriptRun {
           "ERR Can not execute a script with write flag using *_ro command.");
     }
     isReadOnly = request.isReadOnly() || noWrites;
+    if (!isReadOnly) {
+      keys.mayWrite();
+    }
     allowsOom = flags.contains(ScriptFlag.ALLOW_OOM);
     if (declaresFlags && !noWrites) {
       requireReplicas();

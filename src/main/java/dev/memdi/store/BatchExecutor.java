@@ -32,6 +32,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Executes the requests of a batch one after the other in a {@link MergedTable}, as a single shard
@@ -71,6 +72,7 @@ public final class BatchExecutor {
   private long requests;
   private long luaSteps; // of the current request
   private boolean isTransaction; // that request
+  private @Nullable Runnable whenScriptMayWrite; // null if that request may write
   private long heldBesidesChanges; // by that request, less the heap of the table
   private OptionalLong stepsOnLoop = OptionalLong.empty(); // that are left
 
@@ -108,6 +110,11 @@ public final class BatchExecutor {
     executor.transaction().memory().setRequestBytes(requestBytes);
   }
 
+  /** Refuses the next request if one of its scripts may write, and runs the action then. */
+  public void nextMustNotWrite(Runnable whenRefused) {
+    whenScriptMayWrite = whenRefused;
+  }
+
   /** Changed keys get {@link PendingRevisions}. A request that throws has changed nothing. */
   public Outcome execute(Operation.Steps steps, WriteBounds bounds, long allowance) {
     int actions = afterCommit.size();
@@ -127,6 +134,7 @@ public final class BatchExecutor {
       outcome = new Outcome.Refused(Refusal.Invalid.ofCommand(line));
     }
     executor.transaction().memory().setRequestBytes(WriteMemory.NEEDS_NO_TURN);
+    whenScriptMayWrite = null;
     if (outcome instanceof Outcome.Refused) {
       afterCommit.subList(actions, afterCommit.size()).clear();
       counts.subList(counted, counts.size()).clear();
@@ -270,6 +278,14 @@ public final class BatchExecutor {
         executor.transaction().mergeOverwrites(before, latestChanges);
       }
       return outcome;
+    }
+
+    @Override
+    public void mayWrite() {
+      if (whenScriptMayWrite != null) {
+        whenScriptMayWrite.run();
+        throw new Stopped();
+      }
     }
 
     @Override

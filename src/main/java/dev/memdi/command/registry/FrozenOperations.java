@@ -40,6 +40,17 @@ public final class FrozenOperations {
     };
   }
 
+  /** Whether it only reads, provided that its scripts have the flag no-writes. */
+  public static boolean onlyScriptsMayWrite(Operation.Exec exec) {
+    return exec.steps().steps().stream()
+        .allMatch(step ->
+            onlyReads(step)
+                || (step instanceof Step.Script script
+                    && ScriptCommand.of(script.words())
+                        .filter(command -> command.kind() == ScriptCommand.Kind.RUNS)
+                        .isPresent()));
+  }
+
   /** The figures of {@code INFO}. An operator must not take a frozen keyspace for an empty one. */
   private static boolean isOfInfo(Operation.Read read) {
     return read instanceof Operation.ReadEach(List<Operation.Read> each)

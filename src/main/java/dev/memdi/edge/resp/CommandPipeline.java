@@ -10,6 +10,7 @@ import dev.memdi.command.Popped;
 import dev.memdi.command.StepAnswers;
 import dev.memdi.edge.resp.client.Client;
 import dev.memdi.edge.resp.client.ClientStats;
+import dev.memdi.edge.resp.client.PublishPause;
 import dev.memdi.edge.resp.client.Tracker;
 import dev.memdi.edge.resp.dispatch.BatchRecord;
 import dev.memdi.edge.resp.dispatch.Command;
@@ -202,6 +203,17 @@ final class CommandPipeline {
     return new ReplyWriter(client.version(), usualBytes).counting(backend.clients().errors());
   }
 
+  /** Whether {@code CLIENT PAUSE} holds the next request at this node. The queue must have one. */
+  boolean nextIsPaused() {
+    PublishPause pause = backend.clients().publishPause();
+    return pause.isOn()
+        && backend
+            .commands()
+            .find(inbox.first().words())
+            .filter(command -> pause.holds(command.name(), client))
+            .isPresent();
+  }
+
   /** Starts the next batch. The queue must have a request. */
   void startBatch() {
     busy = true;
@@ -224,7 +236,7 @@ final class CommandPipeline {
       weight += request.weight();
       boolean inOrder =
           found.isEmpty() || writes.admits(found.get(), request.words(), waiting.isEmpty());
-      if (taken > 0 && (!batched || !inOrder || weight > maxBatchBytes)) {
+      if (taken > 0 && (!batched || !inOrder || weight > maxBatchBytes || nextIsPaused())) {
         break;
       }
       inbox.removeFirst();

@@ -8,6 +8,7 @@ import dev.memdi.edge.output.PacedOutput;
 import dev.memdi.edge.resp.client.Client;
 import dev.memdi.edge.resp.client.ClientStats;
 import dev.memdi.edge.resp.client.GuardedNode;
+import dev.memdi.edge.resp.client.PublishPause;
 import dev.memdi.edge.resp.client.PushedAnswers;
 import dev.memdi.edge.resp.client.Tracker;
 import dev.memdi.edge.resp.client.Transaction;
@@ -382,14 +383,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
       return;
     }
     if (client().node().publishesTooFast(backend.clock())) {
-      pausing = true;
-      Runnable resume =
-          () -> {
-            pausing = false;
-            advance(context);
-          };
-      Runnable later = () -> onThread(context, resume); // the future would hide its failure
-      var _ = context.executor().schedule(later, PUBLISHER_PAUSE.toNanos(), TimeUnit.NANOSECONDS);
+      advanceAfter(PUBLISHER_PAUSE, context);
       return;
     }
     if (needsUsers()) {
@@ -408,12 +402,28 @@ final class Connection extends ChannelInboundHandlerAdapter {
       return;
     }
     if (inbox.hasRequest()) {
-      pipeline().startBatch();
+      if (!pipeline().nextIsPaused()) {
+        pipeline().startBatch();
+      } else if (!client().closeIfGone()) {
+        pipeline().flushSoon(); // the replies of an open transaction
+        advanceAfter(PublishPause.INTERVAL, context);
+      }
     } else if (inbox.protocolError().isPresent()) {
       refuse(context, inbox.protocolError().get());
     } else if (client().stats().connection().isInputClosed()) {
       end(context);
     }
+  }
+
+  private void advanceAfter(Duration time, ChannelHandlerContext context) {
+    pausing = true;
+    Runnable resume =
+        () -> {
+          pausing = false;
+          advance(context);
+        };
+    Runnable later = () -> onThread(context, resume); // the future would hide its failure
+    var _ = context.executor().schedule(later, time.toNanos(), TimeUnit.NANOSECONDS);
   }
 
   /** Replies with a protocol error and ends the connection. */

@@ -305,6 +305,7 @@ public final class RespEdge {
             connections.forEach(channel -> onHandler(channel, Connection::closeIfUserRemoved)));
     apply.run();
     backend.subscriptions().join(channels);
+    backend.clients().publishPause().askThrough(node.routers());
     ClusterClients.serve(backend);
     Duration second = Duration.ofSeconds(1);
     var _ =

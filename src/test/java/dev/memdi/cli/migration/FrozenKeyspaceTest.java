@@ -131,6 +131,7 @@ class FrozenKeyspaceTest {
               "INCR a\r\nINCR b\r\nECHO last",
               "*3\r\n$3\r\nSET\r\n$1\r\nb\r\n$1\r\n1",
               "EVAL \"redis.call('incr', KEYS[1])\" 1 c",
+              "PUBLISH news lost\r\nINCR a",
               "MULTI\r\nINCR a\r\nINCR b\r\nEXEC")) {
         try (RawRespClient leaving = new RawRespClient(memdi.respPort)) {
           assertThat(leaving.call("CLIENT", "SETNAME", "leaving")).isEqualTo("+OK");
@@ -143,6 +144,51 @@ class FrozenKeyspaceTest {
       assertThat(large.read()).isEqualTo(":3");
     }
     assertThat(memdi.resp.call("DEL", "a", "b", "c", "{a}large")).isEqualTo(":1");
+  }
+
+  @Test
+  void messagesWaitAtAllNodesUntilThePauseEnds() {
+    try (RawRespClient subscriber = new RawRespClient(memdi.respPort);
+        RawRespClient plain =
+            new RawRespClient(memdi.kit.node(0).serveResp().orElseThrow().getPort());
+        RawRespClient multi = new RawRespClient(memdi.respPort)) {
+      assertThat(subscriber.call("SUBSCRIBE", "news")).contains("subscribe");
+      long start = System.nanoTime();
+      assertThat(memdi.resp.call("CLIENT", "PAUSE", "500", "WRITE")).isEqualTo("+OK");
+      plain.write("PING\r\nPUBLISH news a\r\n");
+      multi.write("MULTI\r\nPUBLISH news b\r\nEXEC\r\n");
+      assertThat(subscriber.read()).contains("message");
+      assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThan(Duration.ofMillis(490));
+      assertThat(subscriber.read()).contains("message");
+      assertThat(List.of(plain.read(), plain.read())).containsExactly("+PONG", ":1");
+
+      assertThat(memdi.resp.call("CLIENT", "PAUSE", "600000")).isEqualTo("+OK");
+      plain.write("PING\r\nPUBLISH news c\r\n");
+      assertThat(plain.read()).isEqualTo("+PONG");
+      assertThat(subscriber.call("PING")).contains("pong");
+      assertThat(memdi.resp.call("CLIENT", "UNPAUSE")).isEqualTo("+OK");
+      assertThat(plain.read()).isEqualTo(":1");
+    }
+  }
+
+  @Test
+  void scriptsWithTheFlagNoWritesRunWhileWritesPause() {
+    String library =
+        "#!lua name=paused\nredis.register_function{function_name='look', flags={'no-writes'},"
+            + " callback=function(keys) return redis.call('strlen', keys[1]) end}"
+            + " redis.register_function('add', function(k) return redis.call('incr', k[1]) end)";
+    assertThat(memdi.resp.call("FUNCTION", "LOAD", library)).contains("paused");
+    assertThat(memdi.resp.call("SET", "a", "9")).isEqualTo("+OK");
+    assertThat(memdi.resp.call("CLIENT", "PAUSE", "600000", "WRITE")).isEqualTo("+OK");
+    try (RawRespClient writer = new RawRespClient(memdi.respPort)) {
+      writer.send("FCALL", "add", "1", "a");
+      assertThat(memdi.resp.call("EVAL", "#!lua flags=no-writes\nreturn 7", "0")).isEqualTo(":7");
+      assertThat(memdi.resp.call("FCALL", "look", "1", "a")).isEqualTo(":1");
+      assertThat(memdi.resp.call("CLIENT", "UNPAUSE")).isEqualTo("+OK");
+      assertThat(writer.read()).isEqualTo(":10");
+    }
+    assertThat(memdi.resp.call("FUNCTION", "FLUSH")).isEqualTo("+OK");
+    assertThat(memdi.resp.call("SCRIPT", "FLUSH")).isEqualTo("+OK");
   }
 
   @Test

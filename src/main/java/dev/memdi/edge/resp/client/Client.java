@@ -155,7 +155,7 @@ public final class Client {
    * As in Redis, a paused client that has closed its output gets no replies. The connection closes,
    * so that its later commands do not run without the dropped one. Thread-safe.
    */
-  private boolean closeIfGone() {
+  public boolean closeIfGone() {
     boolean gone = stats.connection().isInputClosed() || !stats.connection().channel().isActive();
     if (gone) {
       close.run();

@@ -26,6 +26,7 @@ public final class Clients {
   private final LongAdder cutOff = new LongAdder();
   private final AtomicLong errorLoggedAt = new AtomicLong(); // time of the last log line about one
   private final AtomicLong unparsed = new AtomicLong();
+  private final PublishPause publishPause = new PublishPause();
   private final InputBudget input = InputBudget.ofHeap();
   private volatile long limit;
   private volatile long receivedBefore; // at the last reset of the statistics
@@ -47,6 +48,10 @@ public final class Clients {
 
   public SharedQuestions questions() {
     return questions;
+  }
+
+  public PublishPause publishPause() {
+    return publishPause;
   }
 
   public Redirects redirects() {

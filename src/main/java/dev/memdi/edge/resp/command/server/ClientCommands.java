@@ -96,11 +96,15 @@ public final class ClientCommands {
         new ClusterChange(call, Feature.FREEZES, command)
             .run(
                 () -> whenDone.accept(Reply.error("ERR " + Feature.FREEZES.refusal().message())),
-                verdict ->
-                    whenDone.accept(
-                        verdict instanceof Verdict.Impossible(String why)
-                            ? Reply.error("ERR " + why)
-                            : Reply.OK)));
+                verdict -> {
+                  if (verdict instanceof Verdict.Impossible(String why)) {
+                    whenDone.accept(Reply.error("ERR " + why));
+                  } else if (command instanceof AdminCommand.PauseClients) {
+                    ClusterClients.announcePause(call, () -> whenDone.accept(Reply.OK));
+                  } else {
+                    whenDone.accept(Reply.OK);
+                  }
+                }));
   }
 
   private static Plan unblock(Call call) {

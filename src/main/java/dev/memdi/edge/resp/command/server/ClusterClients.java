@@ -32,7 +32,9 @@ public final class ClusterClients {
     LIST,
     KILL,
     UNBLOCK,
-    CENSUS
+    CENSUS,
+    /** Its only word is the keyspace that has applied a pause. */
+    PAUSED
   }
 
   private static final List<Question> QUESTIONS = List.of(Question.values());
@@ -90,17 +92,28 @@ public final class ClusterClients {
     return sums;
   }
 
+  /** Has all nodes hold the messages of their clients, also with redirects. */
+  static void announcePause(Call call, Runnable whenDone) {
+    Bytes keyspace = Bytes.utf8(call.router().keyspace().name());
+    ask(call, Question.PAUSED, List.of(keyspace), _ -> whenDone.run());
+  }
+
   private static void ask(Call call, Question question, Consumer<List<Bytes>> whenDone) {
+    ask(call, question, call.words(), whenDone);
+  }
+
+  private static void ask(
+      Call call, Question question, List<Bytes> sent, Consumer<List<Bytes>> whenDone) {
     long limit = question == Question.LIST ? ClientList.limit(call) : 0;
-    Bytes own = answer(question, call.words(), call.client().id(), limit, call.backend());
+    Bytes own = answer(question, sent, call.client().id(), limit, call.backend());
     Consumer<Collection<Bytes>> withOwn =
         others ->
             whenDone.accept(
                 Stream.concat(Stream.of(own), others.stream().filter(one -> one.length() > 0))
                     .toList());
     ByteWriter words = new ByteWriter();
-    words.putVarint(call.size());
-    call.words().forEach(words::putBytes);
+    words.putVarint(sent.size());
+    sent.forEach(words::putBytes);
     PeerNote note =
         new PeerNote(
             PeerNote.Topic.CLIENTS,
@@ -109,7 +122,7 @@ public final class ClusterClients {
             Bytes.EMPTY,
             words.toBytes());
     Clients clients = call.backend().clients();
-    if (call.redirects()) {
+    if (call.redirects() && question != Question.PAUSED) {
       withOwn.accept(List.of());
     } else if (question == Question.LIST || question == Question.CENSUS) {
       clients.questions().ask(note, withOwn::accept);
@@ -128,6 +141,11 @@ public final class ClusterClients {
       }
       case KILL -> out.putVarint(ClientKill.kill(words, asker, backend.clients()));
       case UNBLOCK -> out.putVarint(ClientCommands.unblock(words, backend.clients()));
+      case PAUSED ->
+          backend
+              .clients()
+              .publishPause()
+              .begin(words.getFirst().utf8(), backend.settings().requests().timeout());
       case CENSUS ->
           census(backend.clients())
               .forEach((field, count) -> {

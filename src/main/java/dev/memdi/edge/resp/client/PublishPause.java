@@ -1,0 +1,93 @@
+package dev.memdi.edge.resp.client;
+
+import dev.memdi.api.Ack;
+import dev.memdi.api.Consistency;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Request;
+import dev.memdi.api.codec.Freeze;
+import dev.memdi.routing.Router;
+import dev.memdi.routing.Routers;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Whether {@code CLIENT PAUSE} holds the messages of this node's clients. No shard sees a message,
+ * so the node is told that a pause has begun. It then asks a shard until the pause has ended, and
+ * so can't miss the end. Thread-safe.
+ */
+public final class PublishPause {
+  /** How often the shard is asked, and how often a waiting client looks at the answer. */
+  public static final Duration INTERVAL = Duration.ofMillis(100);
+
+  private static final Executor LATER =
+      CompletableFuture.delayedExecutor(INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+
+  /** An answer about an earlier pause must not end a later one. */
+  private final AtomicReference<@Nullable Watch> latest = new AtomicReference<>();
+
+  private volatile @Nullable Routers routers;
+
+  /** Called once, before clients connect. */
+  public void askThrough(Routers ofNode) {
+    routers = ofNode;
+  }
+
+  /** The shards of this keyspace have applied a pause. */
+  public void begin(String keyspace, Duration timeout) {
+    var question = new Request(Freeze.QUESTION, Ack.QUORUM, Consistency.LINEARIZABLE, timeout);
+    Optional<Router> router = Optional.ofNullable(routers).flatMap(all -> all.named(keyspace));
+    if (router.isPresent()) {
+      Watch watch = new Watch(router.get(), question);
+      latest.set(watch);
+      watch.ask();
+    }
+  }
+
+  public boolean isOn() {
+    return latest.get() != null;
+  }
+
+  /** Whether this command of the client must wait. */
+  public boolean holds(String command, Client client) {
+    if (!isOn() || client.router().keyspace().isLeaderless()) {
+      return false;
+    }
+    Transaction open = client.transaction().orElse(null);
+    return open == null
+        ? publishes(command)
+        : command.equals("exec") && open.commands().stream().anyMatch(it -> publishes(it.name()));
+  }
+
+  private static boolean publishes(String command) {
+    return command.equals("publish") || command.equals("spublish");
+  }
+
+  private final class Watch {
+    private final Router router;
+    private final Request question;
+
+    Watch(Router router, Request question) {
+      this.router = router;
+      this.question = question;
+    }
+
+    void ask() {
+      if (equals(latest.get())) {
+        router.submit(0, question, this::answered);
+      }
+    }
+
+    /** A shard that does not answer must not hold messages for ever. */
+    private void answered(Outcome outcome) {
+      switch (Freeze.stateIn(outcome).orElse(Freeze.State.OPEN)) {
+        case WRITES_PAUSED, PAUSED -> LATER.execute(this::ask);
+        case OPEN, FROZEN, PARTLY_FROZEN -> latest.compareAndSet(this, null);
+      }
+    }
+  }
+}
