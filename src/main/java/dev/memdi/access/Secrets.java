@@ -18,7 +18,7 @@ public final class Secrets {
   private static final int ROUNDS = 600_000;
 
   /** The longest secret in bytes. A longer one is rejected without hashing. */
-  static final int LONGEST = 1_024;
+  public static final int LONGEST = 1_024;
 
   private static final Bytes PREFIX = Bytes.utf8("mdi_");
   private static final int RANDOM_BYTES = 32;

@@ -15,6 +15,7 @@ import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueType;
 import dev.memdi.access.UserList.Account;
 import dev.memdi.config.AccessSettings;
+import dev.memdi.config.RedisConfText;
 import java.io.File;
 import java.net.URL;
 import java.util.ArrayList;
@@ -46,6 +47,9 @@ final class UserFile {
    * @param anonymous see {@link AccessSettings}
    */
   static UserList read(String text, String place, String anonymous) throws UserFileException {
+    if (RedisConfText.matches(text)) {
+      throw new UserFileException(List.of(place + ": " + RedisConfText.advice(place)));
+    }
     try {
       return new UserFile().readAll(text, place, anonymous);
     } catch (StackOverflowError e) { // the parser calls itself for each bracket

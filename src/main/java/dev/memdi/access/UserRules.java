@@ -256,6 +256,16 @@ public final class UserRules {
     return enabled && !needsPassword;
   }
 
+  /** Whether the rules allow {@code ACL SETUSER}, and so everything else. */
+  public boolean managesUsers(List<RuledCommand> table) {
+    return toUser(DEFAULT, () -> table).grants().allows(Verb.MANAGE);
+  }
+
+  /** Whether a rule can name this command, or this category with its {@code @}. */
+  public static boolean isCommand(String name, List<RuledCommand> table) {
+    return CommandRules.exists(name, table);
+  }
+
   /** The secrets that sign this user in. */
   List<StoredSecret> secrets() {
     return enabled ? List.copyOf(secrets) : List.of();

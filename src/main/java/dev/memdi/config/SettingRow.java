@@ -90,6 +90,11 @@ public record SettingRow(
     return key.substring(key.lastIndexOf('.') + 1);
   }
 
+  /** The key of one keyspace's own value, for a row of {@link Scope#KEYSPACE}. */
+  public String keyIn(String keyspace) {
+    return LiveKeys.path(keyspace, policy());
+  }
+
   /** The configured value, as Redis shows it. Its times are in seconds. */
   public String value(Settings settings) {
     Object value = reader.apply(settings);
@@ -99,7 +104,7 @@ public record SettingRow(
   /** The command that stores a parsed value, for a client of that keyspace. */
   public AdminCommand change(String keyspace, String value, Settings settings) {
     return new AdminCommand.ChangeSetting(
-        scope == Scope.KEYSPACE ? LiveKeys.path(keyspace, policy()) : key,
+        scope == Scope.KEYSPACE ? keyIn(keyspace) : key,
         Optional.of(reader.apply(settings) instanceof Duration ? value + "s" : value));
   }
 }

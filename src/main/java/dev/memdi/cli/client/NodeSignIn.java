@@ -90,4 +90,13 @@ public final class NodeSignIn {
         : "the user or the secret is wrong: check MEMDI_USER and MEMDI_SECRET in the environment,"
             + " and the user in the URL";
   }
+
+  /** Whether requests have the rights of the user {@code default}. */
+  public boolean isDefault() {
+    return authorization.isEmpty()
+        || (authorization.startsWith("Basic ")
+            && new String(
+                    Base64.getDecoder().decode(authorization.substring("Basic ".length())), UTF_8)
+                .startsWith("default:"));
+  }
 }

@@ -14,9 +14,11 @@ import dev.memdi.cli.migration.RedisConnection.Server;
 import dev.memdi.cli.terminal.NotEmpty;
 import dev.memdi.cli.terminal.ProgressPrinter;
 import dev.memdi.cli.terminal.TerminalText;
+import dev.memdi.config.RedisConfText;
 import dev.memdi.json.ImportLimitsJson;
 import dev.memdi.tls.OutgoingTls;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -45,6 +47,8 @@ import picocli.CommandLine.Spec;
       "",
       "The source is checked before memdi is changed. A server is then copied and followed. It may be a Sentinel, or any node of a Redis Cluster. When memdi has caught up, stop the writes to Redis, and press Ctrl-C. No key expires in memdi until then. At the end all keys are compared. An interrupted import can be run again.",
       "",
+      "With --settings, it translates the settings and users of a server, a redis.conf or an ACL file instead. That needs no cluster until you add --apply.",
+      "",
       "Set REDISCLI_AUTH in the environment to the password of Redis, and SENTINEL_AUTH if a Sentinel has another one.",
       "",
       NodeSignIn.HELP + " An import takes the roles writer and operator.",
@@ -53,11 +57,12 @@ import picocli.CommandLine.Spec;
     },
     footer = {
       "",
-      "Exit codes: 0 memdi has all keys, 1 it may lack some or differ, 2 the command line is wrong.",
+      "Exit codes: 0 memdi has all keys, 1 it may lack some or differ (or a setting was not applied), 2 the command line is wrong.",
       "",
       "  memdi import dump.rdb",
       "  memdi import --check appendonlydir",
-      "  memdi import redis://127.0.0.1:6379"
+      "  memdi import redis://127.0.0.1:6379",
+      "  memdi import --settings /etc/redis/redis.conf"
     },
     mixinStandardHelpOptions = true,
     sortOptions = false)
@@ -97,6 +102,29 @@ public final class ImportCommand implements Callable<Integer> {
       names = "--start-ttls",
       description = "Without SOURCE: keep the keys of an unfinished import, and let them expire.")
   private boolean startTtls;
+
+  @Option(
+      names = "--settings",
+      description = "Copy no keys. Print the memdi form of the settings and users of SOURCE.")
+  private boolean settings;
+
+  @Option(
+      names = "--apply",
+      description =
+          "With --settings: give the cluster the live settings, and the users with their passwords. Takes the role admin.")
+  private boolean apply;
+
+  @Option(
+      names = "--write-config",
+      paramLabel = "FILE",
+      description = "With --settings: write the other settings into a new configuration file.")
+  private Optional<Path> configFile = Optional.empty();
+
+  @Option(
+      names = "--acl-file",
+      paramLabel = "FILE",
+      description = "With --settings: read the users from this file, not from aclfile or ACL LIST.")
+  private Optional<Path> aclFile = Optional.empty();
 
   @Option(
       names = "--until-idle",
@@ -141,7 +169,7 @@ public final class ImportCommand implements Callable<Integer> {
       arity = "0..1",
       converter = NotEmpty.class,
       description =
-          "An RDB file, an append-only file or directory, or redis://[USER[:PASSWORD]@]HOST[:PORT] with an optional /DATABASE; rediss:// for TLS.")
+          "An RDB file, an append-only file or directory, or redis://[USER[:PASSWORD]@]HOST[:PORT] with an optional /DATABASE; rediss:// for TLS. With --settings: such a URL, the configuration file of a server or a Sentinel, or an ACL file.")
   private String source = "";
 
   private final CompletableFuture<Integer> exitCode = new CompletableFuture<>();
@@ -166,6 +194,18 @@ public final class ImportCommand implements Callable<Integer> {
     require(
         isServer || (primary.isEmpty() && !allowEviction),
         "--primary and --allow-eviction need a server");
+    require(
+        settings || (!apply && configFile.isEmpty() && aclFile.isEmpty()),
+        "--apply, --write-config and --acl-file need --settings");
+    require(
+        !settings
+            || !(check
+                || replace
+                || intoExisting
+                || startTtls
+                || allowEviction
+                || untilIdle.isPresent()),
+        "--settings copies no keys: leave out the options for keys. Without --apply it only checks");
     require(key.isEmpty() || certificate.isPresent(), "--redis-key needs --redis-cert");
     ProgressPrinter progress =
         new ProgressPrinter(TerminalText.guarded(spec.commandLine().getErr()));
@@ -175,6 +215,8 @@ public final class ImportCommand implements Callable<Integer> {
         target.end(); // stops an import that still runs
         target.startExpiry();
         print("the keys of keyspace %s have their real TTLs".formatted(keyspace));
+      } else if (settings) {
+        importSettings(isServer);
       } else if (isServer) {
         importServer(progress);
       } else {
@@ -183,6 +225,8 @@ public final class ImportCommand implements Callable<Integer> {
       exitCode.complete(ExitCode.OK);
     } catch (NoSuchFileException e) {
       progress.print("memdi: no such file: " + e.getFile());
+    } catch (AccessDeniedException e) {
+      progress.print("memdi: permission denied: " + e.getFile());
     } catch (IOException | ImportException e) {
       progress.print("memdi: " + e.getMessage());
     } finally {
@@ -191,7 +235,33 @@ public final class ImportCommand implements Callable<Integer> {
     return exitCode.join();
   }
 
+  private void importSettings(boolean isServer) throws IOException {
+    RedisSetup setup;
+    if (isServer) {
+      setup =
+          RedisSetupQuery.ask(
+              topology(server(URL.matcher(source)), KeyScope.ALL), aclFile.isEmpty());
+      if (aclFile.isPresent()) {
+        RedisConfReader.readAclFile(aclFile.get(), setup);
+      }
+    } else {
+      setup = RedisConfReader.read(Path.of(source), aclFile);
+    }
+    new SettingsImport(setup, keyspace, this::print)
+        .run(configFile, apply ? Optional.of(at.nodes()) : Optional.empty());
+  }
+
+  private RedisTopology topology(Server server, KeyScope scope) {
+    Server sentinel =
+        new Server(
+            server.host(), server.port(), server.tls(), signIn("", variable("SENTINEL_AUTH")));
+    return RedisTopology.find(server, new RedisTopology.Sentinel(sentinel, primary), scope);
+  }
+
   private void importFiles(Path path, ProgressPrinter progress) throws IOException {
+    if (path.toString().matches(".*\\.(conf|acl)") && RedisConfText.isIn(path)) {
+      throw new ImportException(path + " has settings or users, and no keys: add --settings");
+    }
     RedisFiles files = RedisFiles.at(path);
     String name = path.toRealPath().toString();
     LimitCheck limits = limits(progress);
@@ -225,11 +295,8 @@ public final class ImportCommand implements Callable<Integer> {
     KeyScope scope =
         url.group(6) == null ? KeyScope.ALL : KeyScope.ALL.in(Integer.parseInt(url.group(6)));
     String name = server + (url.group(6) == null ? "" : "/" + url.group(6));
-    Server sentinel =
-        new Server(
-            server.host(), server.port(), server.tls(), signIn("", variable("SENTINEL_AUTH")));
-    RedisTopology topology =
-        RedisTopology.find(server, new RedisTopology.Sentinel(sentinel, primary), scope);
+    RedisTopology topology = topology(server, scope);
+    SettingsImport.pointToSettings(topology, keyspace, progress::print);
     ServerImport servers = new ServerImport(topology, scope, allowEviction, progress);
     if (check) {
       print("%s: readable; %s".formatted(name, servers.check(limits(progress))));

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /** The users of a cluster, as {@code memdi user} reaches them through a node. */
-record ClusterUsers(NodeClient node) {
+public record ClusterUsers(NodeClient node) {
   private static final String ROUTE = "/cluster/users";
 
   /** Whether a node answers that has such users. Another program or release may have the port. */
@@ -28,12 +28,13 @@ record ClusterUsers(NodeClient node) {
     }
   }
 
-  UsersJson list() throws IOException {
+  public UsersJson list() throws IOException {
     return node.get(ROUTE, UsersJson.class);
   }
 
   /** Returns the node's message. */
-  String change(String name, List<String> rules, ChangeUser.Expected expected) throws IOException {
+  public String change(String name, List<String> rules, ChangeUser.Expected expected)
+      throws IOException {
     String body = new JsonMapper().writeValueAsString(Map.of("rules", rules));
     String query = "&expect=" + expected.name().toLowerCase(Locale.ROOT);
     return message(node.send("POST", target(name) + query, body));

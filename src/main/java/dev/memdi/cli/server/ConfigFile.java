@@ -6,6 +6,7 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigParseOptions;
 import com.typesafe.config.ConfigValue;
+import dev.memdi.config.RedisConfText;
 import dev.memdi.config.TextFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -38,6 +39,9 @@ public final class ConfigFile {
           "--config %s: user %s cannot read it".formatted(file, System.getProperty("user.name")));
     }
     try {
+      if (RedisConfText.isIn(file)) {
+        throw new ConfigException.Generic("--config " + file + ": " + RedisConfText.advice(file));
+      }
       var _ = text(file);
     } catch (IOException e) {
       if (!(e instanceof TextFile.NotUtf8Exception other) || other.isUtf16()) {

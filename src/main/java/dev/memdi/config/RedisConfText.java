@@ -1,0 +1,58 @@
+package dev.memdi.config;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/**
+ * Recognises the configuration or the ACL file of Redis. It does not ask HOCON's parser, which
+ * accepts some of them: {@code requirepass a=b} is a key and a value there.
+ */
+public final class RedisConfText {
+  /** A usual directive, and an argument where HOCON has its separator. */
+  private static final Pattern DIRECTIVE =
+      Pattern.compile(
+          "(?i)((user|bind|port|dir|save|timeout|databases|requirepass|aclfile|daemonize|supervised"
+              + "|protected-mode|sentinel|loadmodule|rename-command|notify-keyspace-events"
+              + "|(max|append|log|pid|dbfile|unixsocket|master|replica|slave|tls-|tcp-|cluster-"
+              + "|slowlog-|lazyfree-|io-threads|min-)[a-z-]*)\\s+(::|(?!\\+=)[^\\s=:{])"
+              + "|include\\s+[/.\\w][^(]*$).*");
+
+  private static final Pattern OWN_SECTION =
+      Pattern.compile("[{\\s\"]*(memdi[\\w-]*|pekko|users|roles)\"?\\s*[.{=:].*");
+
+  private static final int LARGEST = 1 << 20;
+
+  private RedisConfText() {}
+
+  /** Takes any encoding. False for a pipe, which can be read once only. */
+  public static boolean isIn(Path file) throws IOException {
+    return Files.isRegularFile(file)
+        && Files.size(file) <= LARGEST
+        && matches(Files.readString(file, StandardCharsets.ISO_8859_1));
+  }
+
+  public static boolean matches(String text) {
+    return !isOwn(text) && lines(text).stream().anyMatch(DIRECTIVE.asMatchPredicate());
+  }
+
+  /** Whether the text has a section of memdi's configuration or of its file of users. */
+  public static boolean isOwn(String text) {
+    return lines(text).stream().anyMatch(OWN_SECTION.asMatchPredicate());
+  }
+
+  /** Without byte order marks, and without the zeros of UTF-16. */
+  private static List<String> lines(String text) {
+    return text.replaceAll("[^\\p{Print}\\s]", "").lines().map(String::strip).toList();
+  }
+
+  /** The message for such a file. It can follow the file's name and a colon. */
+  public static String advice(Object file) {
+    return "this is a file of Redis, and memdi reads HOCON. To translate it, run: memdi import"
+        + " --settings "
+        + file;
+  }
+}
