@@ -12,8 +12,9 @@ final class Maven {
           System.getProperty(
               "memdi.repository", System.getProperty("user.home") + "/.m2/repository"));
 
-  private static final Path PROGRAM =
-      Path.of(System.getProperty("memdi.maven", "/usr/share/maven"), "bin", "mvn");
+  static final Path HOME = Path.of(System.getProperty("memdi.maven", "/usr/share/maven"));
+
+  private static final Path PROGRAM = HOME.resolve("bin/mvn");
 
   private Maven() {}
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -19,9 +20,14 @@ final class TestCommand {
   }
 
   static String run(ProcessBuilder builder) throws IOException, InterruptedException {
+    return run(builder, Duration.ofMinutes(5));
+  }
+
+  static String run(ProcessBuilder builder, Duration limit)
+      throws IOException, InterruptedException {
     Process process = builder.redirectErrorStream(true).start();
     // Reading blocks, and can't be interrupted. Killing a program that hangs keeps its output.
-    CompletableFuture.delayedExecutor(5, TimeUnit.MINUTES)
+    CompletableFuture.delayedExecutor(limit.toSeconds(), TimeUnit.SECONDS)
         .execute(process.toHandle()::destroyForcibly);
     try {
       process.getOutputStream().close();
