@@ -22,11 +22,18 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has the problem {{ $labels.kind }}; run memdi health"
       - alert: MemdiWarning
-        expr: memdi_warnings > 0
+        expr: memdi_warnings{kind!="zone-loss"} > 0
         for: 15m
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} has the warning {{ $labels.kind }}; run memdi health"
+      - alert: MemdiZoneAtRisk
+        # The catalog's leader reports it, and that may change.
+        expr: max by (job) (memdi_warnings{kind="zone-loss"}) > 0
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "The loss of one zone would stop a shard or a partition; memdi status names the zone and what to do"
       - alert: MemdiShardWithoutLeader
         expr: max by (job, keyspace, shard) (memdi_raft_role{shard!="1048576"}) < 4
         for: 30s

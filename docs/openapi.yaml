@@ -3056,6 +3056,9 @@ components:
           type: array
           description: What an operator should know, although the cluster may be well. Missing if there are none
           items: {type: string}
+        zoneAtRisk:
+          type: boolean
+          description: True if the loss of one zone would stop a shard, a partition or the catalog, and otherwise missing. A warning names the zone
         engines:
           type: array
           description: The nodes that answered and have a storage engine. Missing if there are none

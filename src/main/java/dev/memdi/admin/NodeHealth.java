@@ -201,7 +201,8 @@ final class NodeHealth {
             board::keyspaceOf,
             board.keyspaces(),
             board.leaderless().stream().map(LeaderlessReport::keyspace).toList(),
-            settings.expect() == 1);
+            settings.expect() == 1,
+            !board.hasBeenInCluster());
     return new ClusterDiagnosis(cluster(view, unwanted, report), evidence, replicas)
         .health()
         .with(report.engines());
@@ -223,7 +224,8 @@ final class NodeHealth {
         warnings,
         board.keyspaces(),
         List.of(),
-        List.of());
+        List.of(),
+        false);
   }
 
   static Status.Cluster cluster(

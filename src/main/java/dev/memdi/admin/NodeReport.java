@@ -101,6 +101,14 @@ public interface NodeReport {
     return true;
   }
 
+  /** Called when the node has found a cached catalog on its disk. */
+  default void catalogRestored() {}
+
+  /** False for a new node that waits for its first cluster. */
+  default boolean hasBeenInCluster() {
+    return true;
+  }
+
   /** Whether the node is a voter of the catalog's shard, or takes no part in a catalog. */
   default boolean votesInCatalog() {
     return true;

@@ -61,6 +61,10 @@ public record Finding(Kind kind, String text, List<String> keyspaces) {
     BROKEN_LINK(Effect.DEGRADED),
     /** A node of the cluster runs, but is no member. */
     NOT_JOINED(Effect.DEGRADED),
+    /** The loss of one zone would leave a shard or a partition without a majority. */
+    ZONE_LOSS(Effect.WARNING),
+    /** Some nodes with data have a zone, and others have none. */
+    NO_ZONE(Effect.WARNING),
     /** A problem of a later version. */
     OTHER_PROBLEM(Effect.DEGRADED),
     /** A warning of a later version. */

@@ -74,6 +74,9 @@ public final class SettingTable {
           row(Scope.IMMUTABLE, "").redis("databases", TEXT, _ -> Database.COUNT),
           row(Scope.IMMUTABLE, "memdi.node.resp.redirect")
               .redis("cluster-enabled", TEXT, s -> s.node().resp().redirect() ? "yes" : "no"),
+          row(Scope.IMMUTABLE, "memdi.node.zone")
+              .redis("availability-zone", TEXT, s -> s.node().zone())
+              .forStatus(),
           row(Scope.IMMUTABLE, "memdi.node.resp.port")
               .redis("port", TEXT, s -> s.node().resp().port())
               .forStatus(),

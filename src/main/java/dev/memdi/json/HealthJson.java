@@ -14,4 +14,5 @@ public record HealthJson(
     List<String> silentNodes,
     @OmitIfEmpty Optional<String> primary,
     @OmitIfEmpty List<String> warnings,
+    @OmitIfEmpty Optional<Boolean> zoneAtRisk,
     @OmitIfEmpty List<EngineUsage> engines) {}

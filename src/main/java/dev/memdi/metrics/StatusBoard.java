@@ -74,6 +74,7 @@ public final class StatusBoard implements ReplicaListener, NodeReport, NodeStati
   private final LongAdder evicted = new LongAdder();
   private volatile @Nullable EngineMeters engines;
   private volatile boolean hasCatalog;
+  private volatile boolean hadCatalog;
 
   private record Shard(Keyspace keyspace, ReplicaBoard replica, ShardMeters meters) {
     long disk() {
@@ -465,6 +466,16 @@ public final class StatusBoard implements ReplicaListener, NodeReport, NodeStati
   @Override
   public boolean hasCatalog() {
     return hasCatalog;
+  }
+
+  @Override
+  public void catalogRestored() {
+    hadCatalog = true;
+  }
+
+  @Override
+  public boolean hasBeenInCluster() {
+    return hasCatalog || hadCatalog;
   }
 
   @Override

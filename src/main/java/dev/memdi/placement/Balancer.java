@@ -2,7 +2,10 @@ package dev.memdi.placement;
 
 import dev.memdi.api.Clock;
 import dev.memdi.api.ClusterView;
+import dev.memdi.api.Finding;
+import dev.memdi.api.Findings;
 import dev.memdi.api.Keyspace;
+import dev.memdi.api.LeaderlessKeyspace;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Result;
 import dev.memdi.catalog.entry.ClusterCatalog;
@@ -67,6 +70,8 @@ public final class Balancer extends AbstractBehavior<Balancer.Command> {
    * @param keyspaces those whose shards are placed
    * @param replicas how many replicas each shard should have
    * @param router of the catalog's keyspace
+   * @param leaderless the leaderless keyspaces of the configuration
+   * @param findings of this node, which get the warnings about zones while it balances
    */
   public record Parts(
       String self,
@@ -75,7 +80,9 @@ public final class Balancer extends AbstractBehavior<Balancer.Command> {
       Function<ClusterCatalog, List<Keyspace>> keyspaces,
       int replicas,
       Supplier<PlacementSettings> settings,
-      Router router) {}
+      Router router,
+      List<LeaderlessKeyspace> leaderless,
+      Findings findings) {}
 
   private final TimerScheduler<Command> timers;
   private final Parts parts;
@@ -86,6 +93,7 @@ public final class Balancer extends AbstractBehavior<Balancer.Command> {
   private ClusterCatalog catalog = ClusterCatalog.NONE;
   private boolean leads;
   private Optional<BalancerTerm> term = Optional.empty();
+  private volatile List<Finding> findings = List.of();
   private boolean isWriting;
   private long needed; // the cached catalog must include this revision before the next plan
 
@@ -95,6 +103,7 @@ public final class Balancer extends AbstractBehavior<Balancer.Command> {
     this.parts = parts;
     this.locator = new ActorLocator(context.getSystem());
     this.sender = new MessageSender(context.getSystem());
+    parts.findings().watch(() -> findings);
   }
 
   public static Behavior<Command> create(Parts parts) {
@@ -151,6 +160,7 @@ public final class Balancer extends AbstractBehavior<Balancer.Command> {
       askIn(BUSY_INTERVAL);
     } else if (!balances && term.isPresent()) {
       term = Optional.empty();
+      findings = List.of();
       timers.cancel(AskAll.class);
     }
   }
@@ -194,6 +204,7 @@ public final class Balancer extends AbstractBehavior<Balancer.Command> {
   }
 
   private void plan() {
+    term.ifPresent(present -> findings = present.findings(catalog, parts.leaderless()));
     if (!isWriting && catalog.epoch() > needed) {
       term.flatMap(present -> present.next(catalog)).ifPresent(this::write);
     }

@@ -2,10 +2,14 @@ package dev.memdi.placement;
 
 import dev.memdi.api.Clock;
 import dev.memdi.api.ClusterOperation;
+import dev.memdi.api.Finding;
 import dev.memdi.api.Keyspace;
+import dev.memdi.api.LeaderlessKeyspace;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Revision;
 import dev.memdi.catalog.entry.ClusterCatalog;
+import dev.memdi.catalog.entry.NodeEntries;
+import dev.memdi.placement.core.CatalogNode;
 import dev.memdi.placement.core.Decision;
 import dev.memdi.placement.core.PlacementCatalog;
 import dev.memdi.placement.core.PlacementPlan;
@@ -17,8 +21,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -88,6 +94,23 @@ final class BalancerTerm {
   /** Whether something is about to change, so that the nodes should be asked soon. */
   boolean isBusy() {
     return isBusy;
+  }
+
+  /**
+   * The warnings about zones, by the reports so far.
+   *
+   * @param leaderless the leaderless keyspaces of the configuration
+   */
+  List<Finding> findings(ClusterCatalog catalog, List<LeaderlessKeyspace> leaderless) {
+    Set<String> living = new TreeSet<>();
+    for (CatalogNode node : PlacementEntries.nodes(catalog, times, now())) {
+      if (NodeEntries.isIn(catalog.node(node.name()))
+          && reports.silentSince(node, goals.settings().get(), now()) == 0) {
+        living.add(node.name());
+      }
+    }
+    return new ZoneFindings(catalog, living, descriptions.values())
+        .of(goals.keyspaces().apply(catalog), goals.replicas(), leaderless);
   }
 
   /** The next write to the catalog, if any. */

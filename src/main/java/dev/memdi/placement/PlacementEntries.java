@@ -157,7 +157,7 @@ final class PlacementEntries {
   }
 
   /** The nodes that are assigned to shards or may be. */
-  private static List<CatalogNode> nodes(ClusterCatalog catalog, ChangeTimes times, long now) {
+  static List<CatalogNode> nodes(ClusterCatalog catalog, ChangeTimes times, long now) {
     List<CatalogNode> nodes = new ArrayList<>();
     catalog
         .nodes()

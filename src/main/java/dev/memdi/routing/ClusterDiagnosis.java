@@ -40,6 +40,8 @@ public final class ClusterDiagnosis {
           Finding.Kind.NO_CATALOG,
           Finding.Kind.BROKEN_LINK,
           Finding.Kind.NOT_JOINED,
+          Finding.Kind.ZONE_LOSS,
+          Finding.Kind.NO_ZONE,
           Finding.Kind.DUPLICATE_NODE);
 
   /** These affect every keyspace. */
@@ -58,6 +60,7 @@ public final class ClusterDiagnosis {
    * @param keyspaces the names of all that clients can use
    * @param leaderless the names of those without leaders
    * @param startsAlone whether the cluster is set up to start with one node
+   * @param isNew whether the judging node has never been in a cluster
    */
   public record Evidence(
       Predicate<NodeId> answers,
@@ -66,7 +69,8 @@ public final class ClusterDiagnosis {
       IntFunction<Optional<Keyspace>> keyspaceOf,
       List<String> keyspaces,
       List<String> leaderless,
-      boolean startsAlone) {
+      boolean startsAlone,
+      boolean isNew) {
     static final Evidence NONE =
         new Evidence(
             _ -> true,
@@ -75,6 +79,7 @@ public final class ClusterDiagnosis {
             _ -> Optional.empty(),
             List.of(),
             List.of(),
+            false,
             false);
   }
 
@@ -135,8 +140,9 @@ public final class ClusterDiagnosis {
     addMissingNodes();
     addMissingReplicas();
     List<String> away = silent.stream().filter(name -> !answering.contains(name)).toList();
+    boolean zoneAtRisk = findings.stream().anyMatch(it -> it.kind() == Finding.Kind.ZONE_LOSS);
     return new ClusterHealth(
-        summary(), problems, warnings, availability.affected(), away, List.of());
+        summary(), problems, warnings, availability.affected(), away, List.of(), zoneAtRisk);
   }
 
   private String summary() {
@@ -191,9 +197,10 @@ public final class ClusterDiagnosis {
     }
   }
 
-  /** A node that restarts alone reads no log, so it reports no members. */
+  /** A node that restarts alone reads no log, so it reports no members. Nor does a new one. */
   private boolean mayNeedSalvage(Status.Shard shard) {
-    return (shard.replicas().isEmpty() ? answering.size() <= replicas / 2 : !hasMajority(shard))
+    boolean isAlone = !evidence.isNew() && answering.size() <= replicas / 2;
+    return (shard.replicas().isEmpty() ? isAlone : !hasMajority(shard))
         && evidence
             .keyspaceOf()
             .apply(shard.shard())

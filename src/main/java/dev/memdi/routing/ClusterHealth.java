@@ -15,6 +15,7 @@ import java.util.stream.Stream;
  * @param affected the keyspaces in which requests can fail
  * @param silent the names of the members that do not answer
  * @param engines the usage of each node that has a storage engine
+ * @param zoneAtRisk whether a warning names a zone whose loss would stop a shard or a partition
  */
 public record ClusterHealth(
     String summary,
@@ -22,7 +23,8 @@ public record ClusterHealth(
     List<String> warnings,
     List<String> affected,
     List<String> silent,
-    List<EngineUsage> engines) {
+    List<EngineUsage> engines,
+    boolean zoneAtRisk) {
   public ClusterHealth {
     problems = List.copyOf(problems);
     warnings = List.copyOf(warnings);
@@ -32,7 +34,7 @@ public record ClusterHealth(
   }
 
   public ClusterHealth with(List<EngineUsage> usage) {
-    return new ClusterHealth(summary, problems, warnings, affected, silent, usage);
+    return new ClusterHealth(summary, problems, warnings, affected, silent, usage, zoneAtRisk);
   }
 
   public boolean isWell() {
@@ -50,6 +52,6 @@ public record ClusterHealth(
 
   public ClusterHealth withWarning(String warning) {
     List<String> all = Stream.concat(warnings.stream(), Stream.of(warning)).toList();
-    return new ClusterHealth(summary, problems, all, affected, silent, engines);
+    return new ClusterHealth(summary, problems, all, affected, silent, engines, zoneAtRisk);
   }
 }

@@ -30,13 +30,13 @@ const show = list(byId('nodes'), ({ node }) => {
   );
   return {
     root,
-    update({ colour, isOwn, isPrimary, address, reachable, state: word, drain: drainState, load, leads, holdsData = true }) {
+    update({ colour, isOwn, isPrimary, zone, address, reachable, state: word, drain: drainState, load, leads, holdsData = true }) {
       root.style.setProperty('--own', `var(--node-${colour})`);
       root.className = reachable ? '' : 'away';
       say(note, isOwn ? 'this node' : address);
       note.classList.toggle('roomy', !isOwn);
       say(state, reachable ? (word === 'up' && drainState) || word : 'no answer');
-      say(role, isPrimary ? 'primary' : '');
+      say(role, [isPrimary && 'primary', zone && `zone ${zone}`].filter(Boolean).join(', '));
       root.querySelector('.promote')?.toggleAttribute('disabled', isPrimary || !reachable);
       root.querySelector('.drain')?.toggleAttribute('disabled', Boolean(drainState) || !holdsData);
       const rates = load?.seconds === undefined ? undefined : load;

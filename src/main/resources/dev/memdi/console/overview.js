@@ -52,6 +52,7 @@ async function refresh() {
     // the membership notices a crash only after many seconds
     reachable: member.reachable && !health.silentNodes.includes(member.node),
     drain: drainOf(placement.nodes.find(({ node: name }) => name === member.node)),
+    zone: placement.nodes.find(({ node: name }) => name === member.node)?.zone,
     colour: i % COLOURS,
     isOwn: member.node === own,
     isPrimary: member.node === cluster.primary,

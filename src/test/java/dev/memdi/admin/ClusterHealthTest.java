@@ -33,6 +33,7 @@ class ClusterHealthTest {
   private final Map<NodeId, List<Finding>> findings = new TreeMap<>();
   private ClusterView view = view("a", "b", "c");
   private boolean startsAlone;
+  private boolean isNew;
   private Keyspaces keyspaces = Reports.TWO_KEYSPACES.keyspaces();
 
   ClusterHealthTest() {
@@ -67,7 +68,8 @@ class ClusterHealthTest {
             keyspaces::of,
             List.of("default", "cache", "presence"),
             List.of("presence"),
-            startsAlone);
+            startsAlone,
+            isNew);
     return new ClusterDiagnosis(NodeHealth.cluster(view, new TreeSet<>(), report), evidence, 3)
         .health();
   }
@@ -84,7 +86,17 @@ class ClusterHealthTest {
                 List.of("b: carts is unused"),
                 List.of(),
                 List.of(),
-                List.of()));
+                List.of(),
+                false));
+  }
+
+  @Test
+  void zoneAtRiskIsAWarningOfTheCluster() {
+    find("b", Kind.ZONE_LOSS, "the loss of zone x would stop the catalog");
+
+    assertThat(health().isWell()).isTrue();
+    assertThat(health().zoneAtRisk()).isTrue();
+    assertThat(health().warnings()).containsExactly("the loss of zone x would stop the catalog");
   }
 
   @Test
@@ -125,6 +137,10 @@ class ClusterHealthTest {
 
     report("a");
     assertThat(health().warnings()).as("restarted alone").hasSize(1);
+
+    isNew = true;
+    assertThat(health().warnings()).as("a new cluster waits for its nodes").isEmpty();
+    isNew = false;
 
     keyspaces = Keyspaces.single(3, Durability.MEMORY);
     assertThat(health().warnings()).isEmpty();

@@ -190,7 +190,15 @@ class RecordJsonTest {
     assertThat(read("{\"well\":true,\"later\":{\"a\":[1]}}", HealthJson.class))
         .isEqualTo(
             new HealthJson(
-                true, "", List.of(), List.of(), List.of(), Optional.empty(), List.of(), List.of()));
+                true,
+                "",
+                List.of(),
+                List.of(),
+                List.of(),
+                Optional.empty(),
+                List.of(),
+                Optional.empty(),
+                List.of()));
     assertThat(read("{}", PlacementJson.Node.class).memory())
         .isEqualTo(ClusterPlacement.Space.UNKNOWN);
   }

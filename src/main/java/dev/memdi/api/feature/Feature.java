@@ -48,6 +48,7 @@ public enum Feature {
   FREEZES(8, "freezing keyspaces and pausing clients", Mode.LEADER),
   LARGE_DATA(8, "large values, messages and commands"),
   ARCHIVES(8, "continuous backups"),
+  PARTITION_ZONES(8, "zones for leaderless keyspaces"),
   REDIS_8(8, "the commands of Redis 8", Mode.COMMANDS);
 
   private enum Mode {

@@ -129,6 +129,14 @@ public record ClusterCatalog(long epoch, SortedMap<Key, Stored> entries) {
     return namesOf(NodeEntries::isDraining);
   }
 
+  /** The zones of the {@link #holders} that have one, by the names of the nodes. */
+  public SortedMap<String, String> zones() {
+    SortedMap<String, String> zones = new TreeMap<>();
+    holders().forEach(name -> zones.put(name, node(name).field("zone")));
+    zones.values().removeIf(String::isEmpty);
+    return zones;
+  }
+
   private SortedSet<String> namesOf(Predicate<CatalogEntry> which) {
     SortedMap<String, CatalogEntry> nodes = nodes();
     nodes.values().removeIf(which.negate());

@@ -107,6 +107,7 @@ public record CatalogActors(
     stored.ifPresent(catalog -> {
       settings.tell(new SettingsFollower.CatalogChanged(catalog));
       parts.live().users().follow(UserEntries.all(catalog));
+      parts.board().catalogRestored();
       restored.accept(catalog);
     });
     generations.tell(new Generations.FindUsers(parts.live().users()));
@@ -225,7 +226,9 @@ public record CatalogActors(
         catalog -> keyspaces(cluster.keyspaces(), catalog),
         cluster.replicas(),
         () -> placement(parts.settings().placement()),
-        router);
+        router,
+        cluster.leaderless(),
+        parts.board().findings());
   }
 
   private static List<Keyspace> keyspaces(Keyspaces configured, ClusterCatalog catalog) {

@@ -1,9 +1,11 @@
 package dev.memdi.node.partition;
 
+import dev.memdi.api.ClusterView;
 import dev.memdi.api.Condition;
 import dev.memdi.api.Key;
 import dev.memdi.api.LeaderlessKeyspace;
 import dev.memdi.api.Operation;
+import dev.memdi.api.feature.Feature;
 import dev.memdi.catalog.CatalogFollower;
 import dev.memdi.catalog.entry.CatalogEntry;
 import dev.memdi.catalog.entry.ClusterCatalog;
@@ -46,6 +48,8 @@ final class AssignmentAgreement extends AbstractBehavior<AssignmentAgreement.Com
   record Move(int partition, PartitionAssignment now, PartitionAssignment next)
       implements Command {}
 
+  record ViewChanged(ClusterView view) implements Command {}
+
   private record Answered(Key key) implements Command {}
 
   private record TryAgain() implements Command {}
@@ -59,6 +63,7 @@ final class AssignmentAgreement extends AbstractBehavior<AssignmentAgreement.Com
   private final Router router;
   private final Set<Key> underWay = new HashSet<>();
   private ClusterCatalog catalog = ClusterCatalog.NONE;
+  private ClusterView view = ClusterView.EMPTY;
 
   private AssignmentAgreement(
       ActorContext<Command> context,
@@ -106,6 +111,13 @@ final class AssignmentAgreement extends AbstractBehavior<AssignmentAgreement.Com
         catalog = changed;
         tellPartitions();
       }
+      case ViewChanged(ClusterView changed) -> {
+        boolean usedZones = Feature.PARTITION_ZONES.isOnAll(view);
+        view = changed;
+        if (usedZones != Feature.PARTITION_ZONES.isOnAll(view)) {
+          tellPartitions();
+        }
+      }
       case Move move -> move(move);
       case Answered(Key key) -> underWay.remove(key);
       case TryAgain _ -> tellPartitions();
@@ -113,16 +125,26 @@ final class AssignmentAgreement extends AbstractBehavior<AssignmentAgreement.Com
     return this;
   }
 
-  private void tellPartitions() {
+  /**
+   * The nodes that each partition should have. Earlier releases ignore zones, and would move
+   * replicas back.
+   */
+  static List<List<String>> targets(
+      LeaderlessKeyspace keyspace, ClusterCatalog catalog, ClusterView view) {
     Set<String> members = catalog.holders();
     Set<String> lasting = new TreeSet<>(members);
     lasting.removeAll(catalog.draining());
-    List<List<String>> targets =
-        RendezvousHashing.of(
-            keyspace.id(),
-            partitions.size(),
-            keyspace.copies(),
-            lasting.size() < keyspace.copies() ? members : lasting);
+    return RendezvousHashing.of(
+        keyspace.id(),
+        LeaderlessKeyspace.PARTITIONS,
+        keyspace.copies(),
+        lasting.size() < keyspace.copies() ? members : lasting,
+        Feature.PARTITION_ZONES.isOnAll(view) ? catalog.zones() : Map.of());
+  }
+
+  private void tellPartitions() {
+    Set<String> members = catalog.holders();
+    List<List<String>> targets = targets(keyspace, catalog, view);
     if (catalog.ageOf(key(0)) == 0) {
       begin(targets);
       return;
@@ -178,7 +200,8 @@ final class AssignmentAgreement extends AbstractBehavior<AssignmentAgreement.Com
 
   private void move(Move move) {
     Key key = key(move.partition());
-    if (catalog.ageOf(key) == move.now().epoch() && underWay.add(key)) {
+    boolean knowsLevel = !view.nodes().isEmpty(); // the target depends on it
+    if (knowsLevel && catalog.ageOf(key) == move.now().epoch() && underWay.add(key)) {
       CatalogEntry entry =
           PartitionEntries.with(
               catalog.entry(key), move.next().nodes(), move.next().former(), move.next().after());

@@ -66,7 +66,7 @@ public final class LeaderlessPartitions {
       started.viewChanged(view);
     }
     members.ifPresent(started::membersChanged);
-    catalog.ifPresent(router -> started.agree(context, expect(), router));
+    catalog.ifPresent(router -> started.agree(context, expect(), router, view));
     return started;
   }
 
@@ -98,7 +98,7 @@ public final class LeaderlessPartitions {
       Supplier<Optional<Router>> sequencerRouter) {
     sequencer.createWith(administration, sequencerRouter);
     catalog = Optional.of(catalogRouter);
-    keyspaces.forEach(keyspace -> keyspace.agree(context, expect(), catalogRouter));
+    keyspaces.forEach(keyspace -> keyspace.agree(context, expect(), catalogRouter, view));
   }
 
   public void viewChanged(ClusterView changed) {

@@ -17,7 +17,7 @@ class RendezvousHashingTest {
     for (int i = 1; i <= nodes; i++) {
       names.add("node-" + i);
     }
-    return RendezvousHashing.of("carts", PARTITIONS, COPIES, names);
+    return RendezvousHashing.of("carts", PARTITIONS, COPIES, names, Map.of());
   }
 
   @Test

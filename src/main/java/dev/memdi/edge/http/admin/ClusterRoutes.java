@@ -26,6 +26,7 @@ import dev.memdi.routing.Administration;
 import dev.memdi.routing.ClusterHealth;
 import dev.memdi.routing.Router;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
@@ -155,6 +156,7 @@ public final class ClusterRoutes {
         health.silent(),
         admin(context).primary(),
         health.warnings(),
+        health.zoneAtRisk() ? Optional.of(true) : Optional.empty(),
         health.engines());
   }
 

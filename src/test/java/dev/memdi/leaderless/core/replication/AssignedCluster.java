@@ -9,6 +9,7 @@ import dev.memdi.leaderless.core.LeaderlessRules;
 import dev.memdi.leaderless.core.Page;
 import dev.memdi.leaderless.core.PartitionState;
 import dev.memdi.leaderless.core.Put;
+import dev.memdi.leaderless.core.RendezvousHashing;
 import dev.memdi.leaderless.core.ReplicaLog;
 import dev.memdi.leaderless.core.StoredChange;
 import dev.memdi.leaderless.core.TestValues;
@@ -18,6 +19,7 @@ import dev.memdi.leaderless.core.version.Version;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -250,6 +252,7 @@ final class AssignedCluster {
   private String late = ""; // the node that does not learn of new assignments
   private final Set<String> cutOff = new TreeSet<>(); // these reach only each other
   private final Set<String> full = new TreeSet<>(); // disks
+  private boolean zonesChange;
   private int names;
   private long stamps;
   private int answers;
@@ -305,6 +308,21 @@ final class AssignedCluster {
     return new TargetAssignment(all, nodes.keySet());
   }
 
+  /** Until the end of a run, nodes disagree on whether zones count, and on the zones. */
+  AssignedCluster whileZonesChange() {
+    zonesChange = true;
+    return this;
+  }
+
+  private TargetAssignment withAnyZones() {
+    Map<String, String> zones = new TreeMap<>();
+    if (random.nextBoolean()) {
+      nodes.keySet().forEach(name -> zones.put(name, "z" + random.nextInt(3)));
+    }
+    return new TargetAssignment(
+        RendezvousHashing.of("carts", 1, COPIES, nodes.keySet(), zones).getFirst(), nodes.keySet());
+  }
+
   private Node any() {
     return List.copyOf(nodes.values()).get(random.nextInt(nodes.size()));
   }
@@ -322,7 +340,7 @@ final class AssignedCluster {
         case 3, 4, 5, 6 -> node.tick();
         case 7, 8, 9 -> {
           if (!node.name.equals(late)) {
-            node.learn(agreed, wanted);
+            node.learn(agreed, zonesChange ? withAnyZones() : wanted);
           }
         }
         case 10 -> wanted = AssignmentMoves.isOver(agreed, wanted) ? draw() : wanted;

@@ -42,6 +42,22 @@ class AssignmentMovesTest {
     assertThat(moves).isGreaterThan(RUNS);
   }
 
+  @Test
+  void noWriteIsLostWhileNodesDisagreeOnZones() {
+    int moves = 0;
+    for (long seed = 0; seed < RUNS; seed++) {
+      Durability durability = seed % 2 == 0 ? Durability.MEMORY : Durability.SYNC;
+      AssignedCluster cluster = new AssignedCluster(seed, LeaderlessRules.SOUND, durability);
+      try {
+        cluster.whileZonesChange().run(STEPS);
+      } catch (AssertionError e) {
+        throw new AssertionError("seed " + seed, e);
+      }
+      moves += cluster.moves();
+    }
+    assertThat(moves).isGreaterThan(RUNS);
+  }
+
   private static void assertCaught(PlantedBug bug, LeaderlessRules broken) {
     bug.assertCaught(500, seed -> new AssignedCluster(seed, broken).run(STEPS));
   }

@@ -116,6 +116,10 @@ public final class InfoSections {
     Duration uptime = backend.statistics().node().uptime();
     lines.put("uptime_in_seconds", uptime.toSeconds());
     lines.put("uptime_in_days", uptime.toDays());
+    String zone = backend.settings().node().zone();
+    if (!zone.isEmpty()) {
+      lines.put("availability_zone", zone);
+    }
   }
 
   private void clients(Map<String, Object> lines) {

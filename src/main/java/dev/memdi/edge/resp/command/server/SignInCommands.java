@@ -166,6 +166,10 @@ public final class SignInCommands {
     about.put("mode", Reply.bulk(isSentinel ? "sentinel" : call.backend().redirection().mode()));
     about.put("role", Reply.bulk(isSentinel ? "sentinel" : "master"));
     about.put("modules", Reply.array());
+    String zone = call.backend().settings().node().zone();
+    if (!zone.isEmpty()) {
+      about.put("availability_zone", Reply.bulk(zone));
+    }
     return Reply.map(about);
   }
 }
