@@ -75,6 +75,20 @@ class ConfigCommandsTest {
   }
 
   @Test
+  void zoneIsShownAsInValkeyIfItIsSet() {
+    assertThat(client.call("CONFIG", "GET", "avail*")).isEqualTo("[availability-zone, ]");
+    assertThat(client.call("INFO")).doesNotContain("availability_zone");
+    assertThat(client.call("HELLO", "2")).doesNotContain("availability_zone");
+
+    try (RespNode node = RespNode.start(1, "memdi.cluster.shards = 1, memdi.node.zone = east");
+        RawRespClient zoned = node.raw(0)) {
+      assertThat(zoned.call("CONFIG", "GET", "avail*")).isEqualTo("[availability-zone, east]");
+      assertThat(zoned.call("INFO", "server")).contains("availability_zone:east");
+      assertThat(zoned.call("HELLO", "2")).endsWith("availability_zone, east]");
+    }
+  }
+
+  @Test
   void parameterHoldsAtAllNodesWhenTheReplyComes() {
     RespNode nodes = RespNode.sharedThree();
     try (RawRespClient a = nodes.raw(0);
