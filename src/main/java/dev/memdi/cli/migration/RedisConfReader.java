@@ -40,7 +40,7 @@ final class RedisConfReader {
   }
 
   /**
-   * @param aclFile takes the place of the directive {@code aclfile}
+   * @param aclFile takes the place of the one that the file names
    */
   static RedisSetup read(Path file, Optional<Path> aclFile) throws IOException {
     RedisSetup setup = new RedisSetup();
@@ -63,11 +63,13 @@ final class RedisConfReader {
     if (aclFile.isPresent()) {
       readAclFile(aclFile.get(), setup);
     } else if (!named.isEmpty()) {
-      String missing = "%s: there is no aclfile %s: name its copy with --acl-file";
       readAclFile(
           reader.find(named).stream()
               .findFirst()
-              .orElseThrow(() -> new ImportException(missing.formatted(file, named))),
+              .orElseThrow(() ->
+                  new ImportException(
+                      "%s: there is no aclfile %s: name its copy with --acl-file"
+                          .formatted(file, named))),
           setup);
     }
     reader.addDefaultUser(aclFile.isPresent() || !named.isEmpty());
@@ -129,7 +131,7 @@ final class RedisConfReader {
           addUser(List.of(lines.get(at).split("[ \t]+", 0)));
         }
       } catch (IllegalArgumentException e) {
-        throw failure(file, at, e);
+        throw failure(file, at, lines.get(at), e);
       }
     }
   }
@@ -141,13 +143,16 @@ final class RedisConfReader {
           directive(split(lines.get(at)), depth);
         }
       } catch (IllegalArgumentException e) {
-        throw failure(file, at, e);
+        throw failure(file, at, lines.get(at), e);
       }
     }
   }
 
-  private static ImportException failure(Path file, int index, IllegalArgumentException e) {
-    return new ImportException("%s, line %d: %s".formatted(file, index + 1, e.getMessage()));
+  private static ImportException failure(
+      Path file, int index, String line, IllegalArgumentException e) {
+    boolean isPasted = line.contains(RedisSetup.raw(Bytes.utf8("\u00a0")));
+    String why = isPasted ? "it has a no-break space: type a plain one" : e.getMessage();
+    return new ImportException("%s, line %d: %s".formatted(file, index + 1, why));
   }
 
   private void addUser(List<String> words) {

@@ -28,11 +28,11 @@ final class SettingsImport {
   static void pointToSettings(RedisTopology topology, String keyspace, Consumer<String> out) {
     try {
       // The first use of a command takes memory in Redis, which could make a full one evict.
-      if (topology.servers().keySet().stream().anyMatch(SettingsImport::hasMemoryLimit)
+      if (topology.servers().keySet().stream().anyMatch(SettingsImport::mayHaveMemoryLimit)
           || new SettingsImport(RedisSetupQuery.ask(topology, true), keyspace, out)
               .plan.matters()) {
         out.accept(
-            "memdi: note: Redis has users or settings that this command does not copy: see memdi"
+            "memdi: note: this command does not copy the users and settings of Redis: see memdi"
                 + " import --settings with the same URL");
       }
     } catch (ImportException _) {
@@ -40,8 +40,8 @@ final class SettingsImport {
     }
   }
 
-  private static boolean hasMemoryLimit(RedisConnection.Server server) {
-    return !server.ask(RedisConnection::describe).getOrDefault("maxmemory", "0").equals("0");
+  private static boolean mayHaveMemoryLimit(RedisConnection.Server server) {
+    return !server.ask(RedisConnection::describe).getOrDefault("maxmemory", "").equals("0");
   }
 
   /**

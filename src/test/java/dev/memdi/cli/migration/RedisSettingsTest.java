@@ -151,6 +151,7 @@ class RedisSettingsTest {
                 .isInstanceOf(ImportException.class)
                 .hasMessageContaining("redis.conf, line ")
                 .hasMessageNotContaining("s3cret"));
+    assertThatThrownBy(() -> plan("port\u00a01")).hasMessageContaining("no-break space");
     assertThatThrownBy(() -> plan("aclfile absent.acl")).hasMessageContaining("--acl-file");
   }
 
