@@ -54,8 +54,9 @@ class InlineCodeTest {
 
   private static final Pattern WORD = Pattern.compile("(?:'[^']*'|[^ '])+");
 
+  /** What begins with "memdi.dev/" is a label in Kubernetes. */
   private static final Pattern SETTING =
-      Pattern.compile("(?<![\\w./-])(?:-D)?(memdi(?:\\.[\\w-]++)++)(?!\\()");
+      Pattern.compile("(?<![\\w./-])(?:-D)?(?!memdi\\.dev/)(memdi(?:\\.[\\w-]++)++)(?!\\()");
 
   private static final Pattern ROUTE =
       Pattern.compile("(?:(GET|HEAD|PUT|POST|PATCH|DELETE) )?(/[^ ?]*)(?:\\?(\\S*))?(?: .*)?");
@@ -183,6 +184,7 @@ class InlineCodeTest {
                 .allMatch(
                     name -> NO_SETTING.matcher(name).matches() || reference.hasPathOrNull(name)),
         "memdi.raft.leash",
+        "memdi.dev",
         "memdi.placment.*",
         "memdi set memdi.engine.reserve 5%");
   }
