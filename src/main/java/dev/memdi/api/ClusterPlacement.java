@@ -27,7 +27,8 @@ public record ClusterPlacement(
    * @param holds how many shards have it as a member
    * @param leads how many shards it leads
    * @param drained whether it was draining, and nothing more can move away; this includes its
-   *     replica of the cluster's catalog, which {@code holds} does not count
+   *     replicas of the cluster's catalog and of leaderless partitions, which {@code holds} does
+   *     not count
    * @param holdsData false if it never gets a replica
    */
   public record Node(

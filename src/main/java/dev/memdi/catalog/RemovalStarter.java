@@ -2,8 +2,10 @@ package dev.memdi.catalog;
 
 import dev.memdi.api.Clock;
 import dev.memdi.api.ClusterView;
+import dev.memdi.api.LeaderlessKeyspace;
 import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.catalog.entry.NodeEntries;
+import dev.memdi.catalog.entry.PartitionHoldings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -17,9 +19,9 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * Removes the nodes that are leaving and drained. Acts on the node that leads the catalog's shard,
- * whose cached catalog is never stale. Repeats the command until the node has left, because all
- * nodes may have restarted since.
+ * Removes the nodes that are leaving and drained, and have handed over their partitions. Acts on
+ * the node that leads the catalog's shard, whose cached catalog is never stale. Repeats the command
+ * until the node has left, because all nodes may have restarted since.
  */
 public final class RemovalStarter extends AbstractBehavior<RemovalStarter.Command> {
   public sealed interface Command {}
@@ -37,6 +39,7 @@ public final class RemovalStarter extends AbstractBehavior<RemovalStarter.Comman
 
   private final TimerScheduler<Command> timers;
   private final Clock clock;
+  private final List<LeaderlessKeyspace> configured;
   private final Consumer<String> removal;
   private ClusterCatalog catalog = ClusterCatalog.NONE;
   private final AwayTimes away = new AwayTimes();
@@ -47,19 +50,24 @@ public final class RemovalStarter extends AbstractBehavior<RemovalStarter.Comman
       ActorContext<Command> context,
       TimerScheduler<Command> timers,
       Clock clock,
+      List<LeaderlessKeyspace> configured,
       Consumer<String> removal) {
     super(context);
     this.timers = timers;
     this.clock = clock;
+    this.configured = configured;
     this.removal = removal;
   }
 
   /**
+   * @param configured the leaderless keyspaces in memdi.keyspaces
    * @param removal removes the node of that name at once, or continues with that
    */
-  public static Behavior<Command> create(Clock clock, Consumer<String> removal) {
-    return Behaviors.withTimers(
-        timers -> Behaviors.setup(context -> new RemovalStarter(context, timers, clock, removal)));
+  public static Behavior<Command> create(
+      Clock clock, List<LeaderlessKeyspace> configured, Consumer<String> removal) {
+    return Behaviors.withTimers(timers ->
+        Behaviors.setup(
+            context -> new RemovalStarter(context, timers, clock, configured, removal)));
   }
 
   @Override
@@ -82,7 +90,9 @@ public final class RemovalStarter extends AbstractBehavior<RemovalStarter.Comman
       timers.startSingleTimer(Repeat.class, new Repeat(), PAUSE);
       Set<String> lost = away.lost(catalog, clock.nanos());
       for (String node : leaving) {
-        if (view.named(node).isPresent() || lost.contains(node)) {
+        if (lost.contains(node)
+            || (view.named(node).isPresent()
+                && !new PartitionHoldings(node, catalog, configured).canMove())) {
           removal.accept(node);
         }
       }

@@ -17,7 +17,7 @@ const showRunning = list(byId('drains'), ({ node }) => {
       most = Math.max(most, holds);
       progress.value = drained ? 1 : (most - holds) / (most + 1); // the catalog's replica is last
       say(text, `${node} is ${drained ? 'drained' : 'draining'}`);
-      const left = holds ? `${counted(holds, 'replica')} left` : 'it may still have a replica of the catalog';
+      const left = holds ? `${counted(holds, 'replica')} left` : 'it may still have a replica of the catalog, or of leaderless partitions';
       say(note, drained ? 'It has no replicas, and gets none.' : [left, ...merged(obstacles)].join(' · '));
       say(undo, drained ? 'Use it again' : 'Cancel the drain');
     },

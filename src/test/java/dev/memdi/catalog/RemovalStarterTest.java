@@ -3,6 +3,7 @@ package dev.memdi.catalog;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
+import dev.memdi.api.Bytes;
 import dev.memdi.api.Clock;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.Key;
@@ -11,6 +12,7 @@ import dev.memdi.catalog.entry.CatalogEntry;
 import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.catalog.entry.Departures;
 import dev.memdi.catalog.entry.NodeEntries;
+import dev.memdi.catalog.entry.PartitionEntries;
 import dev.memdi.catalog.entry.TestCatalogs;
 import java.time.Duration;
 import java.util.List;
@@ -40,11 +42,13 @@ class RemovalStarterTest {
       ActorTestKit.create(ManualTime.config().withFallback(ConfigFactory.load()));
   private final ManualTime time = ManualTime.get(kit.system());
   private final TestProbe<String> removed = kit.createTestProbe(String.class);
+  private String partition = "seats=a\n";
   private final AtomicLong millis = new AtomicLong();
   private final AtomicInteger reads = new AtomicInteger();
   private volatile long clockIsAheadBy; // of that of the node that wrote the catalog
   private final ActorRef<RemovalStarter.Command> starter =
-      kit.spawn(RemovalStarter.create(new SetClock(), removed.getRef()::tell));
+      kit.spawn(
+          RemovalStarter.create(new SetClock(), TestCatalogs.carts(1), removed.getRef()::tell));
 
   private final class SetClock implements Clock {
     @Override
@@ -68,6 +72,10 @@ class RemovalStarterTest {
   private void tell(CatalogEntry entry, ClusterView view, boolean leads) {
     TreeMap<Key, CatalogEntry> entries = new TreeMap<>();
     entries.put(ClusterCatalog.keyOfNode("b"), entry);
+    entries.put(
+        ClusterCatalog.keyOfNode("a"),
+        NodeEntries.joined(CatalogEntry.EMPTY, new NodeId("a", 1), 0));
+    entries.put(PartitionEntries.keyOf("carts", 3), CatalogEntry.parse(Bytes.utf8(partition)));
     starter.tell(new RemovalStarter.ViewChanged(view));
     starter.tell(new RemovalStarter.CatalogChanged(TestCatalogs.of(2, entries)));
     starter.tell(new RemovalStarter.LeaderChanged(leads));
@@ -99,6 +107,20 @@ class RemovalStarterTest {
   }
 
   @Test
+  void aNodeHandsOverItsPartitionsFirst() {
+    partition = "seats=a,b\n";
+    tell(NodeEntries.drained(DRAINING), THERE, true);
+    removed.expectNoMessage();
+
+    partition = "seats=a\n";
+    tell(NodeEntries.drained(DRAINING), THERE, true);
+    removed.awaitAssert(() -> {
+      pass(RemovalStarter.PAUSE);
+      return removed.expectMessage(Duration.ofMillis(100), "b");
+    });
+  }
+
+  @Test
   void onlyTheNodeWithTheLatestCatalogLetsOthersGo() {
     tell(NodeEntries.drained(DRAINING), THERE, false);
     removed.expectNoMessage();
@@ -127,6 +149,7 @@ class RemovalStarterTest {
   @ParameterizedTest
   @ValueSource(longs = {0, 3_600_000, -3_600_000})
   void aNodeThatDoesNotReturnIsRemovedWithoutIt(long ahead) {
+    partition = "seats=b\n";
     clockIsAheadBy = ahead;
     leave();
     pass(Duration.ofSeconds(122));

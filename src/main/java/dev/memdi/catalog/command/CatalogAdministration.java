@@ -117,7 +117,8 @@ public final class CatalogAdministration implements CommandExecutor {
       case AdminCommand.DrainNode(String node) -> drains().drain(node);
       case AdminCommand.CancelDrain(String node) -> drains().cancel(node);
       case AdminCommand.RemoveNode(String node) ->
-          new NodeRemovals(administration, begin(), clock, repeats).remove(node);
+          new NodeRemovals(administration, begin(), clock, repeats, parts.cluster().leaderless())
+              .remove(node);
       case AdminCommand.RemoveGoneNode gone -> removeGone(gone);
       case AdminCommand.MoveReplica(int shard, String from, String to) ->
           move((current, cluster) ->
@@ -279,7 +280,8 @@ public final class CatalogAdministration implements CommandExecutor {
   }
 
   private NodeDrains drains() {
-    return new NodeDrains(administration::cluster, begin(), clock, repeats);
+    return new NodeDrains(
+        administration::cluster, begin(), clock, repeats, parts.cluster().leaderless());
   }
 
   @Override
@@ -311,7 +313,9 @@ public final class CatalogAdministration implements CommandExecutor {
         .cluster()
         .thenCombine(
             administration.usage(),
-            (cluster, usage) -> PlacementView.of(parts.cache().get(), cluster, usage));
+            (cluster, usage) ->
+                PlacementView.of(
+                    parts.cache().get(), cluster, usage, parts.cluster().leaderless()));
   }
 
   /**

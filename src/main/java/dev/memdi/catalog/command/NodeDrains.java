@@ -4,6 +4,7 @@ import static dev.memdi.catalog.command.CatalogClient.answer;
 import static dev.memdi.catalog.command.CatalogClient.impossible;
 
 import dev.memdi.api.Clock;
+import dev.memdi.api.LeaderlessKeyspace;
 import dev.memdi.api.Status;
 import dev.memdi.api.admin.AdminCommand;
 import dev.memdi.catalog.entry.CatalogEntry;
@@ -23,12 +24,14 @@ import java.util.function.Supplier;
  * then reassigns its replicas.
  *
  * @param cluster asks for the state of the cluster
+ * @param configured the leaderless keyspaces in memdi.keyspaces
  */
 record NodeDrains(
     Supplier<CompletionStage<Status.Cluster>> cluster,
     CatalogClient client,
     Clock clock,
-    RepeatedCommands repeats) {
+    RepeatedCommands repeats,
+    List<LeaderlessKeyspace> configured) {
 
   /** How long a drain waits for the balancer's obstacles: less than a usual request timeout. */
   private static final Duration BALANCER_ANSWERS_IN = Duration.ofSeconds(3);
@@ -63,14 +66,18 @@ record NodeDrains(
     if (!NodeEntries.holdsData(catalog.node(node))) {
       return impossible(node + " has nothing to drain, because its memdi.node.holds-data is off");
     }
-    long replicas = new NodeHoldings(node, catalog, state).replicas();
+    NodeHoldings holdings = new NodeHoldings(node, catalog, state, configured);
+    long replicas = holdings.replicas();
+    int partitions = holdings.partitions().count();
     String message =
         replicas == 0
-            ? node + " has no replicas, and gets none"
+            ? partitions == 0
+                ? node + " has no replicas, and gets none"
+                : "%d leaderless partitions still have %s".formatted(partitions, node)
             : "%d of %d shards still have %s".formatted(replicas, state.shards().size(), node);
     CatalogEntry before = catalog.node(node);
     if (NodeEntries.isDraining(before)) {
-      return answer(new Verdict.Accepted(message, PlacementView.obstacles(client.cache().get())));
+      return answer(holdings.accepted(message, PlacementView.obstacles(client.cache().get())));
     }
     return client.writeNode(
         node,
@@ -79,9 +86,8 @@ record NodeDrains(
         revision -> {
           repeats.add(new AdminCommand.DrainNode(node));
           return replicas == 0
-              ? answer(new Verdict.Accepted(message))
-              : obstacles(revision)
-                  .thenApply(obstacles -> new Verdict.Accepted(message, obstacles));
+              ? answer(holdings.accepted(message, List.of()))
+              : obstacles(revision).thenApply(obstacles -> holdings.accepted(message, obstacles));
         },
         () -> drain(node));
   }

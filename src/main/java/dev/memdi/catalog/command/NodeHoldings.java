@@ -1,15 +1,19 @@
 package dev.memdi.catalog.command;
 
 import dev.memdi.api.Keyspaces;
+import dev.memdi.api.LeaderlessKeyspace;
 import dev.memdi.api.Seats;
 import dev.memdi.api.Status;
 import dev.memdi.catalog.entry.ClusterCatalog;
+import dev.memdi.catalog.entry.PartitionHoldings;
+import dev.memdi.routing.Administration.Verdict;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Which shards have a node as a member, and whether its replicas could be elsewhere. */
 final class NodeHoldings {
@@ -22,7 +26,14 @@ final class NodeHoldings {
   /** The nodes that may get replicas, now or when they are back. */
   private final Set<String> receivers = new TreeSet<>();
 
-  NodeHoldings(String node, ClusterCatalog catalog, Status.Cluster cluster) {
+  private final PartitionHoldings partitions;
+
+  NodeHoldings(
+      String node,
+      ClusterCatalog catalog,
+      Status.Cluster cluster,
+      List<LeaderlessKeyspace> configured) {
+    this.partitions = new PartitionHoldings(node, catalog, configured);
     this.node = node;
     this.cluster = cluster;
     for (Status.Shard shard : cluster.shards()) {
@@ -67,13 +78,18 @@ final class NodeHoldings {
     return shards.keySet().stream().filter(shard -> shard != Keyspaces.SYSTEM_SHARD).count();
   }
 
+  PartitionHoldings partitions() {
+    return partitions;
+  }
+
   boolean isEmpty() {
     return shards.isEmpty();
   }
 
   /** Whether another node could have one of its replicas. */
   boolean canMove() {
-    return shards.values().stream().anyMatch(members -> !members.containsAll(receivers));
+    return partitions.canMove()
+        || shards.values().stream().anyMatch(members -> !members.containsAll(receivers));
   }
 
   /** The replicas of keyspaces that no other node can have, as a sentence, if there are any. */
@@ -92,8 +108,17 @@ final class NodeHoldings {
                 .formatted(which));
   }
 
+  /** An answer with these obstacles, and those of the partitions. */
+  Verdict accepted(String message, List<String> obstacles) {
+    return new Verdict.Accepted(
+        message, Stream.concat(obstacles.stream(), partitions.obstacles().stream()).toList());
+  }
+
   /** The progress of the removal, as a sentence. */
   String progress() {
+    if (replicas() == 0 && partitions.canMove()) {
+      return "%d leaderless partitions still have %s".formatted(partitions.count(), node);
+    }
     return replicas() == 0
         ? "no shard has %s as a member: it is leaving the cluster".formatted(node)
         : "%d of %d shards still have %s".formatted(replicas(), cluster.shards().size(), node);

@@ -4,6 +4,7 @@ import static dev.memdi.catalog.command.CatalogClient.answer;
 import static dev.memdi.catalog.command.CatalogClient.impossible;
 
 import dev.memdi.api.Clock;
+import dev.memdi.api.LeaderlessKeyspace;
 import dev.memdi.api.Status;
 import dev.memdi.api.admin.AdminCommand;
 import dev.memdi.catalog.entry.CatalogEntry;
@@ -25,9 +26,14 @@ import java.util.concurrent.CompletionStage;
  * a cluster with as many nodes as replicas.
  *
  * @param administration removes nodes at once
+ * @param configured the leaderless keyspaces in memdi.keyspaces
  */
 record NodeRemovals(
-    Administration administration, CatalogClient client, Clock clock, RepeatedCommands repeats) {
+    Administration administration,
+    CatalogClient client,
+    Clock clock,
+    RepeatedCommands repeats,
+    List<LeaderlessKeyspace> configured) {
 
   /**
    * The wait for the catalog. In a cluster of a release without one, each command waits this long.
@@ -40,7 +46,7 @@ record NodeRemovals(
   CompletionStage<Verdict> remove(String node) {
     return client
         .upTo(CATALOG_ANSWERS_IN)
-        .read(ClusterCatalog.NODE)
+        .read("") // the nodes and the partitions
         .handle((catalog, failure) ->
             administration
                 .cluster() // not before: a node that has just started sees the others late
@@ -80,7 +86,7 @@ record NodeRemovals(
   private CompletionStage<Verdict> remove(
       String node, ClusterCatalog catalog, Status.Cluster state) {
     CatalogEntry before = catalog.node(node);
-    NodeHoldings holdings = new NodeHoldings(node, catalog, state);
+    NodeHoldings holdings = new NodeHoldings(node, catalog, state, configured);
     if (before.fields().isEmpty() || NodeEntries.isGone(before)) {
       return withoutCatalog(node);
     }
@@ -92,9 +98,11 @@ record NodeRemovals(
     boolean isForgotten =
         holdings.isEmpty()
             && clock.epochMillis() - before.number("since") > BALANCER_SAYS_SO_MILLIS;
-    return NodeEntries.isDrained(before) || !holdings.isReachable() || isForgotten
+    boolean isOver =
+        (NodeEntries.isDrained(before) || isForgotten) && !holdings.partitions().canMove();
+    return isOver || !holdings.isReachable()
         ? administration.removeNode(node).thenCompose(verdict -> forget(node, catalog, verdict))
-        : answer(new Verdict.Accepted(holdings.progress(), obstacles(node)));
+        : answer(holdings.accepted(holdings.progress(), obstacles(node)));
   }
 
   private CompletionStage<Verdict> drain(
@@ -105,7 +113,7 @@ record NodeRemovals(
         NodeEntries.leaving(before, clock.epochMillis()),
         _ -> {
           repeats.add(new AdminCommand.RemoveNode(node));
-          return answer(new Verdict.Accepted(holdings.progress(), holdings.obstacles()));
+          return answer(holdings.accepted(holdings.progress(), holdings.obstacles()));
         },
         () -> remove(node));
   }

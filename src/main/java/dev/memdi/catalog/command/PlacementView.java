@@ -1,15 +1,19 @@
 package dev.memdi.catalog.command;
 
 import dev.memdi.api.ClusterPlacement;
+import dev.memdi.api.LeaderlessKeyspace;
 import dev.memdi.api.NodeUsage;
 import dev.memdi.api.Status;
 import dev.memdi.catalog.entry.AssignmentEntries;
 import dev.memdi.catalog.entry.CatalogEntry;
 import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.catalog.entry.NodeEntries;
+import dev.memdi.catalog.entry.PartitionHoldings;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -24,15 +28,28 @@ final class PlacementView {
   private final Status.Cluster cluster;
   private final Map<String, NodeUsage> usage = new TreeMap<>();
 
-  private PlacementView(ClusterCatalog catalog, Status.Cluster cluster, List<NodeUsage> reports) {
+  /** The leaderless partitions of each draining node. */
+  private final Map<String, PartitionHoldings> partitions = new TreeMap<>();
+
+  private PlacementView(
+      ClusterCatalog catalog,
+      Status.Cluster cluster,
+      List<NodeUsage> reports,
+      List<LeaderlessKeyspace> configured) {
     this.catalog = catalog;
     this.cluster = cluster;
     reports.forEach(report -> usage.put(report.node().name(), report));
+    catalog
+        .draining()
+        .forEach(name -> partitions.put(name, new PartitionHoldings(name, catalog, configured)));
   }
 
   static ClusterPlacement of(
-      ClusterCatalog catalog, Status.Cluster cluster, List<NodeUsage> reports) {
-    PlacementView view = new PlacementView(catalog, cluster, reports);
+      ClusterCatalog catalog,
+      Status.Cluster cluster,
+      List<NodeUsage> reports,
+      List<LeaderlessKeyspace> configured) {
+    PlacementView view = new PlacementView(catalog, cluster, reports, configured);
     return new ClusterPlacement(
         catalog.epoch(),
         view.names().stream().map(view::node).toList(),
@@ -71,7 +88,7 @@ final class PlacementView {
             cluster.shards().stream()
                 .filter(shard -> leader(shard).equals(Optional.of(name)))
                 .count(),
-        NodeEntries.isDrained(entry),
+        NodeEntries.isDrained(entry) && Objects.requireNonNull(partitions.get(name)).count() == 0,
         NodeEntries.holdsData(entry));
   }
 
@@ -92,14 +109,13 @@ final class PlacementView {
 
   private Optional<ClusterPlacement.Balancer> balancer() {
     CatalogEntry entry = catalog.entry(ClusterCatalog.BALANCER);
+    List<String> obstacles = new ArrayList<>(obstacles(catalog));
+    partitions.values().forEach(held -> obstacles.addAll(held.obstacles()));
     return entry.fields().isEmpty()
         ? Optional.empty()
         : Optional.of(
             new ClusterPlacement.Balancer(
-                entry.field("node"),
-                entry.field("cause"),
-                entry.field("detail"),
-                obstacles(catalog)));
+                entry.field("node"), entry.field("cause"), entry.field("detail"), obstacles));
   }
 
   /** The moves that the balancer can't make, a sentence each. */

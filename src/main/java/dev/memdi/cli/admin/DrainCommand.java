@@ -102,7 +102,8 @@ public final class DrainCommand extends ClusterCommand {
     StringBuilder text =
         new StringBuilder(
             replicas == 0
-                ? name + " may still have a replica of the cluster's catalog"
+                ? name
+                    + " may still have a replica of the cluster's catalog, or of leaderless partitions"
                 : name + " still has replicas of " + replicas + " shards");
     for (String obstacle :
         placement.balancer().map(PlacementJson.Balancer::obstacles).orElse(List.of())) {

@@ -98,7 +98,10 @@ public record CatalogActors(
             CatalogWriter.create(router, parts.self().id().name(), parts.clock()),
             "catalog-writer");
     ActorRef<RemovalStarter.Command> removals =
-        context.spawn(RemovalStarter.create(parts.clock(), administration::removeNode), "removals");
+        context.spawn(
+            RemovalStarter.create(
+                parts.clock(), parts.settings().cluster().leaderless(), administration::removeNode),
+            "removals");
     ActorRef<SettingsFollower.Command> settings =
         context.spawn(
             SettingsFollower.create(parts.live(), LogLevels.ofProcess(), router, parts.self().id()),

@@ -45,7 +45,8 @@ class NodeDrainsTest {
           () -> CompletableFuture.completedFuture(cluster()),
           CatalogClients.of(router, CatalogClients.AHEAD, Duration.ofMinutes(1)),
           FIVE,
-          repeats);
+          repeats,
+          List.of());
 
   private Outcome submit(Operation operation) {
     CompletableFuture<Outcome> answer = new CompletableFuture<>();

@@ -16,6 +16,7 @@ import dev.memdi.api.Status;
 import dev.memdi.catalog.entry.CatalogEntry;
 import dev.memdi.catalog.entry.ClusterCatalog;
 import dev.memdi.catalog.entry.NodeEntries;
+import dev.memdi.catalog.entry.PartitionEntries;
 import dev.memdi.catalog.entry.TestCatalogs;
 import dev.memdi.routing.Administration;
 import dev.memdi.routing.Administration.Verdict;
@@ -41,6 +42,7 @@ class NodeRemovalsTest {
   private Verdict answer = new Verdict.Accepted("1 of 1 shards still have a");
   private ClusterCatalog copy = new ClusterCatalog(1, new TreeMap<>());
 
+  private int copies = 1;
   private Duration timeout = Duration.ofMinutes(1);
 
   /** Removes nodes at once, as it did before there was a catalog. */
@@ -121,7 +123,11 @@ class NodeRemovalsTest {
   private CompletableFuture<Verdict> command() {
     ClusterCatalog seen = copy.isKnown() ? CatalogClients.ahead(copy.entries()) : copy;
     return new NodeRemovals(
-            new Cluster(), CatalogClients.of(router, seen, timeout), new MachineClock(), repeats)
+            new Cluster(),
+            CatalogClients.of(router, seen, timeout),
+            new MachineClock(),
+            repeats,
+            TestCatalogs.carts(copies))
         .remove("a")
         .toCompletableFuture();
   }
@@ -134,6 +140,37 @@ class NodeRemovalsTest {
     assertThat(NodeEntries.isLeaving(entry())).isTrue();
     assertThat(NodeEntries.isDrained(entry())).isFalse();
     assertThat(removedAtOnce).isEmpty();
+  }
+
+  private void assign(String partition) {
+    submit(Operation.Set.of(PartitionEntries.keyOf("carts", 3), Bytes.utf8(partition)));
+  }
+
+  @Test
+  void partitionsMoveFirstEvenIfNoShardCan() {
+    join("a", "b", "c");
+    assign("seats=a\n");
+    remove();
+    submit(Operation.Set.of(ClusterCatalog.keyOfNode("a"), NodeEntries.drained(entry()).toBytes()));
+
+    for (String step : List.of("seats=a\n", "seats=a,b\n", "seats=b\nformer=a\n")) {
+      assign(step);
+      remove();
+      assertThat(removedAtOnce).as(step).isEmpty();
+    }
+    assign("seats=b\n");
+    remove();
+    assertThat(removedAtOnce).containsExactly("a");
+  }
+
+  @Test
+  void partitionsThatEveryOtherNodeHasHoldUpNoRemoval() {
+    copies = 3;
+    join("a", "b", "c");
+    assign("seats=a,b,c\n");
+
+    remove();
+    assertThat(removedAtOnce).containsExactly("a");
   }
 
   @Test
@@ -161,6 +198,7 @@ class NodeRemovalsTest {
   @Test
   void aSilentNodeGoesAtOnce() {
     join("a", "b", "c", "d");
+    assign("seats=a\n");
     silent.add("a");
 
     remove();

@@ -11,6 +11,7 @@ import dev.memdi.api.NodeUsage;
 import dev.memdi.api.Revision;
 import dev.memdi.api.Status;
 import dev.memdi.catalog.entry.ClusterCatalog;
+import dev.memdi.catalog.entry.TestCatalogs;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Test;
 
 /** Nodes a and b, and one shard that a leads. */
 class PlacementViewTest {
+  private static final String PARTITION = "partition/carts/3";
   private static final Status.Cluster CLUSTER =
       new Status.Cluster(
           Stream.of("a", "b")
@@ -52,7 +54,61 @@ class PlacementViewTest {
     }
     ClusterCatalog catalog =
         ClusterCatalog.NONE.after(new Changes(0, 1, 1 + entries.length, false, events));
-    return PlacementView.of(catalog, CLUSTER, usage);
+    return PlacementView.of(catalog, CLUSTER, usage, TestCatalogs.carts(2));
+  }
+
+  /** Node c has no shard any more, and a partition has these nodes. */
+  private static ClusterPlacement draining(String c, String b, String key, String partition) {
+    return view(
+        List.of(),
+        "node/a",
+        "state=in\n",
+        "node/b",
+        b,
+        "node/c",
+        "state=draining\ndrained=yes\n" + c,
+        "balancer",
+        "cause=idle\n",
+        key,
+        partition);
+  }
+
+  private static boolean isDrained(String c, String key, String partition) {
+    return draining(c, "state=in\n", key, partition).nodes().getLast().drained();
+  }
+
+  @Test
+  void aNodeIsDrainedOnlyWhenItHasHandedOverItsPartitions() {
+    assertThat(isDrained("", PARTITION, "seats=a,c\n")).isFalse();
+    assertThat(isDrained("", PARTITION, "seats=a,b,c\n")).isFalse();
+    assertThat(isDrained("", PARTITION, "seats=a,b\nformer=c\n")).isFalse();
+    assertThat(isDrained("", PARTITION, "seats=a,b\n")).isTrue();
+  }
+
+  @Test
+  void theDrainOfADeadNodeEndsWhenNoQuorumCountsIt() {
+    assertThat(isDrained("away=down\n", PARTITION, "seats=a,c\n")).isFalse();
+    assertThat(isDrained("away=down\n", PARTITION, "seats=a,b\nformer=c\n")).isTrue();
+  }
+
+  @Test
+  void aKeyspaceThatIsNotConfiguredAnyMoreHoldsUpNoDrain() {
+    assertThat(isDrained("", "partition/old/3", "seats=a,c\n")).isTrue();
+  }
+
+  @Test
+  void aDrainSaysWhyPartitionsCanNotMove() {
+    assertThat(obstacles("state=in\n")).isEmpty();
+    assertThat(obstacles("state=gone\n"))
+        .containsExactly(
+            "keyspace carts keeps 1 of 16 partitions on c: too few nodes stay for copies = 2, so add a node");
+    assertThat(obstacles("state=down\n"))
+        .containsExactly(
+            "keyspace carts keeps 1 of 16 partitions on c: moves may wait until b is back or removed");
+  }
+
+  private static List<String> obstacles(String b) {
+    return draining("", b, PARTITION, "seats=a,c\n").balancer().orElseThrow().obstacles();
   }
 
   @Test

@@ -1,11 +1,15 @@
 package dev.memdi.catalog.entry;
 
+import dev.memdi.api.Ack;
 import dev.memdi.api.Changes;
 import dev.memdi.api.Condition;
+import dev.memdi.api.Consistency;
 import dev.memdi.api.Key;
+import dev.memdi.api.LeaderlessKeyspace;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Revision;
+import dev.memdi.api.Siblings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +19,12 @@ import java.util.TreeMap;
 /** Catalogs for the tests of other packages. */
 public final class TestCatalogs {
   private TestCatalogs() {}
+
+  /** The configured leaderless keyspace {@code carts}. */
+  public static List<LeaderlessKeyspace> carts(int copies) {
+    return List.of(
+        new LeaderlessKeyspace("carts", 0, Ack.QUORUM, Consistency.ONE, Siblings.HIDDEN, copies));
+  }
 
   /** A catalog whose entries were all written at its last revision. */
   public static ClusterCatalog of(long epoch, Map<Key, CatalogEntry> entries) {
