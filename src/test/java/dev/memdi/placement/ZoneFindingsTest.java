@@ -156,6 +156,17 @@ class ZoneFindingsTest {
     assertThat(warnings()).singleElement().asString().contains("memdi.cluster.replicas");
   }
 
+  @Test
+  void zonesThatAreTooSmallForTheReplicasNeedNodes() {
+    replicas = 5;
+    join("a1", "a2", "a3", "b1", "c1");
+    voters(0, 1, "a1", "a2", "a3", "b1", "c1");
+    assertThat(warnings()).singleElement().asString().endsWith("to the smaller zones");
+
+    join("b2");
+    assertThat(warnings()).singleElement().asString().contains("Wait for");
+  }
+
   /** A shard has random voters, one node may be dead, and a move to three zones is planned. */
   private void checkRandomShard(long seed, boolean readsAssignment) {
     Random random = new Random(seed);

@@ -34,7 +34,7 @@ public final class ZoneLoss {
   }
 
   private final Map<String, String> zones;
-  private final long usableZones;
+  private final Collection<Long> usableInZones; // the number of such nodes in each zone
 
   /**
    * @param zones the zone of each node that has one
@@ -42,8 +42,11 @@ public final class ZoneLoss {
    */
   public ZoneLoss(Map<String, String> zones, Collection<String> usable) {
     this.zones = zones;
-    this.usableZones =
-        usable.stream().filter(zones::containsKey).map(zones::get).distinct().count();
+    this.usableInZones =
+        usable.stream()
+            .filter(zones::containsKey)
+            .collect(Collectors.groupingBy(zones::get, Collectors.counting()))
+            .values();
   }
 
   /**
@@ -82,17 +85,21 @@ public final class ZoneLoss {
       silent.removeAll(quorum.answering());
       return "Bring back or replace " + listed(silent);
     }
-    if (usableZones < ENOUGH) {
+    if (usableInZones.size() < ENOUGH) {
       return "Add a node with data in a third zone";
     }
     int wanted = quorum.wanted();
     if (wanted == 0) {
       return "Even out the nodes over the zones, or set copies = 3 for " + quorum.keyspace();
     }
-    if (wanted - Math.ceilDiv(wanted, usableZones) <= wanted / 2) {
+    int mostInZone = (wanted - 1) / 2;
+    if (mostInZone * usableInZones.size() < wanted) {
       return quorum.kind().equals("partition")
           ? "Set copies to 3 or 5 for " + quorum.keyspace()
           : "Set memdi.cluster.replicas to 3 or 5";
+    }
+    if (usableInZones.stream().mapToLong(nodes -> Math.min(nodes, mostInZone)).sum() < wanted) {
+      return "Add nodes with data to the smaller zones";
     }
     return "Wait for replicas to move. If this lasts, look for full or dead nodes: memdi nodes";
   }
