@@ -125,10 +125,12 @@ final class AssignmentAgreement extends AbstractBehavior<AssignmentAgreement.Com
     return this;
   }
 
-  /**
-   * The nodes that each partition should have. Earlier releases ignore zones, and would move
-   * replicas back.
-   */
+  /** Earlier releases ignore zones, and would move replicas back. */
+  private static Map<String, String> zones(ClusterCatalog catalog, ClusterView view) {
+    return Feature.PARTITION_ZONES.isOnAll(view) ? catalog.zones() : Map.of();
+  }
+
+  /** The nodes that each partition should have. */
   static List<List<String>> targets(
       LeaderlessKeyspace keyspace, ClusterCatalog catalog, ClusterView view) {
     Set<String> members = catalog.holders();
@@ -139,7 +141,7 @@ final class AssignmentAgreement extends AbstractBehavior<AssignmentAgreement.Com
         LeaderlessKeyspace.PARTITIONS,
         keyspace.copies(),
         lasting.size() < keyspace.copies() ? members : lasting,
-        Feature.PARTITION_ZONES.isOnAll(view) ? catalog.zones() : Map.of());
+        zones(catalog, view));
   }
 
   private void tellPartitions() {
@@ -149,6 +151,7 @@ final class AssignmentAgreement extends AbstractBehavior<AssignmentAgreement.Com
       begin(targets);
       return;
     }
+    Map<String, String> zones = zones(catalog, view);
     for (int i = 0; i < partitions.size(); i++) {
       CatalogEntry entry = catalog.entry(key(i));
       PartitionAssignment assignment =
@@ -161,7 +164,7 @@ final class AssignmentAgreement extends AbstractBehavior<AssignmentAgreement.Com
           .get(i)
           .tell(
               new Partition.AssignmentChanged(
-                  assignment, new TargetAssignment(targets.get(i), members)));
+                  assignment, new TargetAssignment(targets.get(i), members, zones)));
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.memdi.leaderless.core.replication;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -50,7 +51,7 @@ public final class AssignmentMoves {
         && target.nodes().containsAll(assignment.nodes());
   }
 
-  private static Optional<PartitionAssignment> next(
+  static Optional<PartitionAssignment> next(
       PartitionAssignment assignment, TargetAssignment target, Set<String> reachable) {
     List<String> nodes = assignment.nodes();
     Optional<String> gone = nodes.stream().filter(target::isGone).findFirst();
@@ -58,8 +59,10 @@ public final class AssignmentMoves {
       return gone.map(assignment::without);
     }
     if (nodes.size() > target.nodes().size()) {
+      // from the fullest zone, since the next node may be unreachable for long
       return nodes.stream()
           .filter(node -> !target.nodes().contains(node))
+          .sorted(Comparator.comparingLong(node -> -target.neighbours(node, nodes)))
           .findFirst()
           .map(assignment::leftBy);
     }

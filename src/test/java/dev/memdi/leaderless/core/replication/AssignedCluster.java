@@ -320,7 +320,9 @@ final class AssignedCluster {
       nodes.keySet().forEach(name -> zones.put(name, "z" + random.nextInt(3)));
     }
     return new TargetAssignment(
-        RendezvousHashing.of("carts", 1, COPIES, nodes.keySet(), zones).getFirst(), nodes.keySet());
+        RendezvousHashing.of("carts", 1, COPIES, nodes.keySet(), zones).getFirst(),
+        nodes.keySet(),
+        zones);
   }
 
   private Node any() {

@@ -13,6 +13,7 @@ import dev.memdi.leaderless.core.version.Version;
 import dev.memdi.testing.PlantedBug;
 import dev.memdi.testing.TestProfile;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -56,6 +57,20 @@ class AssignmentMovesTest {
       moves += cluster.moves();
     }
     assertThat(moves).isGreaterThan(RUNS);
+  }
+
+  /** The next step may be far off: here it waits for a2. */
+  @Test
+  void replicaLeavesTheZoneThatHasGotAnother() {
+    Map<String, String> zones = Map.of("a1", "a", "a2", "a", "b1", "b", "b2", "b", "c1", "c");
+    var target = new TargetAssignment(List.of("a2", "b2", "c1"), zones.keySet(), zones);
+    var assignment = new PartitionAssignment(1, List.of("a1", "b1", "c1"), List.of());
+    Set<String> reachable = Set.of("a1", "b1", "b2");
+    for (int step = 0; step < 2; step++) {
+      assignment = AssignmentMoves.next(assignment, target, reachable).orElseThrow();
+    }
+    assertThat(assignment.nodes()).containsExactlyInAnyOrder("a1", "b2", "c1");
+    assertThat(AssignmentMoves.next(assignment, target, reachable)).isEmpty();
   }
 
   private static void assertCaught(PlantedBug bug, LeaderlessRules broken) {
