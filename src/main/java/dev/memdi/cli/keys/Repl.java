@@ -90,8 +90,13 @@ final class Repl {
             .option(LineReader.Option.HISTORY_REDUCE_BLANKS, false)
             .completer(new KeyCompleter(descriptions(), this::keys))
             .highlighter(new CommandHighlighter(arguments(), !environment.containsKey("NO_COLOR")))
-            .variable(LineReader.HISTORY_FILE, createPrivate(history))
             .build();
+    try {
+      reader.setVariable(LineReader.HISTORY_FILE, createPrivate(history));
+    } catch (IOException _) {
+      // The user of a container has no home directory.
+      terminal.writer().println("The history is not saved: can't create " + history);
+    }
     reader.setAutosuggestion(LineReader.SuggestionType.TAIL_TIP);
     while (true) {
       try {

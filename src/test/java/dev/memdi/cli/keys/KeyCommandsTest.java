@@ -509,6 +509,15 @@ class KeyCommandsTest {
   }
 
   @Test
+  void aTerminalWorksWithoutAHomeDirectory(@TempDir Path folder) throws IOException {
+    Path home = Files.createFile(folder.resolve("no-directory"));
+    Ended ended = type("set homeless yes\nexit\n", home.resolve(".memdi/history"));
+
+    assertThat(ended.out()).isEqualTo("ok\n");
+    assertThat(ended.err()).contains("The history is not saved");
+  }
+
+  @Test
   void theExitCodeTellsWhetherAWriteMayHaveBeenDone() throws Exception {
     String dead = "http://127.0.0.1:" + Ports.free();
     assertThat(at(dead, "incr", "visits").code()).isEqualTo(1);
