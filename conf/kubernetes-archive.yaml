@@ -49,7 +49,7 @@ spec:
               containerPort: 9381
           envFrom:
             - secretRef:
-                name: memdi-archive
+                name: "memdi-archive"
           env:
             # A user with the role operator is enough.
             - name: MEMDI_URL
@@ -59,7 +59,7 @@ spec:
             - name: MEMDI_SECRET
               valueFrom:
                 secretKeyRef:
-                  name: memdi-admin
+                  name: "memdi-admin"
                   key: secret
             # Holds up to 1 GiB for each keyspace while the bucket is down, and the copy of a leaderless keyspace.
             - name: TMPDIR

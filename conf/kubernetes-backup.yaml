@@ -63,7 +63,7 @@ spec:
                 - name: MEMDI_SECRET
                   valueFrom:
                     secretKeyRef:
-                      name: memdi-admin
+                      name: "memdi-admin"
                       key: secret
               resources:
                 limits:

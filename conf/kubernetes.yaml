@@ -145,7 +145,7 @@ spec:
             - name: MEMDI_ADMIN_SECRET
               valueFrom:
                 secretKeyRef:
-                  name: memdi-admin
+                  name: "memdi-admin"
                   key: secret
             # Other pods cannot resolve the pod's plain name (its HOSTNAME).
             - name: MEMDI_CLUSTER_HOST
@@ -178,7 +178,7 @@ spec:
             - name: MEMDI_SECRET
               valueFrom:
                 secretKeyRef:
-                  name: memdi-admin
+                  name: "memdi-admin"
                   key: secret
           ports:
             - name: http

@@ -21,7 +21,7 @@ storage:
   size: 20Gi
   className: ""
 
-# Further settings of all nodes, in HOCON. A change restarts the pods in turn.
+# Further settings of all nodes, in HOCON. A change restarts the pods in turn. Whoever may read pods can read them.
 config: ""
 # Further variables of the nodes, such as JDK_JAVA_OPTIONS, as in a container's "env".
 env: []
@@ -36,7 +36,7 @@ zones:
 
 guard:
   # Admission policies that keep updates and scaling from taking a shard's majority. They belong to no
-  # namespace, so they need a cluster administrator.
+  # namespace, so they need a cluster administrator. docs/kubernetes.md says what to do if you are none.
   enabled: true
   # true: they guard the StatefulSet of this name in every namespace. For manifests that name no namespace.
   allNamespaces: false

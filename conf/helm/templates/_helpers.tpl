@@ -40,7 +40,7 @@ securityContext:
 - name: MEMDI_SECRET
   valueFrom:
     secretKeyRef:
-      name: {{ index . 3 | default (include "memdi.adminSecret" $root) }}
+      name: {{ index . 3 | default (include "memdi.adminSecret" $root) | quote }}
       key: secret
 {{- if $root.Values.tls.secretName }}
 - name: MEMDI_CA_FILE
@@ -65,7 +65,7 @@ securityContext:
 {{- with .Values.tls.secretName }}
 - name: tls
   secret:
-    secretName: {{ . }}
+    secretName: {{ quote . }}
     items:
       - key: ca.crt
         path: ca.crt
@@ -75,7 +75,7 @@ securityContext:
 {{- define "memdi.claim" -}}
 accessModes: ["ReadWriteOnce"]
 {{- with .className }}
-storageClassName: {{ . }}
+storageClassName: {{ quote . }}
 {{- end }}
 resources:
   requests:

@@ -29,7 +29,7 @@ spec:
               containerPort: 9381
           envFrom:
             - secretRef:
-                name: {{ $archive.envSecretName | default $name }}
+                name: {{ $archive.envSecretName | default $name | quote }}
           env:
             # A user with the role operator is enough.
             {{- include "memdi.signIn" (list . (print .Release.Name "-client") $archive.user $archive.secretName) | nindent 12 }}

@@ -15,7 +15,7 @@ spec:
       scheme: {{ include "memdi.scheme" . }}
       authorization:
         credentials:
-          name: {{ .Values.monitoring.secretName | default (print $name "-monitor") }}
+          name: {{ .Values.monitoring.secretName | default (print $name "-monitor") | quote }}
           key: secret
       {{- with .Values.tls.secretName }}
       tlsConfig:
@@ -23,7 +23,7 @@ spec:
         serverName: memdi-node
         ca:
           secret:
-            name: {{ . }}
+            name: {{ quote . }}
             key: ca.crt
       {{- end }}
       relabelings:

@@ -66,7 +66,7 @@ kind: Certificate
 metadata:
   name: {{ $name }}
 spec:
-  secretName: {{ $.Values.tls.secretName }}
+  secretName: {{ quote $.Values.tls.secretName }}
   issuerRef:
     {{- toYaml . | nindent 4 }}
   commonName: memdi-node

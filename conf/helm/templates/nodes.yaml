@@ -3,17 +3,9 @@
 {{- if not (regexMatch "^[a-z]([-a-z0-9]{0,43}[a-z0-9])?$" $name) }}
 {{- fail "the release names Services and pods: use at most 45 letters, digits and hyphens, and begin with a letter" }}
 {{- end }}
-{{- if $config -}}
-apiVersion: v1
-kind: ConfigMap
-metadata:
-  name: {{ $name }}
-data:
-  memdi.conf: |
-    include required(file("conf/container.conf"))
-    {{- $config | trim | nindent 4 }}
----
-{{ end -}}
+{{- if not (kindIs "string" (fromYaml (print "name: " $name)).name) }}
+{{- fail (printf "YAML does not read %s as text: choose another name for the release" $name) }}
+{{- end -}}
 # Any two nodes may hold the majority of a shard, so only one may be away.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
@@ -48,7 +40,10 @@ spec:
         app: {{ $name }}
       {{- if $config }}
       annotations:
-        memdi.dev/config: {{ sha256sum $config | quote }}
+        # Not a ConfigMap, whose change would reach all pods at once. A wrong setting stops only the first.
+        memdi.dev/config: |
+          include required(file("conf/container.conf"))
+          {{- $config | trim | nindent 10 }}
       {{- end }}
     spec:
       # Time to transfer the node's leaderships.
@@ -87,7 +82,7 @@ spec:
             - name: MEMDI_ADMIN_SECRET
               valueFrom:
                 secretKeyRef:
-                  name: {{ include "memdi.adminSecret" . }}
+                  name: {{ include "memdi.adminSecret" . | quote }}
                   key: secret
             {{- end }}
             # Other pods cannot resolve the pod's plain name (its HOSTNAME).
@@ -180,17 +175,20 @@ spec:
         {{- with .Values.tls.secretName }}
         - name: tls
           secret:
-            secretName: {{ . }}
+            secretName: {{ quote . }}
         {{- end }}
         {{- if $config }}
         - name: config
-          configMap:
-            name: {{ $name }}
+          downwardAPI:
+            items:
+              - path: memdi.conf
+                fieldRef:
+                  fieldPath: metadata.annotations['memdi.dev/config']
         {{- end }}
         {{- with .Values.users.fileSecretName }}
         - name: users
           secret:
-            secretName: {{ . }}
+            secretName: {{ quote . }}
         {{- end }}
   volumeClaimTemplates:
     - metadata:

@@ -163,7 +163,8 @@ class HelmChartIT {
     String apply = "kubectl -n strict apply --dry-run=server --warnings-as-errors -f ";
     Path all = folder.resolve("all.yaml");
     Files.writeString(
-        all, cluster.run(TEMPLATE + JOBS + ",tls.secretName=tls,users.fileSecretName=users"));
+        all,
+        cluster.run(TEMPLATE + JOBS + " --set-string tls.secretName=1,users.fileSecretName=no"));
 
     cluster.run(apply + all);
     assertThat(cluster.refusal(apply + RELEASED.formatted("0.2.0"))).contains("PodSecurity");
@@ -191,6 +192,8 @@ class HelmChartIT {
             "resources.limits.memory=null", "memory")
         .forEach((value, word) ->
             assertThat(cluster.refusal(TEMPLATE + "--set " + value)).contains("schema", word));
+    assertThat(cluster.refusal(TEMPLATE.replace("memdi", "no").strip()))
+        .contains("choose another name");
   }
 
   @Test
@@ -226,15 +229,18 @@ class HelmChartIT {
                     + config)
             .replace("/etc/memdi", root.toString())
             .replace(":3001", ":" + http);
-    JsonNode container = find(parts, "StatefulSet").at("/spec/template/spec/containers/0");
+    JsonNode pod = find(parts, "StatefulSet").at("/spec/template");
+    JsonNode container = pod.at("/spec/containers/0");
     Map<String, Path> mounts = new HashMap<>();
     for (JsonNode mount : container.path("volumeMounts")) {
       mounts.put(mount.path("name").asText(), Path.of(mount.path("mountPath").asText()));
     }
     Files.writeString(root.resolve("hosts"), "127.0.0.1 localhost memdi-0.memdi\n");
+    JsonNode file = pod.findValue("downwardAPI").at("/items/0");
+    String annotation = file.at("/fieldRef/fieldPath").asText().split("'", -1)[1];
     Files.writeString(
-        Files.createDirectory(mounts.get("config")).resolve("memdi.conf"),
-        find(parts, "ConfigMap").at("/data/memdi.conf").asText());
+        Files.createDirectory(mounts.get("config")).resolve(file.path("path").asText()),
+        pod.at("/metadata/annotations").get(annotation).asText());
     issue(find(parts, "Certificate"), Files.createDirectory(mounts.get("tls")));
     Path users = Files.createDirectory(mounts.get("users")).resolve("users.conf");
     String added = output(memdi(root, Map.of(), "user add admin --role admin --file " + users));
