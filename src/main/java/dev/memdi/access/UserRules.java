@@ -256,9 +256,9 @@ public final class UserRules {
     return enabled && !needsPassword;
   }
 
-  /** Whether the rules allow {@code ACL SETUSER}, and so everything else. */
-  public boolean managesUsers(List<RuledCommand> table) {
-    return toUser(DEFAULT, () -> table).grants().allows(Verb.MANAGE);
+  /** Whether the user is enabled, and has this right for the cluster. */
+  public boolean allows(Verb verb, List<RuledCommand> table) {
+    return enabled && toUser(DEFAULT, () -> table).grants().allows(verb);
   }
 
   /** Whether a rule can name this command, or this category with its {@code @}. */

@@ -22,7 +22,7 @@ public final class RedisConfText {
               + "|include\\s+[/.\\w][^(]*$).*");
 
   private static final Pattern OWN_SECTION =
-      Pattern.compile("[{\\s\"]*(memdi[\\w-]*|pekko|users|roles)\"?\\s*[.{=:].*");
+      Pattern.compile("[{\\s\"]*(memdi[\\w-]*|pekko|users|roles)\"?\\s*([.{=:#/].*)?");
 
   private static final int LARGEST = 1 << 20;
 

@@ -138,6 +138,7 @@ record MovedUser(String name, UserRules rules, List<String> losses) {
       }
       losses.addAll(unknown);
       List<String> all = new ArrayList<>(rules.rules());
+      all.remove("-@all"); // each user begins so: ACL LIST says it, and a file may not
       if (!unknown.isEmpty()) {
         all.add("off");
       }

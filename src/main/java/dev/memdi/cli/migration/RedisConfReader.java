@@ -28,15 +28,16 @@ final class RedisConfReader {
   private static final int LARGEST_FILE = 16 << 20;
   private static final int MOST_FILES = 1000;
   private static final int DEEPEST_INCLUDE = 16;
-  private static final String BUFFER_LIMIT = "client-output-buffer-limit";
 
   private final RedisSetup setup;
+  private final Path first;
   private final Path home;
   private String password = "";
 
   private RedisConfReader(RedisSetup setup, Path file) {
     this.setup = setup;
-    this.home = file.toAbsolutePath().resolveSibling("");
+    this.first = file.toAbsolutePath();
+    this.home = first.resolveSibling("");
   }
 
   /**
@@ -195,31 +196,17 @@ final class RedisConfReader {
         String before = value.isEmpty() ? "" : setup.settings.getOrDefault(name, "");
         setup.set(name, (before + " " + value).strip());
       }
-      case BUFFER_LIMIT -> setup.set(name, bufferLimits(value));
+      case "client-output-buffer-limit" -> { // each class of clients may have its own line
+        if (!RedisDefaults.of(name)
+            .contains(RedisDefaults.normal(value).replace("replica", "slave"))) {
+          setup.set(name, value);
+        }
+      }
       default -> {
         password = name.equals("requirepass") ? value : password;
         setup.set(name, value);
       }
     }
-  }
-
-  /** A line changes only the classes of clients that it names. */
-  private String bufferLimits(String line) {
-    List<String> all =
-        new ArrayList<>(
-            List.of(
-                setup
-                    .settings
-                    .getOrDefault(BUFFER_LIMIT, RedisDefaults.of(BUFFER_LIMIT))
-                    .split(" ", 0)));
-    String[] words = line.toLowerCase(Locale.ROOT).replace("replica", "slave").split(" +", 0);
-    for (int at = 0; at + 3 < words.length; at += 4) {
-      int start = List.of("normal", "slave", "pubsub").indexOf(words[at]) * 4;
-      for (int i = 1; i < 4 && start >= 0; i++) {
-        all.set(start + i, words[at + i]);
-      }
-    }
-    return String.join(" ", all);
   }
 
   private void include(String path, int depth) throws IOException {
@@ -247,7 +234,10 @@ final class RedisConfReader {
     places.add(path.toAbsolutePath());
     int kept = isGlob(given) ? 2 : 1; // *.conf alone would match the first file itself
     for (int from = 0; from + kept <= path.getNameCount(); from++) {
-      places.add(home.resolve(path.subpath(from, path.getNameCount())));
+      Path copy = home.resolve(path.subpath(from, path.getNameCount()));
+      if (!copy.equals(first)) {
+        places.add(copy);
+      }
     }
     for (Path place : places) {
       List<Path> found = expand(place);

@@ -2,6 +2,7 @@ package dev.memdi.cli.migration;
 
 import dev.memdi.access.RuledCommand;
 import dev.memdi.access.UserRules;
+import dev.memdi.access.Verb;
 import dev.memdi.api.admin.AdminCommand.ChangeUser.Expected;
 import dev.memdi.cli.client.ClusterCommand;
 import dev.memdi.cli.client.NodeClient;
@@ -187,7 +188,7 @@ final class SettingsApplier {
   private MovedUser nextAdmin(MovedUser ofDefault) {
     return Stream.concat(Stream.of(ofDefault), plan.users.stream())
         .filter(it -> it.isDefault() || !existing.containsKey(it.name()) || isThere(it))
-        .filter(it -> it.rules().isEnabled() && it.rules().managesUsers(table))
+        .filter(it -> it.rules().allows(Verb.MANAGE, table))
         .filter(it -> !it.name().contains(":")) // HTTP can't send such a name
         .filter(it ->
             it.rules().isOpen()

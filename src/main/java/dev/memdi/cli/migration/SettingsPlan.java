@@ -3,6 +3,7 @@ package dev.memdi.cli.migration;
 import com.typesafe.config.ConfigUtil;
 import dev.memdi.access.RuledCommand;
 import dev.memdi.access.UserRules;
+import dev.memdi.access.Verb;
 import dev.memdi.api.Keyspace;
 import dev.memdi.config.SettingRow;
 import dev.memdi.config.SettingTable;
@@ -61,7 +62,9 @@ final class SettingsPlan {
 
   final List<String> unknown = new ArrayList<>();
   private final List<String> config = new ArrayList<>();
-  private int defaults;
+
+  /** How many settings are left out because they have Redis' default. */
+  int defaults;
 
   SettingsPlan(RedisSetup setup, String keyspace, List<RuledCommand> table) {
     this.setup = setup;
@@ -76,6 +79,11 @@ final class SettingsPlan {
       attention.add(
           "user default is not known, so clients that don't sign in keep their rights in memdi. To"
               + " end that: memdi user set default off");
+    } else if (users.stream().anyMatch(MovedUser::isDefault)
+        && users.stream().noneMatch(it -> it.rules().allows(Verb.OPERATE, table))) {
+      attention.add(
+          "no user above may take backups or change settings, which needs FLUSHALL too. Before"
+              + " --apply, run: memdi user add memdi-admin --role admin");
     }
     setup.settings.forEach(this::addSetting);
     if (setup.hasAllSettings) {
@@ -101,11 +109,6 @@ final class SettingsPlan {
   /** Whether the plan uses the value of a setting, which then must be one word. */
   static boolean reads(String name) {
     return name.matches(COMBINED) || (!name.equals("save") && SettingTable.named(name).isPresent());
-  }
-
-  /** How many settings are left out because they have Redis' default. */
-  int defaults() {
-    return defaults;
   }
 
   /** The text of a configuration file; empty if there is nothing to configure. */
@@ -140,7 +143,7 @@ final class SettingsPlan {
     } else if (RedisDefaults.isDefault(name, value)) {
       defaults++;
     } else if (name.equals("databases")) {
-      attention.add(line + ": memdi always has 16. Use keyspaces for more");
+      attention.add(line + ": memdi always has 16 in each keyspace");
     } else if (name.equals("maxmemory") && is("cluster-enabled", "yes")) {
       attention.add(
           line + " is for one node: give the sum of the primaries to memdi keyspace quota");
@@ -174,6 +177,8 @@ final class SettingsPlan {
       String key = row.scope() == SettingRow.Scope.KEYSPACE ? row.keyIn(keyspace) : row.key();
       live.add(new Live(line, key, parsed + (row.name().matches("timeout|tcp-.*") ? "s" : "")));
       switch (row.name()) {
+        case "maxmemory" ->
+            attention.add(line + " is only a quota: the nodes need the heap (memdi.limits.memory)");
         case "maxmemory-policy" ->
             attention.add(line + ": import the keys first, since an import needs noeviction");
         case "min-replicas-to-write" ->
@@ -209,13 +214,19 @@ final class SettingsPlan {
                   is("tls-auth-clients", "yes")
                       ? ", memdi.tls.client-certificates = required"
                       : ""));
-    } else if (isOpen && is("protected-mode", "yes")) {
+    } else if (is("port", "0")
+        || !setup.users.containsKey(UserRules.DEFAULT)
+        || (isOpen && is("protected-mode", "yes"))) {
       addLine(
-          "protected-mode yes, and no password is known", "memdi.node.resp.host = \"127.0.0.1\"");
-    } else if (addHost("memdi.node.resp.host") && !isOpen) {
+          is("port", "0") ? "port 0" : "no password is known, so only this machine can connect",
+          "memdi.node.resp.host = \"127.0.0.1\"");
+    } else if (addHost("memdi.node.resp.host")) {
       attention.add(
-          "a new cluster is open to all until it has its users: apply them before other machines"
-              + " can reach it. Without data on disk, it forgets them when all nodes stop");
+          isOpen
+              ? "other machines can connect, and need no password. If Redis gets --requirepass on"
+                  + " its command line, give its URL as the source"
+              : "a new cluster is open to all until it has its users: apply them before other"
+                  + " machines can reach it");
     }
   }
 
@@ -249,18 +260,31 @@ final class SettingsPlan {
         hasLog
             ? "appendonly yes, appendfsync " + value("appendfsync")
             : "appendonly no, save \"%s\"".formatted(value("save"));
-    if (!hasLog && value("save").isEmpty()) {
+    boolean isInMemory = !hasLog && value("save").isEmpty();
+    if (isInMemory && users.isEmpty()) {
       addLine(origin, "memdi.cluster.durability = memory");
+      if (!live.isEmpty()) {
+        attention.add("a cluster in memory forgets what --apply sets when all its nodes stop");
+      }
       return;
+    } else if (isInMemory) {
+      attention.add(
+          origin + ": memdi uses a disk all the same, or a restart would leave it without users");
     }
-    String durability = hasLog && is("appendfsync", "always") ? "sync" : "async";
-    addLine(origin, "memdi.cluster.durability = " + durability);
-    addLine("A directory for this node alone", "memdi.node.data = \"memdi-data\"");
+    if (hasLog && is("appendfsync", "always")) {
+      addLine(origin, "memdi.cluster.durability = sync");
+    } else {
+      addLine(origin, "memdi.cluster.durability = async");
+      addLine(
+          "as in Redis, a crash may lose the last writes",
+          "memdi.cluster.on-majority-loss = continue");
+    }
+    addLine("a directory for this node alone", "memdi.node.data = \"memdi-data\"");
   }
 
   /** A Sentinel's users have no rights to keys, so they must not become users of the cluster. */
   private void addSentinel() {
-    addLine("Each node answers as a Sentinel", "memdi.node.resp.enabled = on");
+    addLine("each node answers as a Sentinel", "memdi.node.resp.enabled = on");
     config.add("memdi.node.sentinel.enabled = on");
     addPort("memdi.node.sentinel.port", "port", setup.settings.getOrDefault("port", "26379"));
     if (!"yes".equalsIgnoreCase(setup.settings.get("protected-mode"))) {
@@ -269,7 +293,7 @@ final class SettingsPlan {
     addSentinelNames();
     List<String> rules = setup.users.getOrDefault(UserRules.DEFAULT, List.of());
     if (!rules.contains("nopass") || !rules.contains("on")) {
-      addLine("The Sentinel asks for a password", "memdi.node.sentinel.sign-in = on");
+      addLine("the Sentinel asks for a password", "memdi.node.sentinel.sign-in = on");
       attention.add("a Sentinel's users are left out: its clients sign in as users of the cluster");
     }
     setup.settings.keySet().stream()
@@ -292,8 +316,7 @@ final class SettingsPlan {
   }
 
   private void addLine(String comment, String line) {
-    config.add("# " + comment.replaceAll("\\p{Cntrl}", " "));
-    config.add(line);
+    config.add("%-42s # %s".formatted(line, comment.replaceAll("\\p{Cntrl}", " ")));
   }
 
   private String value(String name) {

@@ -32,8 +32,8 @@ final class SettingsReport {
         lines,
         "memdi does not know these. Check whether your clients depend on them:",
         Stream.of(String.join(", ", plan.unknown)).filter(it -> !it.isEmpty()));
-    if (plan.defaults() > 0) {
-      lines.addAll(List.of("", "Left out, since they have Redis' default: " + plan.defaults()));
+    if (plan.defaults > 0) {
+      lines.addAll(List.of("", "Settings with Redis' default, not listed: " + plan.defaults));
     }
     return lines.stream().map(TerminalText::line).toList();
   }

@@ -100,7 +100,41 @@ class RedisSettingsTest {
     for (String text : List.of("bind 0.0.0.0", "requirepass a\nport 0\ntls-port 6380")) {
       assertThat(load(plan(text)).node().resp().host()).isEqualTo("127.0.0.1");
     }
-    assertThat(load(plan("protected-mode no")).node().resp().host()).isEqualTo("0.0.0.0");
+    SettingsPlan open = plan("protected-mode no");
+    assertThat(load(open).node().resp().host()).isEqualTo("0.0.0.0");
+    assertThat(report(open)).contains("need no password", "--requirepass");
+  }
+
+  @Test
+  void redisWithoutAPortOrWithUnknownUsersOpensNoPort() throws IOException {
+    SettingsPlan socketOnly = plan("port 0\nunixsocket /run/r.sock\nprotected-mode no");
+    assertThat(load(socketOnly).node().resp().host()).isEqualTo("127.0.0.1");
+
+    RedisSetup setup = plan("protected-mode no").setup;
+    setup.users.clear(); // as if ACL LIST was refused
+    assertThat(load(new SettingsPlan(setup, "default", List.of())).node().resp().host())
+        .isEqualTo("127.0.0.1");
+  }
+
+  @Test
+  void passwordOfACacheOutlastsARestart() throws IOException {
+    assertThat(plan("save ''\nrequirepass a").configFile())
+        .contains("durability = async", "on-majority-loss = continue", "memdi.node.data");
+    assertThat(report(plan("save ''\nmaxmemory 1gb")))
+        .contains("durability = memory", "forgets", "memdi.limits.memory");
+  }
+
+  @Test
+  void reportTellsIfNoUserCanTakeBackups() throws IOException {
+    assertThat(report(plan("rename-command FLUSHALL ''"))).contains("take backups");
+    assertThat(report(plan("requirepass a"))).doesNotContain("take backups");
+  }
+
+  /** Otherwise {@code --apply} takes the user from the file for another one than the server's. */
+  @Test
+  void userIsTheSameAsAclListShowsIt() throws IOException {
+    assertThat(plan("user a on >x resetchannels -@all +get").users.getFirst().rules().rules())
+        .isEqualTo(plan("user a on >x +get").users.getFirst().rules().rules());
   }
 
   @Test
@@ -152,6 +186,8 @@ class RedisSettingsTest {
                 .hasMessageContaining("redis.conf, line ")
                 .hasMessageNotContaining("s3cret"));
     assertThatThrownBy(() -> plan("port\u00a01")).hasMessageContaining("no-break space");
+    assertThatThrownBy(() -> plan("include absent/redis.conf"))
+        .hasMessageContaining("there is no file absent/redis.conf");
     assertThatThrownBy(() -> plan("aclfile absent.acl")).hasMessageContaining("--acl-file");
   }
 
@@ -217,6 +253,7 @@ class RedisSettingsTest {
             List.of(
                 "", "port = 1", "include \"a.conf\"", "include file(\"a\")", "memdi {\nport 1\n}"))
         .noneMatch(RedisConfText::matches);
+    assertThat(RedisConfText.matches("memdi\n{\nlog # less\n{ level = WARN }\n}")).isFalse();
     try (Stream<Path> shipped = Files.list(Path.of("conf"))) {
       for (Path file : shipped.filter(it -> it.toString().endsWith(".conf")).toList()) {
         assertThat(RedisConfText.isIn(file)).as("%s", file).isFalse();

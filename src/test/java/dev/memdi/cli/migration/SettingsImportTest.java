@@ -116,7 +116,7 @@ class SettingsImportTest {
         slowlog-log-slower-than "5\\x300"
         slave-priority 7
         zset-max-ziplist-value 1kb
-        client-output-buffer-limit pubsub 1mb 1m 5
+        client-output-buffer-limit normal 0 0 0 slave 1mb 1mb 9 pubsub 1mb 1m 5
         rename-command FLUSHDB ""
         requirepass "old \\"one\\" é"
         user app on >a >'it\\'s' >gone <gone ~app:* %%R~shared:* &news.* +@all -@dangerous +info
