@@ -61,6 +61,7 @@ paths:
       summary: Get the value of a key
       parameters:
         - $ref: '#/components/parameters/keyspace'
+        - $ref: '#/components/parameters/database'
         - $ref: '#/components/parameters/databases'
         - $ref: '#/components/parameters/read'
         - $ref: '#/components/parameters/timeout'
@@ -118,6 +119,7 @@ paths:
       summary: Get the headers of a key without its value
       parameters:
         - $ref: '#/components/parameters/keyspace'
+        - $ref: '#/components/parameters/database'
         - $ref: '#/components/parameters/databases'
         - $ref: '#/components/parameters/read'
         - $ref: '#/components/parameters/timeout'
@@ -153,6 +155,7 @@ paths:
       parameters:
         - $ref: '#/components/parameters/ttl'
         - $ref: '#/components/parameters/keyspace'
+        - $ref: '#/components/parameters/database'
         - $ref: '#/components/parameters/databases'
         - $ref: '#/components/parameters/ack'
         - $ref: '#/components/parameters/timeout'
@@ -192,6 +195,7 @@ paths:
       summary: Delete a key
       parameters:
         - $ref: '#/components/parameters/keyspace'
+        - $ref: '#/components/parameters/database'
         - $ref: '#/components/parameters/databases'
         - $ref: '#/components/parameters/ack'
         - $ref: '#/components/parameters/timeout'
@@ -228,6 +232,7 @@ paths:
           description: The number to add; may be negative
           schema: {type: integer, format: int64, default: 1}
         - $ref: '#/components/parameters/keyspace'
+        - $ref: '#/components/parameters/database'
         - $ref: '#/components/parameters/databases'
         - $ref: '#/components/parameters/ack'
         - $ref: '#/components/parameters/timeout'
@@ -263,6 +268,7 @@ paths:
         exceed the size limit of values.
       parameters:
         - $ref: '#/components/parameters/keyspace'
+        - $ref: '#/components/parameters/database'
         - $ref: '#/components/parameters/databases'
         - $ref: '#/components/parameters/ack'
         - $ref: '#/components/parameters/timeout'
@@ -300,6 +306,7 @@ paths:
       summary: Read the type and the TTL of any key
       parameters:
         - $ref: '#/components/parameters/keyspace'
+        - $ref: '#/components/parameters/database'
         - $ref: '#/components/parameters/databases'
         - $ref: '#/components/parameters/read'
         - $ref: '#/components/parameters/timeout'
@@ -340,6 +347,7 @@ paths:
               - enum: [never]
               - $ref: '#/components/schemas/Duration'
         - $ref: '#/components/parameters/keyspace'
+        - $ref: '#/components/parameters/database'
         - $ref: '#/components/parameters/databases'
         - $ref: '#/components/parameters/ack'
         - $ref: '#/components/parameters/timeout'
@@ -373,6 +381,7 @@ paths:
       parameters:
         - $ref: '#/components/parameters/ttl'
         - $ref: '#/components/parameters/keyspace'
+        - $ref: '#/components/parameters/database'
         - $ref: '#/components/parameters/databases'
         - $ref: '#/components/parameters/ack'
         - $ref: '#/components/parameters/timeout'
@@ -415,6 +424,7 @@ paths:
         - $ref: '#/components/parameters/elementAfter'
         - $ref: '#/components/parameters/elementCount'
         - $ref: '#/components/parameters/keyspace'
+        - $ref: '#/components/parameters/database'
         - $ref: '#/components/parameters/databases'
         - $ref: '#/components/parameters/read'
         - $ref: '#/components/parameters/timeout'
@@ -446,6 +456,7 @@ paths:
         leaderless keyspace, each member is changed by itself.
       parameters:
         - $ref: '#/components/parameters/keyspace'
+        - $ref: '#/components/parameters/database'
         - $ref: '#/components/parameters/databases'
         - $ref: '#/components/parameters/elementTtl'
         - $ref: '#/components/parameters/ack'
@@ -484,6 +495,7 @@ paths:
       summary: Ask whether a set has a member
       parameters:
         - $ref: '#/components/parameters/keyspace'
+        - $ref: '#/components/parameters/database'
         - $ref: '#/components/parameters/databases'
         - $ref: '#/components/parameters/read'
         - $ref: '#/components/parameters/timeout'
@@ -514,6 +526,7 @@ paths:
         - $ref: '#/components/parameters/elementAfter'
         - $ref: '#/components/parameters/elementCount'
         - $ref: '#/components/parameters/keyspace'
+        - $ref: '#/components/parameters/database'
         - $ref: '#/components/parameters/databases'
         - $ref: '#/components/parameters/read'
         - $ref: '#/components/parameters/timeout'
@@ -545,6 +558,7 @@ paths:
         leaderless keyspace, each field is changed by itself.
       parameters:
         - $ref: '#/components/parameters/keyspace'
+        - $ref: '#/components/parameters/database'
         - $ref: '#/components/parameters/databases'
         - $ref: '#/components/parameters/elementTtl'
         - $ref: '#/components/parameters/ack'
@@ -583,6 +597,7 @@ paths:
       summary: Get the value of a field of a hash
       parameters:
         - $ref: '#/components/parameters/keyspace'
+        - $ref: '#/components/parameters/database'
         - $ref: '#/components/parameters/databases'
         - $ref: '#/components/parameters/read'
         - $ref: '#/components/parameters/timeout'
@@ -617,6 +632,7 @@ paths:
           description: The number to add; may be negative
           schema: {type: integer, format: int64, default: 1}
         - $ref: '#/components/parameters/keyspace'
+        - $ref: '#/components/parameters/database'
         - $ref: '#/components/parameters/databases'
         - $ref: '#/components/parameters/ack'
         - $ref: '#/components/parameters/timeout'
@@ -666,6 +682,20 @@ paths:
             Only keys that match this glob pattern of Redis. `limit` then counts the examined keys, and
             is memdi.limits.scan by default. Can not be combined with count.
           schema: {type: string, maxLength: 256}
+        - name: type
+          in: query
+          description: Only keys of this type. `limit` then works as with match, and `show` is `names` by default.
+          schema: {enum: [string, hash, set, list, zset, stream]}
+        - name: sizes
+          in: query
+          description: 'true: add `elements` to each collection. `show` is then `names` by default.'
+          schema: {type: boolean, default: false}
+        - name: largest
+          in: query
+          description: >
+            Only this many keys of the page, those with the most `memoryBytes` first. `limit` then works
+            as with match, and `show` is `names` by default. Can not be combined with sizes.
+          schema: {type: integer, minimum: 1}
         - name: show
           in: query
           description: >
@@ -677,6 +707,7 @@ paths:
           description: 'true: return only the number of keys; can not be combined with limit or after'
           schema: {type: boolean, default: false}
         - $ref: '#/components/parameters/keyspace'
+        - $ref: '#/components/parameters/database'
         - $ref: '#/components/parameters/databases'
         - $ref: '#/components/parameters/read'
         - $ref: '#/components/parameters/timeout'
@@ -698,6 +729,35 @@ paths:
         '503': {$ref: '#/components/responses/unavailable'}
         '504': {$ref: '#/components/responses/unknown'}
 
+  /databases:
+    get:
+      operationId: countDatabases
+      tags: [keys]
+      summary: Count the keys of each database
+      parameters:
+        - $ref: '#/components/parameters/keyspace'
+        - $ref: '#/components/parameters/read'
+        - $ref: '#/components/parameters/timeout'
+      responses:
+        '200':
+          description: The keys that the user may read, in each database that the user can select
+          headers:
+            Memdi-Staleness-Millis: {$ref: '#/components/headers/Memdi-Staleness-Millis'}
+            Memdi-Copies: {$ref: '#/components/headers/Memdi-Copies'}
+          content:
+            application/json:
+              schema:
+                type: object
+                required: [keys]
+                properties:
+                  keys: {type: array, items: {type: integer, format: int64}, description: By the number of the database}
+                  internal: {type: integer, format: int64, description: The keys that hold scripts and their clocks; 0 unless the user may read all keys}
+        '400': {$ref: '#/components/responses/invalid'}
+        '422': {$ref: '#/components/responses/unprocessable'}
+        '429': {$ref: '#/components/responses/busy'}
+        '503': {$ref: '#/components/responses/unavailable'}
+        '504': {$ref: '#/components/responses/unknown'}
+
   /batch:
     post:
       operationId: batch
@@ -710,6 +770,7 @@ paths:
         nothing changes.
       parameters:
         - $ref: '#/components/parameters/keyspace'
+        - $ref: '#/components/parameters/database'
         - $ref: '#/components/parameters/databases'
         - $ref: '#/components/parameters/ack'
         - $ref: '#/components/parameters/timeout'
@@ -746,6 +807,7 @@ paths:
       description: The values of one shard are a consistent snapshot; different shards are read independently.
       parameters:
         - $ref: '#/components/parameters/keyspace'
+        - $ref: '#/components/parameters/database'
         - $ref: '#/components/parameters/databases'
         - $ref: '#/components/parameters/read'
         - $ref: '#/components/parameters/timeout'
@@ -780,6 +842,7 @@ paths:
       description: Atomic within each shard, but not across shards.
       parameters:
         - $ref: '#/components/parameters/keyspace'
+        - $ref: '#/components/parameters/database'
         - $ref: '#/components/parameters/databases'
         - $ref: '#/components/parameters/ack'
         - $ref: '#/components/parameters/timeout'
@@ -818,6 +881,7 @@ paths:
         and then replies with null.
       parameters:
         - $ref: '#/components/parameters/keyspace'
+        - $ref: '#/components/parameters/database'
         - $ref: '#/components/parameters/ack'
         - $ref: '#/components/parameters/read'
         - $ref: '#/components/parameters/timeout'
@@ -856,10 +920,15 @@ paths:
     post:
       operationId: runResp
       tags: [many]
-      summary: Open one connection of the Redis protocol, as the web console does
+      summary: Open one connection of the Redis protocol, as the console and the command line do
       description: Each command needs the same rights as on the Redis port. End the requests with QUIT.
       parameters:
+        - name: heartbeat
+          in: query
+          description: 'true: send a line feed after each 15 s without replies, so that the connection stays open'
+          schema: {type: boolean, default: false}
         - $ref: '#/components/parameters/keyspace'
+        - $ref: '#/components/parameters/database'
       requestBody:
         required: true
         description: Requests in the Redis protocol, at most 1 MiB
@@ -868,7 +937,7 @@ paths:
             schema: {}
       responses:
         '200':
-          description: The replies in the Redis protocol. The stream ends with the connection, or before it would exceed 4 MiB
+          description: The replies in the Redis protocol. The stream ends with the connection, or when more than 4 MiB would wait for the client
           content:
             application/octet-stream:
               schema: {}
@@ -1001,6 +1070,7 @@ paths:
         least every 15 seconds.
       parameters:
         - $ref: '#/components/parameters/keyspace'
+        - $ref: '#/components/parameters/database'
         - name: prefix
           in: query
           description: Only keys that start with these bytes
@@ -2205,6 +2275,11 @@ components:
       in: query
       description: The name of a keyspace
       schema: {type: string, default: default}
+    database:
+      name: database
+      in: query
+      description: A numbered database of Redis. Others than 0 need the right to SELECT, and a keyspace with leaders
+      schema: {type: integer, minimum: 0, maximum: 15, default: 0}
     quotaBytes:
       name: bytes
       in: query
@@ -2502,13 +2577,15 @@ components:
             properties:
               key: {type: string}
               keyBase64: {type: string, contentEncoding: base64}
-              type: {enum: [string, hash, set]}
+              type: {enum: [string, hash, set, list, zset, stream]}
               value: {type: string}
               valueBase64: {type: string, contentEncoding: base64}
+              elements: {type: integer, format: int64, description: 'With sizes: the length of a collection'}
+              memoryBytes: {type: integer, format: int64, description: 'With largest: the reply of MEMORY USAGE'}
               revision: {type: integer, format: int64}
               revisionText: {$ref: '#/components/schemas/RevisionText'}
               ttlMillis: {type: integer, format: int64}
-        examined: {type: integer, description: 'With match: the keys of this page, also those that do not match'}
+        examined: {type: integer, description: 'With match, type or largest: the keys of this page, also those that are left out'}
         next: {$ref: '#/components/schemas/Next'}
     Members:
       type: object

@@ -5,6 +5,7 @@ import dev.memdi.access.Access;
 import dev.memdi.access.OpenPorts;
 import dev.memdi.admin.AdministratorClient;
 import dev.memdi.admin.EdgeFindings;
+import dev.memdi.admin.RedisGateway;
 import dev.memdi.api.NodeId;
 import dev.memdi.cluster.Members;
 import dev.memdi.cluster.NodeRole;
@@ -157,7 +158,9 @@ public final class Memdi implements Extension {
     return new ExtensionId<>() {
       @Override
       public Memdi createExtension(ActorSystem<?> system) {
-        return new Memdi(system, safety, storeRules);
+        Memdi memdi = new Memdi(system, safety, storeRules);
+        RedisGateway.of(system).startOnDemand(memdi::startResp); // if the Redis port is closed
+        return memdi;
       }
     };
   }
@@ -211,6 +214,7 @@ public final class Memdi implements Extension {
    */
   public Optional<InetSocketAddress> serveHttp() {
     NodeAccess.check(OpenPorts.http(settings.node()), access, settings);
+
     return settings.node().http().enabled()
         ? Optional.of(
             HttpEdge.serve(
@@ -230,23 +234,24 @@ public final class Memdi implements Extension {
   public Optional<InetSocketAddress> serveResp() {
     NodeAccess.check(OpenPorts.resp(settings.node()), access, settings);
     return settings.node().resp().enabled()
-        ? Optional.of(
-            RespEdge.serve(
-                    system,
-                    LoopExecutor.threadsOf(system).toCompletableFuture().join(),
-                    live,
-                    id,
-                    version(),
-                    routers,
-                    administration,
-                    access,
-                    channels,
-                    placement,
-                    new SystemClock(),
-                    meters)
-                .toCompletableFuture()
-                .join())
+        ? Optional.of(startResp().listen(system).toCompletableFuture().join())
         : Optional.empty();
+  }
+
+  private RespEdge startResp() {
+    return RespEdge.start(
+        system,
+        LoopExecutor.threadsOf(system).toCompletableFuture().join(),
+        live,
+        id,
+        version(),
+        routers,
+        administration,
+        access,
+        channels,
+        placement,
+        new SystemClock(),
+        meters);
   }
 
   /**

@@ -30,12 +30,15 @@ public final class RedisGateway implements Extension {
     Runnable connect(
         Caller caller,
         String keyspace,
+        int database,
         Bytes requests,
         Predicate<byte[]> replies,
         Runnable whenClosed);
   }
 
   private volatile @Nullable Server server;
+
+  private Runnable start = () -> {};
 
   private RedisGateway() {}
 
@@ -47,8 +50,16 @@ public final class RedisGateway implements Extension {
     server = started;
   }
 
-  /** Empty if the node does not serve the Redis protocol. */
-  public Optional<Server> server() {
+  /** Sets what starts and registers a server, if a request finds none. */
+  public synchronized void startOnDemand(Runnable how) {
+    start = how;
+  }
+
+  /** Empty if this is no node of a cluster. It may block, so no event loop may call it. */
+  public synchronized Optional<Server> server() {
+    if (server == null) {
+      start.run();
+    }
     return Optional.ofNullable(server);
   }
 }

@@ -13,9 +13,13 @@ export class Problem extends Error {
   }
 }
 
+/** The pages name a database like a keyspace: `cache@2` is database 2 of `cache`. */
+export const scopeOf = (keyspace, database) => (Number(database) ? `${keyspace}@${database}` : keyspace);
+
 /** The values of `query` are percent-encoded. Those that are undefined or empty are left out. */
 export function address(path, query = {}) {
-  const fields = Object.entries(query).filter(([, value]) => value !== undefined && value !== '');
+  const [keyspace, database] = query.keyspace?.split('@') ?? [];
+  const fields = Object.entries({ ...query, keyspace, database }).filter(([, value]) => value !== undefined && value !== '');
   const text = fields.map(([name, value]) => `${name}=${value}`).join('&');
   return new URL(text ? `${path}?${text}` : path, root);
 }

@@ -20,7 +20,7 @@ export async function readPage(keyspace, folder, after) {
   let limit = ROWS;
   for (let i = 0; i < REQUESTS && rows.size < ROWS; i++) {
     const query = { keyspace, prefix: folder, after: next, limit, show: 'all' };
-    const page = await json('kv', { query });
+    const page = await withSizes(query);
     const before = rows.size;
     let last;
     for (const entry of page.entries) {
@@ -41,6 +41,21 @@ export async function readPage(keyspace, folder, after) {
     limit = Math.min(ROWS, Math.max(2, 2 * (rows.size - before)));
   }
   return { rows: [...rows.values()], next };
+}
+
+const withoutSizes = new Set(); // keyspaces in which the user may not count elements
+
+/** Lists keys, with the number of elements of each collection if the user may know it. */
+export async function withSizes(query) {
+  try {
+    return await json('kv', { query: { ...query, sizes: !withoutSizes.has(query.keyspace) } });
+  } catch (problem) {
+    if (problem.status !== 403 || withoutSizes.has(query.keyspace)) {
+      throw problem;
+    }
+    withoutSizes.add(query.keyspace);
+    return json('kv', { query });
+  }
 }
 
 /** The folder below `folder` that the key is in; undefined if it is in `folder` itself. */

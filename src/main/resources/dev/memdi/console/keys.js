@@ -2,6 +2,7 @@
 
 import { address, json } from './api.js';
 import { byId, element, list, say } from './dom.js';
+import { countDatabases, showDatabases } from './databases.js';
 import { checkKey, openEditor } from './editor.js';
 import { readPage } from './folders.js';
 import { SEPARATOR, bytesOf, encode, label } from './names.js';
@@ -13,6 +14,7 @@ const PAUSE = 1000; // between two looks, however fast the keys change
 const REST = 15_000; // between two looks if no change is heard of
 const PREVIEW = 120;
 const PATTERN = '='; // begins a pattern in place of a folder: in a name, it is %3D
+const ELEMENTS = { hash: 'field', set: 'member', zset: 'member', list: 'item', stream: 'item' };
 
 let shown; // {keyspace, folder, key}
 let starts = [undefined]; // where each page up to this one begins
@@ -27,10 +29,25 @@ export const linkTo = (keyspace, folder = '', key = '') =>
 
 const isSearch = () => shown.folder.startsWith(PATTERN);
 
+/** What the folder asks for. A search has the form `=pattern;type;largest`. */
+function wanted() {
+  const literal = label(shown.folder).replace(/[*?[\\]/g, '\\$&');
+  const [pattern, type = '', largest] = shown.folder.slice(1).split(';');
+  return isSearch() ? { pattern: label(pattern), type, largest } : { pattern: `${literal}*`, type: '' };
+}
+
+function find({ pattern, type, largest }) {
+  const prefix = pattern.match(/^([^*?[\\]*)\*$/)?.[1];
+  const options = `;${type};${largest ? 'largest' : ''}`.replace(/;+$/, '');
+  const folder = prefix === undefined || options ? PATTERN + encode(pattern) + options : encode(prefix);
+  location.hash = linkTo(shown.keyspace, folder);
+}
+
 export function openKeys(place) {
   const isOther = shown?.keyspace !== place.keyspace || shown?.folder !== place.folder;
   shown = place;
   showPath();
+  showDatabases(place.keyspace);
   openEditor(place, linkTo(place.keyspace, place.folder));
   if (isOther) {
     starts = [undefined];
@@ -47,14 +64,18 @@ export function openKeys(place) {
 function startSearch() {
   endSearch();
   say(byId('second-column'), isSearch() ? 'Type' : 'Value');
+  const { pattern, type, largest } = wanted();
+  say(byId('third-column'), largest ? 'Memory' : 'Size');
+  byId('type-filter').value = type;
+  byId('largest').setAttribute('aria-pressed', Boolean(largest));
   if (isSearch()) {
-    byId('beginning').value = label(shown.folder.slice(1));
+    byId('beginning').value = pattern;
     byId('keys').removeAttribute('aria-busy');
     byId('pages').hidden = true;
-    search(shown.keyspace, byId('beginning').value, (rows) => {
+    search(shown.keyspace, wanted(), (rows) => {
       showRows(rows, ({ name }) => name);
       showMarked();
-      say(byId('count'), counted(rows.length, 'key'));
+      say(byId('count'), counted(rows.length, largest ? 'largest key' : 'key'));
       byId('empty').hidden = rows.length > 0;
     });
   }
@@ -110,6 +131,7 @@ async function look() {
   timer = undefined;
   const own = ++looks;
   const { keyspace, folder } = shown;
+  countDatabases();
   if (isSearch()) { // its matches are not read again
     await checkKey();
     return;
@@ -123,12 +145,13 @@ async function look() {
       return; // another look has begun
     }
     next = page.next;
-    showRows(page.rows, (row) => `${row.folder ? 'folder' : 'key'} ${row.name}`);
+    showRows(page.rows, idOf);
     showMarked();
     say(byId('count'), counted(count, 'key'));
     byId('empty').hidden = page.rows.length > 0;
     say(byId('empty'), folder ? `No key begins with ${label(folder)}` : 'There are no keys yet.');
     say(byId('keys-trouble'), '');
+    countFolders(keyspace, page.rows);
   } catch (problem) {
     if (own === looks) {
       say(byId('keys-trouble'), `The keys can't be read: ${problem.message}. Trying again…`);
@@ -144,10 +167,32 @@ async function look() {
   }
 }
 
+const folderCounts = new Map(); // by link: {text, at}
+
+/** One after the other, and seldom: a count may read all keys of its folder from a disk. */
+async function countFolders(keyspace, rows) {
+  const [own, now] = [looks, Date.now()];
+  const links = rows.filter(({ folder }) => folder).map(({ name }) => [linkTo(keyspace, name), name]);
+  folderCounts.forEach((_, link) => links.some(([one]) => one === link) || folderCounts.delete(link));
+  for (const [link, prefix] of links.filter(([one]) => !(folderCounts.get(one)?.at > now - REST))) {
+    const { count } = await json('kv', { query: { keyspace, prefix, count: true } }).catch(() => ({}));
+    if (count === undefined) {
+      return;
+    }
+    folderCounts.set(link, { text: counted(count, 'key'), at: now });
+    if (own !== looks) {
+      return;
+    }
+    showRows(rows, idOf);
+  }
+}
+
+const idOf = ({ folder, name }) => `${folder ? 'folder' : 'key'} ${name}`;
+
 const showRows = list(byId('rows'), ({ name, folder }) => {
   const link = element('a', { title: label(name) });
   const value = element('td', { class: 'preview' });
-  const size = element('td', { class: 'number' });
+  const size = element('td', { class: 'number size' });
   const ttl = element('td', { class: 'number roomy' });
   return {
     root: element('tr', { 'data-key': folder ? '' : name }, element('th', {}, link), value, size, ttl),
@@ -158,15 +203,16 @@ const showRows = list(byId('rows'), ({ name, folder }) => {
       link.href = folder ? linkTo(shown.keyspace, name) : linkTo(shown.keyspace, shown.folder, name);
       if (folder) {
         say(value, 'folder');
+        say(size, folderCounts.get(linkTo(shown.keyspace, name))?.text ?? '');
         value.classList.add('binary');
         return;
       }
-      const { type, value: text, valueBase64, ttlMillis } = entry;
+      const { type, value: text, valueBase64, ttlMillis, elements, memoryBytes } = entry;
       say(ttl, ttlMillis === undefined ? '' : remaining(ttlMillis));
       if (type !== 'string' || isSearch()) {
         say(value, type);
         value.classList.add('binary');
-        say(size, '');
+        say(size, memoryBytes ? bytes(memoryBytes) : elements ? counted(elements, ELEMENTS[type]) : '');
       } else {
         say(value, text === undefined ? 'bytes that are not text' : text.slice(0, PREVIEW));
         value.classList.toggle('binary', text === undefined);
@@ -198,10 +244,10 @@ const showSteps = list(byId('path'), () => {
 
 function showPath() {
   const { keyspace, folder } = shown;
-  const steps = [{ text: keyspace, href: linkTo(keyspace) }];
+  const steps = [{ text: keyspace.replace(/@(.*)/, '[$1]'), href: linkTo(keyspace) }];
   let end = 0;
   if (isSearch()) {
-    steps.push({ text: label(folder.slice(1)), href: linkTo(keyspace, folder) });
+    steps.push({ text: wanted().pattern, href: linkTo(keyspace, folder) });
   }
   for (const part of isSearch() ? [] : folder.split(SEPARATOR)) {
     const start = end;
@@ -226,10 +272,14 @@ function turn(step) {
   look();
 }
 
+byId('type-filter').addEventListener('change', ({ target }) => find({ ...wanted(), type: target.value }));
+byId('largest').addEventListener('click', () => find({ ...wanted(), largest: !wanted().largest }));
 byId('find').addEventListener('submit', (event) => {
   event.preventDefault();
   const { value } = byId('beginning');
-  const folder = (/[*?[\\]/.test(value) ? PATTERN : '') + encode(value);
+  const isPattern = /[*?[\\]/.test(value);
+  const options = isSearch() ? shown.folder.replace(/^[^;]*/, '') : '';
+  const folder = isPattern || options ? PATTERN + encode(isPattern ? value : `${value}*`) + options : encode(value);
   if (folder === shown.folder && isSearch()) {
     startSearch();
   }

@@ -1,10 +1,12 @@
 // The entry point: reads the user's rights, and shows the page that the address names.
 
-import { ask } from './api.js';
+import { ask, scopeOf } from './api.js';
 import { byId, element, list, say } from './dom.js';
 import { closeKeys, linkTo, openKeys } from './keys.js';
 import { startOverview } from './overview.js';
 import { may, readRights, readable, rights } from './rights.js';
+import { pauseSearch } from './search.js';
+import { openSlowLog } from './slowlog.js';
 import { openTerminal } from './terminal.js';
 import { openUsers } from './users.js';
 
@@ -22,11 +24,15 @@ async function start() {
   say(byId('user'), rights.user ?? '');
   byId('sign-in').hidden = rights.user !== null || may('operate');
   byId('to-cluster').hidden = !may('status');
+  byId('to-slow').hidden = !may('status');
   byId('to-users').hidden = !may('manage');
   byId('new-keyspace').hidden = !may('operate');
   showChoices();
   byId('keyspace').addEventListener('change', ({ target }) => {
     location.hash = linkTo(target.value);
+  });
+  byId('database').addEventListener('change', ({ target }) => {
+    location.hash = linkTo(scopeOf(byId('keyspace').value, target.value));
   });
   window.addEventListener('hashchange', async () => {
     const isOtherPage = byId(pageOf(location.hash)).hidden;
@@ -54,6 +60,9 @@ function pageOf(hash) {
   if (hash === '#users' && may('manage')) {
     return 'users';
   }
+  if (hash === '#slow' && may('status')) {
+    return 'slow';
+  }
   if (readable().length > 0 && hash !== '#commands' && (hash.startsWith('#keys') || !may('status'))) {
     return 'keys';
   }
@@ -61,15 +70,19 @@ function pageOf(hash) {
 }
 
 function show() {
-  const [, keyspace, folder = '', key = ''] = location.hash.slice(1).split('/');
+  const [, scope = '', folder = '', key = ''] = location.hash.slice(1).split('/');
+  const [keyspace, database] = scope.split('@');
   const page = pageOf(location.hash);
   byId('notice').hidden = true;
-  for (const name of ['cluster', 'keys', 'terminal', 'users']) {
+  for (const name of ['cluster', 'keys', 'terminal', 'slow', 'users']) {
     byId(name).hidden = name !== page;
     byId(`to-${name}`).setAttribute('aria-current', name === page ? 'page' : 'false');
   }
   if (page === 'terminal') {
     openTerminal();
+  }
+  if (page === 'slow') {
+    openSlowLog();
   }
   if (page === 'users') {
     openUsers();
@@ -77,9 +90,10 @@ function show() {
   if (page === 'keys') {
     const known = readable().includes(keyspace) ? keyspace : readable()[0];
     byId('keyspace').value = known;
-    openKeys({ keyspace: known, folder, key });
+    openKeys({ keyspace: scopeOf(known, known === keyspace && database), folder, key });
   } else {
     closeKeys();
+    pauseSearch();
   }
 }
 

@@ -1,9 +1,11 @@
 // The Redis protocol, with the quoting and the output of redis-cli. Its strings have one character
 // for each byte.
 
+import { ask } from './api.js';
+
 export const lettersOf = (bytes) => Array.from(bytes, (byte) => String.fromCharCode(byte)).join('');
 export const octetsOf = (letters) => Uint8Array.from(letters, (letter) => letter.charCodeAt(0));
-const readable = (letters) => new TextDecoder().decode(octetsOf(letters));
+export const readable = (letters) => new TextDecoder().decode(octetsOf(letters));
 
 const ESCAPES = { n: '\n', r: '\r', t: '\t', b: '\b', a: '\x07' };
 const WORD = /([^ \t\r\n"']*)(?:"((?:[^"\\]|\\.)*)"|'((?:\\'|\\(?!')|[^'\\])*)')?(?=[ \t\r\n]|$)/sy;
@@ -59,6 +61,18 @@ export function parse(letters, at = 0) {
     end = item.end;
   }
   return { kind, items, end };
+}
+
+/** Runs one command, and resolves with its reply: a string, or lists of strings. */
+export async function replyTo(keyspace, ...words) {
+  const body = octetsOf(request(words) + request(['QUIT']));
+  const response = await ask('resp', { method: 'POST', query: { keyspace }, body });
+  const reply = parse(lettersOf(new Uint8Array(await response.arrayBuffer())));
+  if (!reply || reply.kind === '-') {
+    throw new Error(reply?.text ?? 'the reply was cut short');
+  }
+  const plain = ({ text, items }) => items?.map(plain) ?? text;
+  return plain(reply);
 }
 
 const SHORT = { '\n': 'n', '\r': 'r', '\t': 't', '\b': 'b', '\x07': 'a', '"': '"', '\\': '\\' };

@@ -12,7 +12,7 @@ export async function readRights() {
 /** Whether the user may do this to the cluster: `status`, `operate` or `manage`. */
 export const may = (verb) => rights.cluster.includes(verb);
 
-const of = (keyspace) => rights.keyspaces.find((one) => one.keyspace === keyspace);
+const of = (keyspace) => rights.keyspaces.find((one) => one.keyspace === keyspace.split('@')[0]);
 
 /** Whether the user may write the key, or any key of the keyspace. */
 export function mayWrite(keyspace, key) {

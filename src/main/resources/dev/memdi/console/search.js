@@ -1,7 +1,9 @@
-// Finds keys by a glob pattern. The node examines one page of keys for each request.
+// Finds keys by a glob pattern and a type, or the largest of them.
+// The node examines one page of keys for each request.
 
 import { json } from './api.js';
 import { byId, say } from './dom.js';
+import { withSizes } from './folders.js';
 import { encode, nameOf } from './names.js';
 import { readablePrefixes } from './rights.js';
 import { whole } from './units.js';
@@ -9,15 +11,17 @@ import { whole } from './units.js';
 const MATCHES = 100; // a search pauses after this many more matches,
 const KEYS = 200_000; // or after this many more keys
 
-let current; // {keyspace, match, show, rows, prefixes, after, examined, total, run}
+const LARGEST = 50;
+
+let current; // {keyspace, match, type, largest, show, rows, prefixes, after, examined, total, run}
 
 /** @param show gets all rows that were found so far */
-export function search(keyspace, pattern, show) {
+export function search(keyspace, { pattern, type, largest }, show) {
   const fixed = pattern.match(/^[^*?[\\]*/)[0];
   const prefixes = readablePrefixes(keyspace)
     .filter((own) => own.startsWith(fixed) || fixed.startsWith(own))
     .map((own) => encode(own.length > fixed.length ? own : fixed));
-  const own = { keyspace, match: encode(pattern), show, rows: [], prefixes, examined: 0 };
+  const own = { keyspace, match: encode(pattern), type, largest, show, rows: [], prefixes, examined: 0 };
   current = own;
   Promise.all(prefixes.map((prefix) => json('kv', { query: { keyspace, prefix, count: true } }))).then(
     (counts) => (own.total = counts.reduce((sum, { count }) => sum + count, 0)),
@@ -31,25 +35,38 @@ export function endSearch() {
   byId('search').hidden = true;
 }
 
+/** A search for the largest keys would go on behind another page. */
+export function pauseSearch() {
+  if (current?.run) {
+    current.run = undefined;
+    report(current);
+  }
+}
+
 export function forget(name) {
   current?.show((current.rows = current.rows.filter((row) => row.name !== name)));
 }
 
 async function resume(own) {
-  const { keyspace, match, prefixes } = own;
+  const { keyspace, match, type, largest, prefixes } = own;
   const [lastRow, lastKey] = [own.rows.length + MATCHES, own.examined + KEYS];
   const run = (own.run = {});
   const isWanted = () => own === current && own.run === run;
   let trouble = '';
   try {
-    while (prefixes.length && own.rows.length < lastRow && own.examined < lastKey) {
+    while (prefixes.length && (largest || (own.rows.length < lastRow && own.examined < lastKey))) {
       report(own);
-      const query = { keyspace, match, prefix: prefixes[0], after: own.after, show: 'names' };
-      const { entries, examined, next } = await json('kv', { query });
+      const query = { keyspace, match, type, prefix: prefixes[0], after: own.after, show: 'names' };
+      const { entries, examined, next } = await (largest
+        ? json('kv', { query: { ...query, largest: LARGEST } })
+        : withSizes(query));
       if (!isWanted()) {
         return;
       }
       own.rows.push(...entries.map((entry) => ({ name: nameOf(entry), entry })));
+      if (largest) {
+        own.rows.sort((a, b) => b.entry.memoryBytes - a.entry.memoryBytes).splice(LARGEST);
+      }
       own.examined += examined;
       own.after = next;
       prefixes.splice(0, next === undefined ? 1 : 0);
@@ -73,13 +90,12 @@ function report({ rows, show, prefixes, examined, total, run }, trouble = '') {
   say(byId('search-toggle'), run ? 'Stop' : 'Continue');
   byId('search-toggle').hidden = isDone;
   say(byId('keys-trouble'), trouble);
-  say(byId('empty'), isDone ? 'No key matches this pattern.' : 'No match so far.');
+  say(byId('empty'), isDone ? 'No key matches.' : 'No match so far.');
 }
 
 byId('search-toggle').addEventListener('click', () => {
   if (current.run) {
-    current.run = undefined;
-    report(current);
+    pauseSearch();
   } else {
     resume(current);
   }

@@ -1,17 +1,20 @@
 // Runs Redis commands. Each input has a connection of its own.
 
-import { ask } from './api.js';
+import { ask, scopeOf } from './api.js';
 import { confirmed } from './dialog.js';
 import { byId, element, say } from './dom.js';
 import { format, lettersOf, octetsOf, parse, request, split } from './resp.js';
+import { closeSuggestions, loadSuggestions, takesKey } from './suggest.js';
 
+const REPLY_BYTES = 4 << 20; // more would freeze the page
 const KEPT = 100; // inputs in the history, and on the page
 const REPORTS = /^(info|lolwut|cluster (nodes|info)|client (list|info)|latency (graph|doctor)|memory doctor)\b/;
 const ENDLESS = /^([ps]?subscribe|monitor)\b/;
 const SECRET = /^(auth|acl setuser|hello .*auth|config set .*(pass|auth)|migrate .*auth)/s;
 const FLEETING = /^(auth|hello \d|watch|readonly|client (keyspace|ack|read|setname|tracking) )/;
 
-const [input, log, keyspace] = ['command', 'replies', 'command-keyspace'].map(byId);
+const [input, log, keyspace, databases] = ['command', 'replies', 'command-keyspace', 'command-database'].map(byId);
+databases.append(...Array.from({ length: 16 }, (_, number) => element('option', {}, number)));
 const past = JSON.parse(sessionStorage.getItem('commands') ?? '[]');
 let recalled = past.length;
 let draft = '';
@@ -21,11 +24,11 @@ let running; // stops the input that runs
 const lineOf = (words) => words.join(' ').toLowerCase();
 
 function showPrompt(chosen = database) {
-  database = chosen;
+  databases.value = database = chosen;
   say(byId('prompt'), `${keyspace.value}${database === '0' ? '' : `[${database}]`}>`);
 }
 
-export const openTerminal = () => (showPrompt(), input.focus());
+export const openTerminal = () => (showPrompt(), loadSuggestions(keyspace.value), input.focus());
 
 async function submit() {
   const text = input.value.trim();
@@ -50,6 +53,7 @@ async function submit() {
   }
   recalled = past.length;
   input.value = '';
+  closeSuggestions();
   const echo = element('b', {}, element('span', {}, byId('prompt').textContent), ` ${isSecret ? '(hidden: it has a secret)' : text}`);
   const entry = log.appendChild(element('div', {}, echo));
   log.children[log.children.length - KEPT - 1]?.remove();
@@ -69,25 +73,25 @@ async function submit() {
 
 async function run(commands, lines, print) {
   const isEndless = ENDLESS.test(lines.at(-1));
-  const all = [['SELECT', database], ...commands, ...(isEndless ? [] : [['QUIT']])];
-  const body = octetsOf(all.slice(database === '0' ? 1 : 0).map(request).join(''));
-  const options = { method: 'POST', query: { keyspace: keyspace.value }, body, signal: running.signal };
+  const all = [...commands, ...(isEndless ? [] : [['QUIT']])];
+  const body = octetsOf(all.map(request).join(''));
+  const query = { keyspace: scopeOf(keyspace.value, database), heartbeat: true };
+  const options = { method: 'POST', query, body, signal: running.signal };
   const reader = (await ask('resp', options)).body.getReader();
   let letters = '';
-  for (let i = database === '0' ? 0 : -1; i < commands.length || isEndless; i++) {
+  let room = REPLY_BYTES;
+  for (let i = 0; i < commands.length || isEndless; i++) {
     let reply;
-    while (!(reply = parse(letters))) {
+    while (!(reply = parse((letters = letters.replace(/^\n+/, ''))))) { // without heartbeats
       log.scrollTop = log.scrollHeight;
       const { value, done } = await reader.read();
-      if (done) {
+      if (done || (room -= value.length) < 0) {
         throw new Error('the replies have ended');
       }
       letters += lettersOf(value);
     }
     letters = letters.slice(reply.end);
-    if (i >= 0 || reply.kind === '-') {
-      print(format(reply, REPORTS.test(lines[i])), reply.kind === '-' ? 'error' : '');
-    }
+    print(format(reply, REPORTS.test(lines[i])), reply.kind === '-' ? 'error' : '');
     if (reply.kind === '-' && i === commands.length - 1) {
       return;
     }
@@ -116,9 +120,14 @@ function recall(step) {
   draft = recalled === past.length ? input.value : draft;
   recalled = Math.max(0, Math.min(past.length, recalled + step));
   input.value = past[recalled] ?? draft;
+  closeSuggestions();
 }
 
 input.addEventListener('keydown', (event) => {
+  if (takesKey(event)) {
+    event.preventDefault();
+    return;
+  }
   const { value, selectionStart } = input;
   const action = {
     Enter: enter,
@@ -133,4 +142,5 @@ input.addEventListener('keydown', (event) => {
 });
 byId('run').addEventListener('click', () => (running ? running.abort() : enter(), input.focus()));
 byId('clear').addEventListener('click', () => (log.replaceChildren(), input.focus()));
+databases.addEventListener('change', () => showPrompt(databases.value));
 keyspace.addEventListener('change', () => showPrompt('0'));

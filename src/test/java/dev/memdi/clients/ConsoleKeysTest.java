@@ -131,7 +131,7 @@ class ConsoleKeysTest {
     browser.run(SEARCH_AND_STOP, "#keys/default/=found%3A*%3Cb%3E");
     browser.text("#search-state", text -> text.startsWith("Paused: 0 "));
     browser.click("#search-toggle");
-    browser.text("#empty", "No key matches this pattern."::equals);
+    browser.text("#empty", "No key matches."::equals);
     browser.text("#path li:last-child", "found:*<b>"::equals);
   }
 
@@ -197,6 +197,50 @@ class ConsoleKeysTest {
     browser.awaitValue("#command", "select 3");
     browser.type("#command", "get \"open" + Keys.ENTER);
     browser.text("#command-news", text -> text.startsWith("Invalid argument(s)"));
+  }
+
+  @Test
+  void anotherDatabaseIsFilteredMeasuredAndChanged() {
+    browser.openTab(cluster.console(0, "#commands"));
+    replies("select 5", "rpush <b>q a b c", "setrange db:long 9000 x", "set db:s five");
+    browser.openTab(keys(""));
+    browser.text("#database option[value='5']", "5 (3 keys)"::equals);
+    browser.click("#database option[value='5']");
+    browser.text("#rows", text -> text.matches("<b>q list 3 items\\s+db: folder 2 keys"));
+
+    browser.click("#largest");
+    browser.text("#rows", text -> text.matches("(?s)db:long string [\\d.]+ KiB.*<b>q.*"));
+    browser.click("#type-filter option:nth-child(5)");
+    browser.text("#rows", text -> text.matches("<b>q list \\d+ B"));
+    browser.click("#rows a");
+    browser.text("#elements tr:nth-child(3)", text -> text.startsWith("2 c"));
+
+    browser.openTab(cluster.console(0, "#keys/default@5//db%3As"));
+    browser.awaitValue("#value", "five");
+    browser.type("#value", "changed");
+    browser.click("#save");
+    browser.text("#news", "Saved."::equals);
+    assertThat(store.get("db:s")).isEmpty();
+  }
+
+  @Test
+  void suggestedCommandShowsInTheSlowLog() {
+    browser.openTab(cluster.console(0, "#commands"));
+    browser.type("#command", "conf");
+    browser.text("#suggestions li", text -> text.startsWith("CONFIG"));
+    browser.press(Keys.TAB, "s", Keys.ARROW_DOWN);
+    browser.text("#suggestions [aria-selected=true]", text -> text.startsWith("CONFIG SET"));
+    browser.press(Keys.ENTER);
+    browser.awaitValue("#command", "CONFIG SET ");
+    browser.press("slowlog-log-slower-than 0", Keys.ENTER);
+    browser.text("#replies[aria-busy=false] pre", "OK"::equals);
+    Await.that(
+        "the setting holds", () -> replies("echo <i>slow", "slowlog get").contains("\"echo\""));
+    replies("config set slowlog-log-slower-than 10000");
+
+    browser.click("#to-slow");
+    browser.text("#slow-title", "Slow log of node-0"::equals);
+    browser.text("#slow-rows", text -> text.contains("echo <i>slow"));
   }
 
   @Test

@@ -136,7 +136,9 @@ final class AnyKeyCommands {
     }
 
     private void deleteAll(NodeClient node) throws IOException {
-      String keyspace = keyspace().isEmpty() ? "default" : keyspace();
+      String keyspace =
+          (keyspace().isEmpty() ? "default" : keyspace())
+              + (database().isEmpty() ? "" : ", database " + database() + ",");
       confirmation.ask(
           "Delete all keys of %s that begin with %s?"
               .formatted(keyspace, TerminalText.word(prefix)),

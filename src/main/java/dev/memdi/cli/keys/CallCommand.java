@@ -1,28 +1,37 @@
 package dev.memdi.cli.keys;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.terminal.TerminalText;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Runs any Redis command on keys, and prints its reply. */
+/** Runs any Redis command, or a transaction, and prints its reply. */
 @Command(
     name = "call",
     description = {
-      "Runs a Redis command on keys, and prints its reply.",
+      "Runs a Redis command, and prints its reply.",
       "",
-      "  call rpush jobs a b",
+      "  call scan 0",
       "  call --json zrange ranks 0 -1 withscores",
       "",
-      "Options come first: all words from COMMAND on are the command."
+      "Options come first: all words from COMMAND on are the command. Leave out call if you need no"
+          + " option, and memdi cli has no command of that name."
     })
 final class CallCommand extends KeyWriteCommand {
+  private final boolean waitsAsInRedis;
+  private final List<RedisWords> queued;
+
   @Parameters(arity = "1..*", paramLabel = "COMMAND", description = "Its name and its arguments.")
   private List<String> words = new ArrayList<>();
 
@@ -30,20 +39,111 @@ final class CallCommand extends KeyWriteCommand {
       names = "--timeout",
       paramLabel = "TIME",
       description =
-          "The longest wait, also of a blocking command, such as 30s (default: the keyspace's).")
+          "The longest wait of a command on keys, also of a blocking one, such as 30s (default: the keyspace's).")
   private String timeout = "";
+
+  @Option(
+      names = "--file",
+      paramLabel = "FILE",
+      description = "Add the bytes of this file as the last argument; - is standard input.")
+  private Optional<Path> file = Optional.empty();
+
+  CallCommand() {
+    this(false, List.of());
+  }
+
+  private CallCommand(boolean waitsAsInRedis, List<RedisWords> queued) {
+    this.waitsAsInRedis = waitsAsInRedis;
+    this.queued = queued;
+  }
+
+  /**
+   * Runs a command that was typed without {@code call}, and returns the exit code.
+   *
+   * @param cli has the environment, the output, and the handlers of errors
+   * @param queued {@code MULTI} and the commands after it, if the words are {@code EXEC}
+   */
+  static int run(CommandLine cli, List<RedisWords> queued, List<String> words, String... options) {
+    CommandLine call = new CommandLine(new CallCommand(true, queued));
+    call.getCommandSpec().parent(cli.getCommandSpec());
+    return call.setOut(cli.getOut())
+        .setErr(cli.getErr())
+        .setExpandAtFiles(false)
+        .setParameterExceptionHandler(cli.getParameterExceptionHandler())
+        .setExecutionExceptionHandler(cli.getExecutionExceptionHandler())
+        .execute(
+            Stream.of(List.of(options), List.of("--"), words)
+                .flatMap(List::stream)
+                .toArray(String[]::new));
+  }
 
   @Override
   protected void run(NodeClient node) throws IOException {
-    String answer = call(node, Map.of("ack", ack(), "timeout", timeout), words);
-    JsonNode reply = parse(answer).path("reply");
-    if (reply.has("error")) { // a script keeps the writes before its error
-      throw new NodeClient.RefusedException(200, true, reply.path("error").asText());
-    }
-    if (printedAsJson(answer)) {
+    List<String> all = new ArrayList<>(words);
+    file.ifPresent(path -> all.add(TerminalText.decode(content(path))));
+    RedisWords command = new RedisWords(all);
+    if (command.isOnKeys() && !(waitsAsInRedis && command.mayBlock())) {
+      String answer = call(node, Map.of("ack", ack(), "timeout", timeout), all);
+      JsonNode reply = parse(answer).path("reply");
+      if (reply.has("error")) { // a script keeps the writes before its error
+        throw new NodeClient.RefusedException(200, true, reply.path("error").asText());
+      }
+      printReply(reply);
       return;
     }
-    if (reply.isArray() || reply.isNull()) {
+    if (queued.isEmpty() && command.substitute().isPresent()) {
+      throw usageError(
+          "%s holds for one connection, and each command has its own: %s"
+              .formatted(command.name(), command.substitute().get()));
+    }
+    if (!ack().isEmpty() || !timeout.isEmpty()) {
+      throw usageError(
+          "--ack and --timeout are for commands on keys, and not for " + command.name());
+    }
+    try {
+      runInConnection(node, command);
+    } catch (IOException e) {
+      if (!command.isEndless() || !Thread.currentThread().isInterrupted()) { // Ctrl-C
+        throw e;
+      }
+    }
+  }
+
+  private void runInConnection(NodeClient node, RedisWords command) throws IOException {
+    List<RedisWords> all = Stream.concat(queued.stream(), Stream.of(command)).toList();
+    String target = target("/resp", Map.of("heartbeat", "true"));
+    try (RedisReplies replies = RedisReplies.of(node, target, all)) {
+      var _ = replies.next();
+      for (RedisWords each : queued) {
+        JsonNode reply = replies.next();
+        if (reply.has("error")) {
+          String error = each.name() + ": " + reply.path("error").asText();
+          if (each.name().equals("multi")) {
+            throw new NodeClient.RefusedException(
+                200, true, error + "; the commands may have run one by one");
+          }
+          err().println("memdi: " + error);
+        }
+      }
+      do {
+        JsonNode reply = replies.next();
+        if (reply.has("error")) {
+          String error = reply.path("error").asText();
+          throw new NodeClient.RefusedException(200, error.startsWith("UNKNOWN"), error);
+        }
+        printReply(reply);
+        if (!queued.isEmpty() && reply.valueStream().anyMatch(one -> one.has("error"))) {
+          throw new NodeClient.RefusedException(
+              200, true, "a command of the transaction has failed; the others are done");
+        }
+      } while (command.isEndless() && isOutputOpen());
+    }
+  }
+
+  private void printReply(JsonNode reply) {
+    if (wantsJson()) {
+      out().println(JsonNodeFactory.instance.objectNode().set("reply", reply).toString());
+    } else if (reply.isArray() || reply.isNull()) {
       printNested(reply, "", "");
     } else {
       printValue(KeyText.ofReply(reply), false);

@@ -40,11 +40,12 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "cli",
     description = {
-      "Reads and changes keys. Without a command, it asks for commands: on a terminal with completion"
+      "Reads and changes keys, and runs any Redis command. Without a command, it asks for commands: on a terminal with completion"
           + " and a history, and otherwise a line each from standard input.",
       "",
       "  memdi cli set greeting hello",
       "  memdi cli get greeting",
+      "  memdi cli -n 1 llen jobs",
       "  memdi cli < commands.txt",
       ""
     },
@@ -72,6 +73,15 @@ public final class CliCommand implements Callable<Integer>, CommandEnvironment {
       description = "The keyspace, for all commands (default: MEMDI_KEYSPACE, or default).")
   void keyspace(String name) {
     environment.put(KeyCommand.KEYSPACE, name);
+  }
+
+  @Option(
+      names = {"-n", "--database"},
+      paramLabel = "N",
+      converter = DatabaseNumber.class,
+      description = "The database, for all commands (default: MEMDI_DATABASE, or 0).")
+  void database(String number) {
+    environment.put(DatabaseNumber.VARIABLE, number);
   }
 
   /** The command with only the subcommand of this name, or else with all. */
@@ -127,6 +137,7 @@ public final class CliCommand implements Callable<Integer>, CommandEnvironment {
         new ListingCommands.Scan(),
         new ListingCommands.Match(),
         new ListingCommands.Count(),
+        new ListingCommands.Largest(),
         new WatchKeysCommand(),
         new BatchKeysCommand());
   }
@@ -164,9 +175,12 @@ public final class CliCommand implements Callable<Integer>, CommandEnvironment {
   @Override
   public Integer call() throws IOException {
     if (!unknown.isEmpty()) {
-      throw new ParameterException(
-          spec.commandLine(),
-          "there is no command '%s'".formatted(TerminalText.masked(unknown.getFirst())));
+      if (!RedisWords.summaries().containsKey(new RedisWords(unknown).name())) {
+        throw new ParameterException(
+            spec.commandLine(),
+            "there is no command '%s'".formatted(TerminalText.masked(unknown.getFirst())));
+      }
+      return CallCommand.run(spec.commandLine(), List.of(), unknown);
     }
     if (streams.in().isEmpty()) {
       throw new ParameterException(spec.commandLine(), "the line has no command");

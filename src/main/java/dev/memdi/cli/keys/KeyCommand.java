@@ -64,6 +64,22 @@ abstract class KeyCommand extends ClusterCommand {
       description = "The keyspace (default: MEMDI_KEYSPACE in the environment, or default).")
   private String keyspace = "";
 
+  @Option(
+      names = {"-n", "--database"},
+      paramLabel = "N",
+      converter = DatabaseNumber.class,
+      description = "The database (default: MEMDI_DATABASE in the environment, or 0).")
+  private String database = "";
+
+  /** Empty for database 0, since nodes of earlier releases reject the parameter. */
+  final String database() {
+    String chosen =
+        database.isEmpty()
+            ? environment().variables().getOrDefault(DatabaseNumber.VARIABLE, "")
+            : database;
+    return chosen.equals("0") ? "" : chosen;
+  }
+
   /** Empty for the default keyspace. */
   final String keyspace() {
     return keyspace.isEmpty() ? environment().variables().getOrDefault(KEYSPACE, "") : keyspace;
@@ -208,6 +224,12 @@ abstract class KeyCommand extends ClusterCommand {
     return new Pages(node, target("/kv", Map.of("prefix", prefix)), show, limit);
   }
 
+  /** Lists the keys of one type, or of all types if {@code type} is empty. */
+  final Pages keyPages(NodeClient node, String prefix, String type, String show, long limit) {
+    return new Pages(
+        node, target("/kv", Map.of("prefix", prefix, "type", type)), show, limit, !type.isEmpty());
+  }
+
   /** Users of Redis give a pattern where a prefix is wanted, and find nothing. */
   final void explainPrefix(String prefix, long found) {
     if (found == 0 && prefix.contains("*")) {
@@ -223,6 +245,7 @@ abstract class KeyCommand extends ClusterCommand {
   final String target(String route, Map<String, String> parameters) {
     Map<String, String> all = new TreeMap<>(parameters);
     all.put("keyspace", keyspace());
+    all.put("database", database());
     all.values().removeIf(String::isEmpty);
     Stream<String> pairs =
         all.entrySet().stream().map(pair -> pair.getKey() + "=" + escape(pair.getValue()));

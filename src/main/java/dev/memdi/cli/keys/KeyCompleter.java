@@ -26,8 +26,11 @@ final class KeyCompleter implements Completer {
   @Override
   public void complete(LineReader reader, ParsedLine line, List<Candidate> candidates) {
     if (line.wordIndex() == 0 || line.words().getFirst().equalsIgnoreCase("help")) {
-      commands.forEach((name, description) ->
-          candidates.add(new Candidate(name, name, null, description, null, null, true)));
+      // the many Redis commands would bury the few of memdi cli
+      boolean isOwn = commands.keySet().stream().anyMatch(name -> name.startsWith(line.word()));
+      (isOwn ? commands : RedisWords.summaries())
+          .forEach((name, description) ->
+              candidates.add(new Candidate(name, name, null, description, null, null, true)));
     } else if (line.wordIndex() == 1 || line.words().getFirst().matches("(?i)del|exists")) {
       keys.apply(line.word()).forEach(key -> candidates.add(candidate(key)));
     }

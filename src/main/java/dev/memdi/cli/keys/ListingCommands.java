@@ -2,25 +2,40 @@ package dev.memdi.cli.keys;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.memdi.cli.client.NodeClient;
+import dev.memdi.cli.terminal.ProgressPrinter;
 import dev.memdi.cli.terminal.TerminalText;
 import dev.memdi.cli.terminal.TextTable;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** The commands that list or count keys by their prefix or a pattern. */
 final class ListingCommands {
+  private static final String TYPE =
+      "Only keys of this type: string, hash, set, list, zset or stream.";
+
   private ListingCommands() {}
 
   @Command(
       name = "scan",
       description = "Lists the keys that begin with a text, or all keys, in their order.")
   static final class Scan extends KeyCommand {
-    @Parameters(arity = "0..1", paramLabel = "PREFIX", description = "How the keys begin.")
+    @Parameters(
+        index = "0",
+        arity = "0..1",
+        paramLabel = "PREFIX",
+        description = "How the keys begin.")
     private String prefix = "";
 
     @Option(
@@ -29,10 +44,22 @@ final class ListingCommands {
         description = "How many keys to list (default: ${DEFAULT-VALUE}).")
     private int limit = 100;
 
+    @Option(names = "--type", paramLabel = "TYPE", description = TYPE)
+    private String type = "";
+
+    @Spec private CommandSpec scan;
+
+    @Parameters(index = "1..*", hidden = true)
+    private List<String> ofRedis = new ArrayList<>();
+
     @Override
     protected void run(NodeClient node) throws IOException {
+      if (!ofRedis.isEmpty()) {
+        runInRedis();
+        return;
+      }
       TextTable table = new TextTable("KEY", "VALUE", "REVISION", "TTL");
-      Pages pages = keyPages(node, prefix, "all", limit);
+      Pages pages = keyPages(node, prefix, type, "all", limit);
       long found = 0;
       while (pages.hasNext()) {
         JsonNode page = pages.next();
@@ -48,6 +75,25 @@ final class ListingCommands {
         }
       }
       explainPrefix(prefix, found);
+      if (found == 0 && prefix.equals("0")) {
+        err().println("memdi: 0 is a prefix here; for Redis' SCAN, use: call scan 0");
+      }
+    }
+
+    /** A cursor with options can't be meant as a prefix. */
+    private void runInRedis() {
+      if (!prefix.matches("\\d+") || !type.isEmpty()) {
+        throw usageError("scan takes one prefix, or a cursor with the options of Redis' SCAN");
+      }
+      List<String> words = Stream.concat(Stream.of("scan", prefix), ofRedis.stream()).toList();
+      String[] options = {
+        "--keyspace=" + keyspace(),
+        "--database=" + (database().isEmpty() ? "0" : database()),
+        "--json=" + wantsJson()
+      };
+      if (CallCommand.run(scan.commandLine(), List.of(), words, options) != ExitCode.OK) {
+        fail();
+      }
     }
 
     private static void add(TextTable table, JsonNode entry) {
@@ -67,11 +113,14 @@ final class ListingCommands {
         description = "* stands for any text, and ? for one letter (default: *).")
     private String pattern = "*";
 
+    @Option(names = "--type", paramLabel = "TYPE", description = TYPE)
+    private String type = "";
+
     @Override
     protected void run(NodeClient node) throws IOException {
       Pattern wanted = regex();
       String prefix = pattern.replaceFirst("(?s)[*?].*", "");
-      Pages pages = keyPages(node, prefix, "names", Long.MAX_VALUE);
+      Pages pages = keyPages(node, prefix, type, "names", Long.MAX_VALUE);
       while (pages.hasNext() && isOutputOpen()) {
         for (JsonNode entry : pages.next().path("entries")) {
           String key = KeyText.key(entry);
@@ -107,6 +156,61 @@ final class ListingCommands {
       String answer = node.send("GET", target("/kv", Map.of("prefix", prefix, "count", "true")));
       print(answer, parse(answer).path("count").asText());
       explainPrefix(prefix, parse(answer).path("count").asLong());
+    }
+  }
+
+  @Command(name = "largest", description = "Finds the keys that take the most memory.")
+  static final class Largest extends KeyCommand {
+    @Parameters(arity = "0..1", paramLabel = "PREFIX", description = "How the keys begin.")
+    private String prefix = "";
+
+    @Option(
+        names = "--limit",
+        paramLabel = "N",
+        description = "How many keys to list (default: ${DEFAULT-VALUE}).")
+    private int limit = 20;
+
+    @Option(names = "--type", paramLabel = "TYPE", description = TYPE)
+    private String type = "";
+
+    @Override
+    protected void run(NodeClient node) throws IOException {
+      if (limit < 1) {
+        throw usageError("--limit must be at least 1");
+      }
+      String target = target("/kv", Map.of("prefix", prefix, "type", type, "largest", "" + limit));
+      Pages pages = new Pages(node, target, "", Long.MAX_VALUE);
+      ProgressPrinter progress = new ProgressPrinter(err());
+      List<JsonNode> largest = List.of();
+      long examined = 0;
+      while (pages.hasNext()) {
+        JsonNode page = pages.next();
+        largest =
+            Stream.concat(largest.stream(), page.path("entries").valueStream())
+                .sorted(Comparator.comparingLong(Largest::bytes).reversed())
+                .limit(limit)
+                .toList();
+        examined += page.path("examined").asLong();
+        progress.update(ProgressPrinter.keys(examined) + " examined");
+      }
+      TextTable table = new TextTable("KEY", "TYPE", "MEMORY", "TTL");
+      for (JsonNode entry : largest) {
+        if (!printedAsJson(entry.toString())) {
+          table.add(
+              TerminalText.line(KeyText.key(entry)),
+              entry.path("type").asText(),
+              ProgressPrinter.bytes(bytes(entry)),
+              KeyText.ttl(entry));
+        }
+      }
+      if (!wantsJson()) {
+        table.print(out());
+      }
+      explainPrefix(prefix, examined);
+    }
+
+    private static long bytes(JsonNode entry) {
+      return entry.path("memoryBytes").asLong();
     }
   }
 }

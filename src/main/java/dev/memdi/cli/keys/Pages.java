@@ -1,6 +1,8 @@
 package dev.memdi.cli.keys;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.memdi.cli.client.ClusterCommand;
 import dev.memdi.cli.client.NodeClient;
 import java.io.IOException;
@@ -12,6 +14,8 @@ final class Pages {
 
   private final NodeClient node;
   private final String target;
+  private final boolean isFiltered;
+  private boolean isTrimmed;
   private String show;
   private long left;
   private String after = "";
@@ -22,6 +26,14 @@ final class Pages {
    * @param limit of the elements of all pages
    */
   Pages(NodeClient node, String target, String show, long limit) {
+    this(node, target, show, limit, false);
+  }
+
+  /**
+   * @param isFiltered whether the node leaves out keys, so that its limit counts others too
+   */
+  Pages(NodeClient node, String target, String show, long limit, boolean isFiltered) {
+    this.isFiltered = isFiltered;
     this.node = node;
     this.target = target + (target.contains("?") ? "" : "?");
     this.show = show.isEmpty() ? "" : "&show=" + show;
@@ -34,13 +46,20 @@ final class Pages {
 
   /** Whether the limit was reached before the end. */
   boolean isCut() {
-    return left <= 0 && !after.isEmpty();
+    return isTrimmed || (left <= 0 && !after.isEmpty());
   }
 
   JsonNode next() throws IOException {
     JsonNode page = ClusterCommand.parse(ask());
     isFirst = false;
     after = page.path("next").asText();
+    while (isFiltered
+        && page.path("entries") instanceof ArrayNode all
+        && all.size() > Math.max(0, left)) {
+      all.remove(all.size() - 1);
+      ((ObjectNode) page).remove("next"); // it would skip these keys
+      isTrimmed = true;
+    }
     for (JsonNode list : page) {
       left -= list.size();
     }
@@ -48,7 +67,7 @@ final class Pages {
   }
 
   private String ask() throws IOException {
-    String limit = left < PAGE ? "&limit=" + left : "";
+    String limit = left < PAGE && !isFiltered ? "&limit=" + left : "";
     String from = after.isEmpty() ? "" : "&after=" + after; // is encoded
     String whole = (target + limit + from + show).replace("?&", "?");
     try {

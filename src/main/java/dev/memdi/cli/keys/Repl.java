@@ -15,18 +15,23 @@ import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jline.reader.EndOfFileException;
 import org.jline.reader.LineReader;
 import org.jline.reader.LineReaderBuilder;
 import org.jline.reader.UserInterruptException;
+import org.jline.reader.impl.history.DefaultHistory;
 import org.jline.terminal.Terminal;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -37,10 +42,18 @@ import picocli.CommandLine.Parameters;
 final class Repl {
   private static final List<String> ENDS = List.of("exit", "quit");
 
+  /** They look like a space, or like nothing, and come with text that was copied from a page. */
+  private static final Pattern FALSE_SPACE =
+      Pattern.compile("[\\u00A0\\u2007\\u202F\\u200B\\u2060\\uFEFF]");
+
   private final Map<String, String> environment;
   private final StandardStreams streams;
   private final PrintWriter out;
   private final PrintWriter err;
+  private final Set<String> ownNames;
+
+  /** {@code MULTI} and the commands after it. {@code EXEC} sends them in one connection. */
+  private final List<RedisWords> queued = new ArrayList<>();
 
   /**
    * @param environment of the commands; {@code use} changes the keyspace in it
@@ -50,6 +63,7 @@ final class Repl {
     this.streams = streams.withoutInput();
     this.out = out;
     this.err = err;
+    this.ownNames = Set.copyOf(commands("").getSubcommands().keySet());
   }
 
   /** Runs commands until the input ends or one of them fails. Returns its exit code. */
@@ -65,6 +79,10 @@ final class Repl {
           err.println("memdi: line " + file.lineNumber() + " failed: what follows it was not run");
           return code;
         }
+      }
+      if (!queued.isEmpty()) {
+        err.println("memdi: multi has no exec: the commands after it were not run");
+        return ExitCode.USAGE;
       }
       return ExitCode.OK;
     } catch (TextFile.NotUtf8Exception e) {
@@ -90,6 +108,7 @@ final class Repl {
             .option(LineReader.Option.HISTORY_REDUCE_BLANKS, false)
             .completer(new KeyCompleter(descriptions(), this::keys))
             .highlighter(new CommandHighlighter(arguments(), !environment.containsKey("NO_COLOR")))
+            .history(new WithoutSecrets())
             .build();
     try {
       reader.setVariable(LineReader.HISTORY_FILE, createPrivate(history));
@@ -100,7 +119,7 @@ final class Repl {
     reader.setAutosuggestion(LineReader.SuggestionType.TAIL_TIP);
     while (true) {
       try {
-        String line = reader.readLine(keyspace() + "> ");
+        String line = reader.readLine(prompt());
         if (isEnd(line)) {
           return;
         }
@@ -118,14 +137,27 @@ final class Repl {
     }
   }
 
-  private String keyspace() {
-    return environment.getOrDefault(KeyCommand.KEYSPACE, "default");
+  private String prompt() {
+    String database = environment.getOrDefault(DatabaseNumber.VARIABLE, "");
+    return environment.getOrDefault(KeyCommand.KEYSPACE, "default")
+        + (database.matches("0?") ? "" : "[" + database + "]")
+        + (queued.isEmpty() ? "> " : "(TX)> ");
+  }
+
+  private static final class WithoutSecrets extends DefaultHistory {
+    @Override
+    public void add(Instant time, String line) {
+      if (!RedisWords.hasSecret(line)) {
+        super.add(time, line);
+      }
+    }
   }
 
   /** All commands, or only the one of this name. */
   private CommandLine commands(String name) {
     Object use = new Use(used -> environment.put(KeyCommand.KEYSPACE, used));
-    return CliCommand.create(environment, streams, List.of(use), name);
+    Object select = new Select(chosen -> environment.put(DatabaseNumber.VARIABLE, chosen));
+    return CliCommand.create(environment, streams, List.of(use, select), name);
   }
 
   private Map<String, String> descriptions() {
@@ -139,6 +171,7 @@ final class Repl {
   private Map<String, List<String>> arguments() {
     Map<String, List<String>> arguments = new TreeMap<>();
     ENDS.forEach(end -> arguments.put(end, List.of()));
+    RedisWords.summaries().keySet().forEach(name -> arguments.put(name, List.of()));
     commands("")
         .getSubcommands()
         .forEach((name, command) ->
@@ -215,6 +248,9 @@ final class Repl {
       } else {
         CommandWords words = CommandWords.of(rest.stripLeading());
         code = run(words);
+        if (code != ExitCode.OK) {
+          nameFalseSpace(String.join(" ", words.words()));
+        }
         rest = words.rest();
       }
     }
@@ -226,12 +262,59 @@ final class Repl {
       err.println("memdi: " + words.problem().get());
       return ExitCode.USAGE;
     }
-    return commands(words.words().getFirst())
+    RedisWords redis = new RedisWords(words.words());
+    if (!queued.isEmpty() || (redis.name().equals("multi") && redis.words().size() == 1)) {
+      return runInTransaction(redis);
+    }
+    boolean isOwn = ownNames.contains(redis.name()) || redis.name().startsWith("-");
+    return withOutput(isOwn ? redis.name() : "call").execute(words.words().toArray(String[]::new));
+  }
+
+  private CommandLine withOutput(String name) {
+    return commands(name)
         .setOut(out)
         .setErr(err)
         .setParameterExceptionHandler(this::explain)
-        .setExecutionExceptionHandler(Repl::end)
-        .execute(words.words().toArray(String[]::new));
+        .setExecutionExceptionHandler(Repl::end);
+  }
+
+  /** In a transaction each line is a Redis command, also {@code set} and {@code get}. */
+  private int runInTransaction(RedisWords line) {
+    boolean isCall = line.name().equals("call") && line.words().size() > 1;
+    RedisWords command =
+        isCall ? new RedisWords(line.words().subList(1, line.words().size())) : line;
+    if (command.name().equals("exec")) {
+      List<RedisWords> all = List.copyOf(queued);
+      queued.clear();
+      CommandLine cli = withOutput("call");
+      var _ = cli.parseArgs(); // picocli runs a command only below one that was parsed
+      int code = CallCommand.run(cli, all, command.words());
+      all.stream()
+          .filter(each -> code == ExitCode.OK && each.name().equals("select"))
+          .forEach(select -> environment.put(DatabaseNumber.VARIABLE, select.words().getLast()));
+      return code;
+    }
+    if (command.name().matches("discard|reset")) {
+      queued.clear();
+    } else if (command.name().equals("multi") && !queued.isEmpty()) {
+      err.println("memdi: a transaction is open already: end it with exec or discard");
+      return ExitCode.USAGE;
+    } else {
+      queued.add(command);
+    }
+    out.println(queued.size() > 1 ? "QUEUED" : "OK");
+    out.flush();
+    return ExitCode.OK;
+  }
+
+  private void nameFalseSpace(String line) {
+    Matcher found = FALSE_SPACE.matcher(line);
+    if (found.find()) {
+      int letter = found.group().charAt(0);
+      err.printf(
+          "memdi: the line has a %s (U+%04X), which separates no words: type a plain space%n",
+          Character.getName(letter).toLowerCase(Locale.ROOT), letter);
+    }
   }
 
   private int explain(CommandLine.ParameterException e, String[] words) {
@@ -249,6 +332,28 @@ final class Repl {
       return ExitCode.OK;
     }
     throw e;
+  }
+
+  @Command(name = "select", description = "Changes the database.")
+  static final class Select extends ClusterCommand {
+    private final Consumer<String> select;
+
+    @Parameters(
+        paramLabel = "DATABASE",
+        converter = DatabaseNumber.class,
+        description = "Its number.")
+    private String number = "";
+
+    Select(Consumer<String> select) {
+      this.select = select;
+    }
+
+    /** The node checks each later request, so no command runs in another database. */
+    @Override
+    protected void run(NodeClient node) {
+      select.accept(number);
+      out().println("OK");
+    }
   }
 
   @Command(name = "use", description = "Changes the keyspace.")

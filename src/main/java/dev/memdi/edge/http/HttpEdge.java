@@ -217,6 +217,8 @@ public final class HttpEdge {
     routes.add(CommandRoute.route());
     routes.add(RespRoute.route());
     routes.addAll(new WatchRoute(heartbeat, meters).routes());
+    routes.replaceAll(Route::inAnyDatabase);
+    routes.add(ScanRoutes.databases());
     routes.addAll(ClusterRoutes.routes());
     routes.add(history.route());
     routes.addAll(SettingRoutes.routes());

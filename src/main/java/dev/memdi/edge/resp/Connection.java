@@ -56,6 +56,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   private final RespBackend backend;
   private final Function<Channel, GuardedNode> node;
   private final String keyspace;
+  private final int database;
   private final long openedAt;
   private final RequestQueue inbox;
   private @Nullable Future<?> stall; // ends the connection while its output stays full
@@ -73,12 +74,15 @@ final class Connection extends ChannelInboundHandlerAdapter {
         backend,
         channel ->
             GuardedNode.anonymous(node, origin(channel.remoteAddress()), ClientTls.userOf(channel)),
-        backend.settings().node().resp().keyspace());
+        backend.settings().node().resp().keyspace(),
+        0);
   }
 
   /** A connection that starts with the rights that {@code node} gives it, in this keyspace. */
-  Connection(RespBackend backend, Function<Channel, GuardedNode> node, String keyspace) {
+  Connection(
+      RespBackend backend, Function<Channel, GuardedNode> node, String keyspace, int database) {
     this.keyspace = keyspace;
+    this.database = database;
     this.openedAt = backend.clock().nanos();
     this.backend = backend;
     this.node = node;
@@ -114,6 +118,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
                 backend.settings().limits().sessionPendingBytes(),
                 () -> onThread(context, () -> pushAnswers(context))),
             () -> close(context));
+    opened.selectDatabase(database);
     client = opened;
     held = new HeldOutput(context, backend.clients().peers(), () -> advance(context));
     opened.holdOutputWith(held::hold);

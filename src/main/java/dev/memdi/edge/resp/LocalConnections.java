@@ -3,6 +3,9 @@ package dev.memdi.edge.resp;
 import dev.memdi.access.Caller;
 import dev.memdi.admin.RedisGateway;
 import dev.memdi.api.Bytes;
+import dev.memdi.edge.resp.client.GuardedNode;
+import dev.memdi.edge.resp.client.UnguardedNode;
+import dev.memdi.edge.resp.dispatch.RespBackend;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -19,7 +22,6 @@ import io.netty.channel.local.LocalChannel;
 import io.netty.channel.local.LocalServerChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,15 +31,22 @@ final class LocalConnections implements RedisGateway.Server {
   private static final Logger LOG = LoggerFactory.getLogger(LocalConnections.class);
 
   private final EventLoopGroup thread = new LastingLoop();
-  private final BiFunction<Caller, String, Connection> connections;
+  private final RespBackend backend;
+  private final UnguardedNode node;
 
-  LocalConnections(BiFunction<Caller, String, Connection> connections) {
-    this.connections = connections;
+  LocalConnections(RespBackend backend, UnguardedNode node) {
+    this.backend = backend;
+    this.node = node;
   }
 
   @Override
   public Runnable connect(
-      Caller caller, String keyspace, Bytes requests, Predicate<byte[]> replies, Runnable closed) {
+      Caller caller,
+      String keyspace,
+      int database,
+      Bytes requests,
+      Predicate<byte[]> replies,
+      Runnable closed) {
     Channel client = new LocalChannel();
     client.pipeline().addLast(new Reader(requests, replies));
     var _ = thread.register(client);
@@ -45,7 +54,9 @@ final class LocalConnections implements RedisGateway.Server {
         new ServerBootstrap()
             .group(thread)
             .channel(LocalServerChannel.class)
-            .childHandler(connections.apply(caller, keyspace))
+            .childHandler(
+                new Connection(
+                    backend, _ -> GuardedNode.signedIn(node, caller), keyspace, database))
             .bind(LocalAddress.ANY);
     bound.addListener(_ ->
         client

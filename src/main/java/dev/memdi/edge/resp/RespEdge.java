@@ -17,7 +17,6 @@ import dev.memdi.config.Settings;
 import dev.memdi.edge.listen.Listeners;
 import dev.memdi.edge.resp.client.Client;
 import dev.memdi.edge.resp.client.Clients;
-import dev.memdi.edge.resp.client.GuardedNode;
 import dev.memdi.edge.resp.client.SessionNumbers;
 import dev.memdi.edge.resp.client.Tracking;
 import dev.memdi.edge.resp.client.UnguardedNode;
@@ -136,14 +135,13 @@ public final class RespEdge {
   }
 
   /**
-   * Starts the server and returns the address that it listens on; fails if it can't bind to the
-   * address. The server stops with the actor system: it stops listening, answers the commands that
-   * it has received, and then closes its connections.
+   * Starts a server without a port, which {@link RedisGateway} reaches. It stops with the actor
+   * system.
    *
    * @param threads event loops for the network; they must outlive the server
    * @param version the version of memdi that {@code INFO} reports
    */
-  public static CompletionStage<InetSocketAddress> serve(
+  public static RespEdge start(
       ActorSystem<?> system,
       EventLoopGroup threads,
       LiveSettings live,
@@ -198,14 +196,21 @@ public final class RespEdge {
         .watchClients(
             () -> edge.rejecting && edge.isFull(),
             "new Redis clients are rejected; raise memdi.node.resp.max-clients or ulimit -n");
-    LocalConnections local =
-        new LocalConnections((caller, keyspace) ->
-            new Connection(backend, _ -> GuardedNode.signedIn(node, caller), keyspace));
+    LocalConnections local = new LocalConnections(backend, node);
     RedisGateway.of(system).register(local);
     var _ = system.getWhenTerminated().thenRun(local::stop);
-    return edge.listen(resp.host(), resp.port(), system)
-        .thenCompose(
-            address -> edge.addSentinelPort(address.getPort(), system).thenApply(_ -> address));
+    return edge;
+  }
+
+  /**
+   * Opens the port and returns its address; fails if it can't bind to the address. When the actor
+   * system stops, the server stops listening, answers the commands that it has received, and then
+   * closes its connections.
+   */
+  public CompletionStage<InetSocketAddress> listen(ActorSystem<?> system) {
+    NodeSettings.Resp resp = backend.settings().node().resp();
+    return listen(resp.host(), resp.port(), system)
+        .thenCompose(address -> addSentinelPort(address.getPort(), system).thenApply(_ -> address));
   }
 
   private CompletionStage<InetSocketAddress> listen(String host, int port, ActorSystem<?> system) {

@@ -55,9 +55,23 @@ public final class CommandSubmission {
       int mostKeys,
       Recipient recipient,
       Consumer<Outcome> whenDone) {
+    return submit(router, 0, words, epochMillis, seed, options, mostKeys, recipient, whenDone);
+  }
+
+  /** Submits a command in a database. A leaderless keyspace has only database 0. */
+  public static Optional<BlockingCall> submit(
+      Router router,
+      int database,
+      List<Bytes> words,
+      long epochMillis,
+      long seed,
+      Function<Operation, Request> options,
+      int mostKeys,
+      Recipient recipient,
+      Consumer<Outcome> whenDone) {
     Step step;
     try {
-      step = CommandSteps.step(words, 0, epochMillis, seed);
+      step = CommandSteps.step(words, database, epochMillis, seed);
       checkKeys(step.keys().size(), mostKeys);
       if (router.keyspace().isLeaderless()) {
         var command = new LeaderlessCommand(router, step.keys(), epochMillis, seed);

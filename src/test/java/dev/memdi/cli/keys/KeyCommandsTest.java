@@ -218,6 +218,67 @@ class KeyCommandsTest {
     assertThat(refused("call", "--keyspace", "lists", "rpush", "c", "a")).contains("can't merge");
   }
 
+  /** This node's Redis port is closed. */
+  @Test
+  void anyRedisCommandRunsInAnyDatabase() {
+    assertThat(cli("-n", "1", "rpush", "n:q", "get", "-x", "--", "-n")).isEqualTo("4");
+    assertThat(cli("-n", "1", "LRANGE", "n:q", "0", "-1")).isEqualTo("1) get\n2) -x\n3) --\n4) -n");
+    assertThat(cli("llen", "n:q")).isEqualTo("0");
+    assertThat(cli("-n", "1", "dbsize")).isEqualTo("1");
+    assertThat(cli("-n", "1", "scan", "0", "match", "n:*")).isEqualTo("1) 0\n2) 1) n:q");
+    assertThat(cli("-n", "1", "blpop", "n:q", "0")).isEqualTo("1) n:q\n2) get");
+    assertThat(cli("call", "info", "server")).startsWith("# Server");
+    assertThat(cli("call", "--json", "config", "get", "databases"))
+        .isEqualTo("{\"reply\":[[\"databases\",\"16\"]]}");
+    byte[] binary = {-1, '\r', '\n', 0};
+    assertThat(output(false, binary, "call", "--file", "-", "echo")).isEqualTo(binary);
+
+    assertThat(refused("config", "nothing")).contains("unknown subcommand");
+    assertThat(at(url, "call", "watch", "k").err()).contains("use cas");
+    assertThat(at(url, "-n", "16", "dbsize").code()).isEqualTo(2);
+    cli("--keyspace", "lists", "set", "n:kept", "1");
+    assertThat(refused("--keyspace", "lists", "-n", "1", "flushdb")).contains("only database 0");
+    assertThat(cli("--keyspace", "lists", "del", "n:kept")).isEqualTo("ok");
+  }
+
+  @Test
+  void ownCommandsUseTheDatabase() {
+    Function<String, String> cli = line -> cli(("-n 2 " + line).split(" ", -1));
+    cli.apply("set d:a " + "x".repeat(5000));
+    cli.apply("hset d:h f v");
+    cli.apply("sadd d:s m");
+    cli.apply("sadd d:t m");
+    String batch = "{\"operations\":[{\"op\":\"incr\",\"key\":\"d:n\"}]}";
+    output(false, batch.getBytes(UTF_8), "batch", "-n", "2", "-");
+
+    assertThat(cli("count", "d:")).isEqualTo("0");
+    assertThat(cli.apply("count")).isEqualTo("5");
+    assertThat(cli.apply("get d:n")).isEqualTo("1");
+    assertThat(cli.apply("ttl d:n")).isEqualTo("it does not expire");
+    assertThat(cli.apply("keys --type set")).isEqualTo("d:s\nd:t");
+    assertThat(cli.apply("scan --type set --limit 1"))
+        .contains("d:s", "more keys")
+        .doesNotContain("d:t");
+    assertThat(cli.apply("largest --limit 1")).matches("KEY.*\nd:a +string +4.9 KiB +-");
+    assertThat(cli.apply("watch d:n --from-start --count 1")).isEqualTo("set d:n 1");
+    assertThat(cli.apply("del --prefix d:")).isEqualTo("5");
+  }
+
+  @Test
+  void filesSelectDatabasesAndRunTransactions() throws IOException {
+    Ended done = script("select 3\nmulti\nset tx -1\nincr tx\nexec\nget tx".getBytes(UTF_8));
+    assertThat(done.out()).isEqualTo("OK\nOK\nQUEUED\nQUEUED\n1) OK\n2) 0\n0\n");
+
+    assertThat(script("multi\nset tx 1\nincr\nexec".getBytes(UTF_8)).err())
+        .contains("incr: ERR wrong number", "EXECABORT");
+    assertThat(script("multi\nset tx 1".getBytes(UTF_8)).code()).isEqualTo(2);
+    assertThat(cli("exists", "tx")).isEqualTo("0");
+    assertThat(script("select 3\nmulti\nincr tx\nlpop tx\nexec".getBytes(UTF_8)).code())
+        .isEqualTo(KeyCommand.UNKNOWN);
+    assertThat(script("hset\u00A0user:9\u00A0name\u00A0Ada".getBytes(UTF_8)).err())
+        .contains("no-break space (U+00A0)");
+  }
+
   @Test
   void callShowsTheErrorsOfScripts() {
     assertThat(cli("call", "eval", "return {1, {err='MINE'}}", "0"))

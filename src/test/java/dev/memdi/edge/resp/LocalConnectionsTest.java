@@ -85,6 +85,7 @@ class LocalConnectionsTest {
         .connect(
             FixedAccess.OPEN.anonymous(new Origin("http", "192.0.2.7")),
             "default",
+            0,
             Bytes.utf8(requests),
             bytes -> !replies.accumulateAndGet(Bytes.wrap(bytes).utf8(), String::concat).isEmpty(),
             () -> closed.complete(null));

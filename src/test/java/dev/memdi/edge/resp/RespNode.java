@@ -116,7 +116,7 @@ public final class RespNode implements AutoCloseable {
       Access access,
       LeaderDirectory leaders,
       Administration administration) {
-    return RespEdge.serve(
+    return RespEdge.start(
             system,
             LoopExecutor.ownThreads(system),
             LiveSettings.of(
@@ -132,6 +132,7 @@ public final class RespNode implements AutoCloseable {
             leaders,
             new MachineClock(),
             new SimpleMeterRegistry())
+        .listen(system)
         .toCompletableFuture()
         .join()
         .getPort();

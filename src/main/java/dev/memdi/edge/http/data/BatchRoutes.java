@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Condition;
+import dev.memdi.api.Database;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
@@ -22,6 +23,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.UnaryOperator;
 import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
@@ -47,11 +49,43 @@ public final class BatchRoutes {
             Operation operation = parse.apply(fields, context.limits().batchOperations());
             fields.end();
             return sending
-                .submit(operation)
+                .submit(inDatabase(context.database(), operation))
                 .thenApplyAsync(
                     done -> many(resultKeys(operation), done), context.backend().executor());
           });
     };
+  }
+
+  /** The same operation on the stored keys of a database. */
+  private static Operation inDatabase(int database, Operation operation) {
+    UnaryOperator<Key> stored = key -> Database.key(database, key.bytes());
+    return database == 0
+        ? operation
+        : switch (operation) {
+          case Operation.GetMany(var keys) ->
+              new Operation.GetMany(keys.stream().map(stored).toList());
+          case Operation.SetMany(var sets) ->
+              new Operation.SetMany(
+                  sets.stream().map(set -> (Operation.Set) inDatabase(database, set)).toList());
+          case Operation.Batch(var checks, var changes) ->
+              new Operation.Batch(
+                  checks.stream()
+                      .map(check ->
+                          new Operation.Check(stored.apply(check.key()), check.condition()))
+                      .toList(),
+                  changes.stream()
+                      .map(one -> (Operation.Change) inDatabase(database, one))
+                      .toList());
+          case Operation.Set(Key key, var value, var expiry, var condition) ->
+              new Operation.Set(stored.apply(key), value, expiry, condition);
+          case Operation.Delete(Key key, var condition) ->
+              new Operation.Delete(stored.apply(key), condition);
+          case Operation.Increment(Key key, long by) ->
+              new Operation.Increment(stored.apply(key), by);
+          case Operation.Append(Key key, var suffix) ->
+              new Operation.Append(stored.apply(key), suffix);
+          default -> throw new IllegalArgumentException("no route here makes " + operation);
+        };
   }
 
   private static Operation getMany(JsonFields fields, int most) {

@@ -64,11 +64,12 @@ public final class CommandRoute {
     return words;
   }
 
-  private static CompletionStage<Outcome.Done> run(
+  static CompletionStage<Outcome.Done> run(
       RequestContext context, RequestContext.Sending sending, List<Bytes> words) {
     CompletableFuture<Outcome.Done> done = new CompletableFuture<>();
     CommandSubmission.submit(
             sending.router(),
+            context.database(),
             words,
             System.currentTimeMillis(),
             ThreadLocalRandom.current().nextLong(),

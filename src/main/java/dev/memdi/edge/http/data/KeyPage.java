@@ -18,6 +18,11 @@ record KeyPage(List<Row> rows, Optional<Key> next) {
    * @param hasValue whether the entry has the key's value; if not, it has the key's type
    */
   record Row(Result.Entry entry, boolean hasValue) {
+    /** The key without that many bytes of its database's prefix. */
+    Bytes name(int hidden) {
+      return hidden == 0 ? entry.key().bytes() : entry.key().bytes().from(hidden);
+    }
+
     Bytes type() {
       return hasValue ? Bytes.EMPTY : entry.value();
     }

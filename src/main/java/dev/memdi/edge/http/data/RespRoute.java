@@ -9,6 +9,7 @@ import dev.memdi.edge.http.route.RequestContext;
 import dev.memdi.edge.http.route.Responses;
 import dev.memdi.edge.http.route.Route;
 import dev.memdi.edge.http.route.ShutdownSignal;
+import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
@@ -21,8 +22,8 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * {@code POST /resp}: one connection of the Redis protocol, for the web console. The body has the
- * requests. The response streams the replies until either side closes.
+ * {@code POST /resp}: one connection of the Redis protocol, for the console and the command line.
+ * The body has the requests. The response streams the replies until either side closes.
  */
 public final class RespRoute {
   private static final int REQUEST_BYTES = 1 << 20;
@@ -32,25 +33,33 @@ public final class RespRoute {
 
   private static final int WAITING_REPLIES = 1 << 15;
 
-  private static final String OFF =
-      "this node does not serve the Redis protocol: start it with memdi.node.resp.enabled = on";
+  private static final String OFF = "this server runs no Redis commands";
+
+  /** Well below the time after which HTTP servers and proxies close a silent connection. */
+  private static final Duration HEARTBEAT = Duration.ofSeconds(15);
 
   private RespRoute() {}
 
   public static Route route() {
-    return new Route(HttpMethods.POST, "/resp", Need.USER, Set.of("keyspace"), RespRoute::answer);
+    return new Route(
+        HttpMethods.POST, "/resp", Need.USER, Set.of("keyspace", "heartbeat"), RespRoute::answer);
   }
 
   private static CompletionStage<HttpResponse> answer(RequestContext context) {
     String keyspace = context.router().keyspace().name();
-    RedisGateway.Server server =
-        RedisGateway.of(context.backend().system())
-            .server()
-            .orElseThrow(() -> new Rejection(ProblemType.IMPOSSIBLE, OFF));
+
     return context
         .body()
         .read("the body", REQUEST_BYTES)
-        .thenApply(requests -> respond(context, server, keyspace, requests));
+        .thenApplyAsync( // the first request may start the server, which waits for the event loops
+            requests -> respond(context, server(context), keyspace, requests),
+            context.backend().executor());
+  }
+
+  private static RedisGateway.Server server(RequestContext context) {
+    return RedisGateway.of(context.backend().system())
+        .server()
+        .orElseThrow(() -> new Rejection(ProblemType.IMPOSSIBLE, OFF));
   }
 
   private static HttpResponse respond(
@@ -58,6 +67,7 @@ public final class RespRoute {
     if (requests.isEmpty()) {
       throw Rejection.invalid("the body is empty: send Redis commands, and QUIT as the last one");
     }
+    int database = context.database();
     ShutdownSignal client = new ShutdownSignal();
     AtomicLong room = new AtomicLong(REPLY_BYTES);
     Source<ByteString, ?> replies =
@@ -67,6 +77,7 @@ public final class RespRoute {
                   server.connect(
                       context.node().caller(),
                       keyspace,
+                      database,
                       requests,
                       bytes -> offer(queue, bytes, room),
                       () -> complete(queue));
@@ -77,7 +88,14 @@ public final class RespRoute {
                 ofServer.run();
                 ofClient.run();
               });
+            })
+            .map(bytes -> {
+              room.updateAndGet(left -> left < 0 ? left : left + bytes.size());
+              return bytes;
             });
+    if (context.flag("heartbeat")) {
+      replies = replies.keepAlive(HEARTBEAT, () -> ByteString.fromString("\n"));
+    }
     return Responses.stream(ContentTypes.APPLICATION_OCTET_STREAM, replies)
         .addAttribute(ShutdownSignal.CLIENT, client);
   }

@@ -1,7 +1,10 @@
 package dev.memdi.edge.http.data;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import dev.memdi.access.Verb;
+import dev.memdi.api.Assurance;
 import dev.memdi.api.Bytes;
+import dev.memdi.api.CollectionType;
 import dev.memdi.api.Database;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
@@ -20,7 +23,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
@@ -39,6 +44,11 @@ public final class ScanRoutes {
   /** A pattern is short, since a match may take the product of its length and the key's. */
   private static final int LONGEST_PATTERN = 256;
 
+  private static final List<String> TYPES =
+      Stream.concat(
+              Stream.of("string"), Stream.of(CollectionType.values()).map(CollectionType::text))
+          .toList();
+
   private ScanRoutes() {}
 
   public static List<Route> routes() {
@@ -52,11 +62,56 @@ public final class ScanRoutes {
             "after",
             "count",
             "match",
+            "type",
+            "sizes",
+            "largest",
             "show"));
   }
 
+  /** {@code GET /databases}: the number of keys that the user may read in each database. */
+  public static Route databases() {
+    return Route.read(HttpMethods.GET, "/databases", ScanRoutes::countEachDatabase);
+  }
+
+  private static CompletionStage<HttpResponse> countEachDatabase(RequestContext context) {
+    RequestContext.Sending sending = context.sending().toAllDatabases();
+    List<CompletableFuture<Outcome.Done>> counts =
+        IntStream.range(0, context.hasDatabases() ? Database.COUNT : 1)
+            .mapToObj(each ->
+                sending.submit(new Operation.Count(Database.prefix(each))).toCompletableFuture())
+            .toList();
+    String keyspace = sending.router().keyspace().name();
+    boolean readsAll = context.node().caller().user().grants().keys(Verb.READ, keyspace).isAll();
+    CompletionStage<Long> internal =
+        readsAll && context.hasDatabases()
+            ? sending
+                .submit(new Operation.Count(Database.prefix(Database.SCRIPTS)))
+                .thenApply(ScanRoutes::keys)
+            : CompletableFuture.completedFuture(0L);
+    return CompletableFuture.allOf(counts.toArray(CompletableFuture<?>[]::new))
+        .thenCombine(
+            internal,
+            (_, own) ->
+                Responses.object(
+                    counts.getFirst().join().assurance(),
+                    json -> {
+                      json.writeArrayFieldStart("keys");
+                      for (var count : counts) {
+                        json.writeNumber(keys(count.join()));
+                      }
+                      json.writeEndArray();
+                      json.writeNumberField("internal", own);
+                    }));
+  }
+
   private static CompletionStage<HttpResponse> scanOrCount(RequestContext context) {
-    Bytes prefix = context.bytes("prefix").orElse(Bytes.EMPTY);
+    Bytes prefix =
+        Database.key(context.database(), context.bytes("prefix").orElse(Bytes.EMPTY)).bytes();
+    if (Stream.of("type", "sizes", "largest").anyMatch(name -> context.bytes(name).isPresent())
+        && (isCount(context) || context.choice("show", Show.NAMES) == Show.VALUES)) {
+      throw Rejection.invalid(
+          "type, sizes and largest can't be combined with count=true or show=values");
+    }
     Optional<Bytes> pattern = context.bytes("match");
     if (pattern.isPresent() && (isCount(context) || pattern.get().length() > LONGEST_PATTERN)) {
       throw Rejection.invalid(
@@ -120,76 +175,112 @@ public final class ScanRoutes {
 
   private static CompletionStage<HttpResponse> scan(
       RequestContext context, Bytes prefix, Optional<Glob> match) {
+    Optional<Bytes> type = type(context);
+    KeySizes sizes = KeySizes.of(context);
+    boolean selects = match.isPresent() || type.isPresent() || sizes.selects();
     int limit =
-        match.isPresent() && context.bytes("limit").isEmpty()
-            ? context.limits().scan()
-            : limit(context);
-    Show show = context.choice("show", Show.VALUES);
-    Optional<Key> after = context.bytes("after").map(Key::new);
+        selects && context.bytes("limit").isEmpty() ? context.limits().scan() : limit(context);
+    Show show =
+        context.choice("show", type.isPresent() || sizes.areWanted() ? Show.NAMES : Show.VALUES);
+    int database = context.database();
+    int hidden = Database.prefix(database).length();
+    Optional<Key> after = context.bytes("after").map(name -> Database.key(database, name));
+    Predicate<KeyPage.Row> isWanted =
+        row ->
+            (type.isEmpty() || type.get().equals(row.type()))
+                && (match.isEmpty() || match.get().matches(row.name(hidden)));
+    boolean needsValues = type.isEmpty() || type.get().isEmpty();
+    Show read = show == Show.ALL && !needsValues ? Show.NAMES : show;
+    return read(context, new Operation.Scan(prefix, after, limit), read)
+        .thenComposeAsync(
+            found -> {
+              KeyPage page = found.page();
+              return sizes
+                  .measure(page.rows().stream().filter(isWanted).toList())
+                  .thenApplyAsync(
+                      rows ->
+                          Responses.object(
+                              found.assurance(),
+                              json -> {
+                                write(json, rows, show, hidden, sizes);
+                                if (selects) {
+                                  json.writeNumberField("examined", page.rows().size());
+                                }
+                                if (page.next().isPresent()) {
+                                  writeNext(json, page.next().get().bytes().from(hidden));
+                                }
+                              }),
+                      context.backend().executor());
+            },
+            context.backend().executor());
+  }
+
+  /** The wanted type as a row has it: empty for a string. */
+  private static Optional<Bytes> type(RequestContext context) {
+    Optional<String> type = context.text("type");
+    if (type.isPresent() && !TYPES.contains(type.get())) {
+      throw Rejection.invalid(
+          "type: '%s' is not one of %s".formatted(type.get(), String.join(", ", TYPES)));
+    }
+    return type.map(name -> name.equals("string") ? Bytes.EMPTY : Bytes.utf8(name));
+  }
+
+  private record ReadPage(KeyPage page, Assurance assurance) {}
+
+  private static CompletionStage<ReadPage> read(
+      RequestContext context, Operation.Scan values, Show show) {
     RequestContext.Sending sending = context.sending();
-    Executor executor = context.backend().executor();
-    Operation values = new Operation.Scan(prefix, after, limit);
     if (show == Show.VALUES || !sending.router().has(Feature.COLLECTIONS)) {
       return sending
           .submit(values)
-          .thenApplyAsync(
-              done -> answer(KeyPage.of(page(done), true), show, match, done), executor);
+          .thenApply(done -> new ReadPage(KeyPage.of(page(done), true), done.assurance()));
     }
     return sending
-        .submit(new Operation.Names(prefix, after, limit))
+        .submit(new Operation.Names(values.prefix(), values.after(), values.limit()))
         .thenComposeAsync(
             named -> {
               Result.Page names = page(named);
               if (show == Show.NAMES
                   || names.entries().stream().noneMatch(name -> name.value().isEmpty())) {
                 return CompletableFuture.completedFuture(
-                    answer(KeyPage.of(names, false), show, match, named));
+                    new ReadPage(KeyPage.of(names, false), named.assurance()));
               }
               return sending
                   .submit(values)
                   .thenApplyAsync(
-                      done -> answer(KeyPage.join(names, page(done), limit), show, match, done),
-                      executor);
+                      done ->
+                          new ReadPage(
+                              KeyPage.join(names, page(done), values.limit()), done.assurance()),
+                      context.backend().executor());
             },
-            executor);
+            context.backend().executor());
   }
 
   private static Result.Page page(Outcome.Done done) {
     return Responses.result(done, Result.Page.class);
   }
 
-  private static HttpResponse answer(
-      KeyPage page, Show show, Optional<Glob> match, Outcome.Done done) {
-    return Responses.object(done.assurance(), json -> write(json, page, show, match));
-  }
-
-  private static void write(JsonGenerator json, KeyPage page, Show show, Optional<Glob> match)
+  /** {@code hidden} is the length of the database's prefix. */
+  private static void write(
+      JsonGenerator json, List<KeyPage.Row> rows, Show show, int hidden, KeySizes sizes)
       throws IOException {
     json.writeArrayFieldStart("entries");
-    for (KeyPage.Row row : page.rows()) {
+    for (KeyPage.Row row : rows) {
       Result.Entry entry = row.entry();
-      if (match.isPresent() && !match.get().matches(entry.key().bytes())) {
-        continue;
-      }
       json.writeStartObject();
-      Json.writeBytes(json, "key", entry.key().bytes());
+      Json.writeBytes(json, "key", row.name(hidden));
       if (show != Show.VALUES) {
         KeyRoutes.writeType(json, row.type());
       }
       if (row.hasValue() && show != Show.NAMES) {
         Json.writeBytes(json, "value", entry.value());
       }
+      sizes.write(json, row);
       Json.writeRevision(json, entry.revision().index());
       Json.writeTtl(json, entry.ttl());
       json.writeEndObject();
     }
     json.writeEndArray();
-    if (match.isPresent()) {
-      json.writeNumberField("examined", page.rows().size());
-    }
-    if (page.next().isPresent()) {
-      writeNext(json, page.next().get().bytes());
-    }
   }
 
   /** Percent-encoded, so that clients can pass any bytes to {@code ?after=} as they are. */

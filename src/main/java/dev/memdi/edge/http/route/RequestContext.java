@@ -1,15 +1,18 @@
 package dev.memdi.edge.http.route;
 
+import dev.memdi.access.AuditLog;
 import dev.memdi.admin.GuardedAdministration.DeniedException;
 import dev.memdi.api.Ack;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Consistency;
+import dev.memdi.api.Database;
 import dev.memdi.api.Expiry;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
+import dev.memdi.api.feature.Feature;
 import dev.memdi.config.Durations;
 import dev.memdi.config.Limits;
 import dev.memdi.config.RequestDefaults;
@@ -105,7 +108,43 @@ public final class RequestContext {
   public Key key(Bytes bytes) {
     Key key = nonEmptyKey(bytes);
     rejectIf(SizeCheck.refuse(key, limits()));
-    return key;
+    return Database.key(database(), bytes);
+  }
+
+  /** The database in {@code ?database=1}. It has the conditions and the right of {@code SELECT}. */
+  public int database() {
+    long database = integer("database").orElse(0L);
+    if (database < 0 || database >= Database.COUNT) {
+      throw Rejection.invalid(
+          "database: %d is not from 0 to %d".formatted(database, Database.COUNT - 1));
+    }
+    if (database == 0) {
+      return 0;
+    }
+    if (seesAllDatabases()) {
+      throw Rejection.invalid("database can't be combined with Memdi-Databases");
+    }
+    if (!keyspaceHasDatabases()) {
+      throw Rejection.invalid(
+          "database: there is only database 0 in a leaderless keyspace, with redirects, and until all nodes are upgraded");
+    }
+    if (!hasDatabases()) {
+      node.audit().record(node.caller(), "select", "", AuditLog.Outcome.DENIED);
+      rejectIf(Optional.of(Refusal.Invalid.denied(node.caller().user().lacksCommand("select"))));
+    }
+    return (int) database;
+  }
+
+  /** Whether the caller can use other databases than 0. */
+  public boolean hasDatabases() {
+    return keyspaceHasDatabases() && node.caller().user().grants().commands().allow("select");
+  }
+
+  private boolean keyspaceHasDatabases() {
+    Router router = keyspaceRouter();
+    return !router.keyspace().isLeaderless()
+        && router.has(Feature.COMMANDS)
+        && !backend.settings().get().node().resp().redirect();
   }
 
   /** HTTP has no empty key, since no path could name it. */
@@ -194,7 +233,8 @@ public final class RequestContext {
     Router router = keyspaceRouter();
     // A leaderless keyspace has only database 0, but may have such a key from an earlier release.
     boolean fits = !router.keyspace().isLeaderless() || request.method().equals(HttpMethods.GET);
-    return seesAllDatabases() && fits && router instanceof GuardedRouter guard
+    return ((seesAllDatabases() && fits) || database() != 0)
+            && router instanceof GuardedRouter guard
         ? guard.allDatabases()
         : router;
   }
@@ -309,6 +349,12 @@ public final class RequestContext {
 
     public Router router() {
       return router;
+    }
+
+    /** Submits with the same options, and accepts the stored keys of all databases. */
+    public Sending toAllDatabases() {
+      Router all = router instanceof GuardedRouter guard ? guard.allDatabases() : router;
+      return new Sending(all, ack, read, timeout, timeout());
     }
 
     /** How long an administrative answer may take. */

@@ -1,6 +1,7 @@
 package dev.memdi.edge.http.route;
 
 import dev.memdi.access.Need;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -48,6 +49,13 @@ public record Route(
    */
   public Need needsAtStart() {
     return template.equals("/registry") ? Need.STATUS : needs;
+  }
+
+  /** A copy of this route that takes {@code database} too. Its answer must honor that. */
+  public Route inAnyDatabase() {
+    Set<String> all = new HashSet<>(parameters);
+    all.add("database");
+    return new Route(method, template, needs, all, answer);
   }
 
   /** A copy of this route for another method. */

@@ -2,10 +2,14 @@ package dev.memdi.edge.http.watch;
 
 import dev.memdi.access.Need;
 import dev.memdi.api.Bytes;
+import dev.memdi.api.Changes;
+import dev.memdi.api.Database;
+import dev.memdi.api.Key;
 import dev.memdi.edge.http.route.RequestContext;
 import dev.memdi.edge.http.route.Responses;
 import dev.memdi.edge.http.route.Route;
 import dev.memdi.edge.http.route.ShutdownSignal;
+import dev.memdi.routing.ForwardingRouter;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.guard.GuardedRouter;
 import dev.memdi.routing.watch.WatchPermit;
@@ -18,6 +22,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
@@ -54,7 +59,8 @@ public final class WatchRoute {
     String from = lastSeen.or(() -> context.text("from")).orElse("");
     Router router = context.router();
     // GuardedServices has only guarded routers
-    context.rejectIf(((GuardedRouter) router).refuseAll(prefix));
+    int database = context.database();
+    context.rejectIf(((GuardedRouter) router).refuseAll(Database.key(database, prefix).bytes()));
     WatchPermit permit =
         new WatchPermit(
             context.node().caller(), context.node().routers(), router.keyspace(), prefix);
@@ -62,7 +68,7 @@ public final class WatchRoute {
     List<ShutdownSignal> endings = List.of(context.backend().ending(), client);
     WatchStream watch =
         new WatchStream(
-            router,
+            database == 0 ? router : new OneDatabase(router, database),
             prefix,
             from,
             heartbeat,
@@ -72,5 +78,37 @@ public final class WatchRoute {
     return CompletableFuture.completedFuture(
         Responses.stream(ContentTypes.create(MediaTypes.TEXT_EVENT_STREAM), Source.fromGraph(watch))
             .addAttribute(ShutdownSignal.CLIENT, client));
+  }
+
+  /** Reports the changes of one database, with the names that its keys have there. */
+  private static final class OneDatabase extends ForwardingRouter {
+    private final Router router;
+    private final int database;
+
+    OneDatabase(Router router, int database) {
+      this.router = router;
+      this.database = database;
+    }
+
+    @Override
+    protected Router delegate() {
+      return router;
+    }
+
+    @Override
+    public void changes(int shard, Bytes prefix, long from, Consumer<Changes> whenDone) {
+      Bytes stored = Database.key(database, prefix).bytes();
+      router.changes(shard, stored, from, all -> whenDone.accept(named(all)));
+    }
+
+    private static Changes named(Changes all) {
+      List<Changes.Event> events =
+          all.events().stream()
+              .map(one ->
+                  new Changes.Event(
+                      new Key(Database.name(one.key())), one.revision(), one.value(), one.causes()))
+              .toList();
+      return new Changes(all.shard(), all.from(), all.next(), all.gap(), events);
+    }
   }
 }

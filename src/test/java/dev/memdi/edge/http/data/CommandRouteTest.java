@@ -167,6 +167,6 @@ class CommandRouteTest extends HttpEdgeFixture {
 
   @Test
   void respRouteNamesTheSettingIfThereIsNoRedisServer() {
-    post("/resp", "PING\r\n").isProblem(409, "impossible", "refused", "resp.enabled = on");
+    post("/resp", "PING\r\n").isProblem(409, "impossible", "refused", "runs no Redis commands");
   }
 }

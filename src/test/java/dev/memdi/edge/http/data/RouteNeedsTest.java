@@ -66,6 +66,7 @@ class RouteNeedsTest extends HttpEdgeFixture {
           Map.entry(
               "POST /kv/{key}/fields/{field}/incr", new Example("/kv/h/fields/f/incr").withRead()),
           Map.entry("GET /kv", new Example("/kv")),
+          Map.entry("GET /databases", new Example("/databases")),
           Map.entry(
               "POST /batch",
               new Example("/batch", "{\"operations\":[{\"op\":\"delete\",\"key\":\"a\"}]}")),
@@ -183,7 +184,7 @@ class RouteNeedsTest extends HttpEdgeFixture {
     router.collections.add("h", CollectionType.HASH, "f");
     router.requests.clear();
     RedisGateway.of(system())
-        .register((_, _, _, _, closed) -> {
+        .register((_, _, _, _, _, closed) -> {
           closed.run();
           return () -> {};
         });

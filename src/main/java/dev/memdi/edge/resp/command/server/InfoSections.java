@@ -111,7 +111,8 @@ public final class InfoSections {
     lines.put("memdi_version", backend.version());
     lines.put("memdi_node", backend.self().name());
     lines.put("memdi_incarnation", Long.toHexString(backend.self().incarnation()));
-    lines.put("tcp_port", backend.settings().node().resp().port());
+    var resp = backend.settings().node().resp();
+    lines.put("tcp_port", resp.enabled() ? resp.port() : 0);
     lines.put("server_time_usec", backend.clock().epochMicros());
     Duration uptime = backend.statistics().node().uptime();
     lines.put("uptime_in_seconds", uptime.toSeconds());
