@@ -202,7 +202,11 @@ class ConsoleKeysTest {
   @Test
   void anotherDatabaseIsFilteredMeasuredAndChanged() {
     browser.openTab(cluster.console(0, "#commands"));
-    replies("select 5", "rpush <b>q a b c", "setrange db:long 9000 x", "set db:s five");
+    replies(
+        "select 5",
+        "rpush <b>q a b c",
+        "eval \"redis.call('set', 'db:long', string.rep('x', 9000))\" 0",
+        "set db:s five");
     browser.openTab(keys(""));
     browser.text("#database option[value='5']", "5 (3 keys)"::equals);
     browser.click("#database option[value='5']");

@@ -244,10 +244,10 @@ class KeyCommandsTest {
   @Test
   void ownCommandsUseTheDatabase() {
     Function<String, String> cli = line -> cli(("-n 2 " + line).split(" ", -1));
-    cli.apply("set d:a " + "x".repeat(5000));
-    cli.apply("hset d:h f v");
-    cli.apply("sadd d:s m");
-    cli.apply("sadd d:t m");
+    assertThat(
+            Stream.of("set d:a " + "x".repeat(5000), "hset d:h f v", "sadd d:s m", "sadd d:t m")
+                .map(cli))
+        .containsExactly("ok", "1", "1", "1");
     String batch = "{\"operations\":[{\"op\":\"incr\",\"key\":\"d:n\"}]}";
     output(false, batch.getBytes(UTF_8), "batch", "-n", "2", "-");
 
