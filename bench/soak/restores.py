@@ -25,7 +25,8 @@ def lasting_keys(redis):
 def restored(deployment, when):
     """Returns a new node that has the archive's point of that time, and the point's own time."""
     node = Process(deployment, "restored", [MEMDI, "node", "--http", "127.0.0.1:%d" % HTTP,
-                                            "--resp", "127.0.0.1:%d" % RESP])
+                                            "--resp", "127.0.0.1:%d" % RESP, "--set=memdi.cluster.expect=1",
+                                            "--set=memdi.cluster.replicas=1"])
     deployment.wait("a new node", lambda: Redis("127.0.0.1", RESP).call("DBSIZE") == 0)
     restore = Process(deployment, "restore-" + when,
                       [MEMDI, "restore", deployment.archive, "--time", when, "--at", "http://127.0.0.1:%d" % HTTP],
@@ -33,10 +34,10 @@ def restored(deployment, when):
     code = restore.await_end()
     with open(restore.log) as log:
         output = log.read()
-    print(output, end="")
     if code:
         raise Failure("the restore has failed: see " + restore.log)
-    point = re.search(r"\d{4}-\d\d-\d\d[ T]\d\d:\d\d:\d\d", output).group()
+    print(output.splitlines()[-1])
+    point = re.search(r"the point of (.*) UTC", output).group(1)
     return node, datetime.datetime.fromisoformat(point + "+00:00").timestamp()
 
 
