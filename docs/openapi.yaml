@@ -2333,7 +2333,7 @@ components:
       in: header
       description: >-
         Lets the request name the keys of all Redis databases with their stored prefixes, and adds these
-        databases to a count. Without it, the request sees only database 0.
+        databases to a count. Without it, the request sees only the database of the parameter database.
       schema: {type: string, enum: [all]}
     ifMatch:
       name: If-Match

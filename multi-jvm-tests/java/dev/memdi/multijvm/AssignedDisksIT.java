@@ -48,10 +48,12 @@ class AssignedDisksIT {
     second.await(ENOUGH);
     killAndStartAll();
     second.end();
-    Await.until("the end of the drain", () -> {
-      String placement = joined.send("GET", "/cluster/placement").body();
-      return Await.unless(placement.contains("\"drained\":true"), placement);
-    });
+    Await.until(
+        "the end of the drain",
+        () -> {
+          String placement = joined.send("GET", "/cluster/placement").body();
+          return Await.unless(placement.contains("\"drained\":true"), placement);
+        });
     Await.until(
         "the end of the keys at " + drained,
         () -> Await.unless(holdsNothing(drained), keyspaces(drained)));
