@@ -63,7 +63,7 @@ final class CallCommand extends KeyWriteCommand {
    * @param cli has the environment, the output, and the handlers of errors
    * @param queued {@code MULTI} and the commands after it, if the words are {@code EXEC}
    */
-  static int run(CommandLine cli, List<RedisWords> queued, List<String> words, String... options) {
+  static int run(CommandLine cli, List<RedisWords> queued, List<String> words) {
     CommandLine call = new CommandLine(new CallCommand(true, queued));
     call.getCommandSpec().parent(cli.getCommandSpec());
     return call.setOut(cli.getOut())
@@ -71,10 +71,7 @@ final class CallCommand extends KeyWriteCommand {
         .setExpandAtFiles(false)
         .setParameterExceptionHandler(cli.getParameterExceptionHandler())
         .setExecutionExceptionHandler(cli.getExecutionExceptionHandler())
-        .execute(
-            Stream.of(List.of(options), List.of("--"), words)
-                .flatMap(List::stream)
-                .toArray(String[]::new));
+        .execute(Stream.concat(Stream.of("--"), words.stream()).toArray(String[]::new));
   }
 
   @Override

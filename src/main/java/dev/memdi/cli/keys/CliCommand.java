@@ -106,11 +106,31 @@ public final class CliCommand implements Callable<Integer>, CommandEnvironment {
     (named.isEmpty() ? all : named).forEach(cli::addSubcommand);
     cli.addSubcommand(new HelpCommand()).setSubcommandsCaseInsensitive(true);
     cli.getCommandSpec().parser().stopAtPositional(true); // nothing runs after an unknown command
+    cli.getCommandSpec().preprocessor((words, _, _, _) -> leaveToRedis(words));
     Optional.ofNullable(cli.getSubcommands().get("call")) // its words may begin with a dash
         .ifPresent(call -> call.setStopAtPositional(true));
     cli.setAllowSubcommandsAsOptionParameters(true); // a keyspace may be named keys
     // otherwise @name is replaced by a file, and the value -hello asks for help
     return cli.setExpandAtFiles(false).setPosixClusteredShortOptionsAllowed(false);
+  }
+
+  /**
+   * Puts {@code --} before a form that only Redis has, so that no subcommand takes it.
+   *
+   * @param stack the words, of which the first is the last
+   * @return false, since the words are still to be parsed
+   */
+  private static boolean leaveToRedis(List<String> stack) {
+    List<String> words = stack.reversed();
+    int at = 0;
+    while (at < words.size()
+        && words.get(at).matches("(?s)(-n|--at|--keyspace|--database)(=.*)?")) {
+      at += words.get(at).contains("=") ? 1 : 2;
+    }
+    if (at < words.size() && new RedisWords(words.subList(at, words.size())).isOnlyOfRedis()) {
+      stack.add(stack.size() - at, "--");
+    }
+    return false;
   }
 
   private static List<Object> keyCommands() {
@@ -175,10 +195,17 @@ public final class CliCommand implements Callable<Integer>, CommandEnvironment {
   @Override
   public Integer call() throws IOException {
     if (!unknown.isEmpty()) {
-      if (!RedisWords.summaries().containsKey(new RedisWords(unknown).name())) {
+      RedisWords command = new RedisWords(unknown);
+      if (!RedisWords.summaries().containsKey(command.name())) {
         throw new ParameterException(
             spec.commandLine(),
             "there is no command '%s'".formatted(TerminalText.masked(unknown.getFirst())));
+      }
+      if (command.lateOption().isPresent()) {
+        throw new ParameterException(
+            spec.commandLine(),
+            "%s must come before %s; if it is a value, put call before %2$s"
+                .formatted(command.lateOption().get(), command.name()));
       }
       return CallCommand.run(spec.commandLine(), List.of(), unknown);
     }

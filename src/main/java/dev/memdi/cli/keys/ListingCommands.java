@@ -6,7 +6,6 @@ import dev.memdi.cli.terminal.ProgressPrinter;
 import dev.memdi.cli.terminal.TerminalText;
 import dev.memdi.cli.terminal.TextTable;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -14,11 +13,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.ExitCode;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** The commands that list or count keys by their prefix or a pattern. */
 final class ListingCommands {
@@ -31,11 +27,7 @@ final class ListingCommands {
       name = "scan",
       description = "Lists the keys that begin with a text, or all keys, in their order.")
   static final class Scan extends KeyCommand {
-    @Parameters(
-        index = "0",
-        arity = "0..1",
-        paramLabel = "PREFIX",
-        description = "How the keys begin.")
+    @Parameters(arity = "0..1", paramLabel = "PREFIX", description = "How the keys begin.")
     private String prefix = "";
 
     @Option(
@@ -47,17 +39,8 @@ final class ListingCommands {
     @Option(names = "--type", paramLabel = "TYPE", description = TYPE)
     private String type = "";
 
-    @Spec private CommandSpec scan;
-
-    @Parameters(index = "1..*", hidden = true)
-    private List<String> ofRedis = new ArrayList<>();
-
     @Override
     protected void run(NodeClient node) throws IOException {
-      if (!ofRedis.isEmpty()) {
-        runInRedis();
-        return;
-      }
       TextTable table = new TextTable("KEY", "VALUE", "REVISION", "TTL");
       Pages pages = keyPages(node, prefix, type, "all", limit);
       long found = 0;
@@ -77,22 +60,6 @@ final class ListingCommands {
       explainPrefix(prefix, found);
       if (found == 0 && prefix.equals("0")) {
         err().println("memdi: 0 is a prefix here; for Redis' SCAN, use: call scan 0");
-      }
-    }
-
-    /** A cursor with options can't be meant as a prefix. */
-    private void runInRedis() {
-      if (!prefix.matches("\\d+") || !type.isEmpty()) {
-        throw usageError("scan takes one prefix, or a cursor with the options of Redis' SCAN");
-      }
-      List<String> words = Stream.concat(Stream.of("scan", prefix), ofRedis.stream()).toList();
-      String[] options = {
-        "--keyspace=" + keyspace(),
-        "--database=" + (database().isEmpty() ? "0" : database()),
-        "--json=" + wantsJson()
-      };
-      if (CallCommand.run(scan.commandLine(), List.of(), words, options) != ExitCode.OK) {
-        fail();
       }
     }
 
@@ -121,13 +88,19 @@ final class ListingCommands {
       Pattern wanted = regex();
       String prefix = pattern.replaceFirst("(?s)[*?].*", "");
       Pages pages = keyPages(node, prefix, type, "names", Long.MAX_VALUE);
+      boolean found = false;
       while (pages.hasNext() && isOutputOpen()) {
         for (JsonNode entry : pages.next().path("entries")) {
           String key = KeyText.key(entry);
-          if (wanted.matcher(key).matches() && !printedAsJson(entry.toString())) {
+          boolean matches = wanted.matcher(key).matches();
+          found |= matches;
+          if (matches && !printedAsJson(entry.toString())) {
             out().println(TerminalText.line(key));
           }
         }
+      }
+      if (!found && pattern.contains("[")) {
+        err().println("memdi: [ stands for itself here; for Redis' patterns, use: call keys");
       }
     }
 

@@ -16,12 +16,32 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /** What the command line knows of a Redis command before it sends it. */
 record RedisWords(List<String> words) {
   private static final String SUMMARIES = "/dev/memdi/edge/resp/command-summaries.properties";
   private static final Pattern SECRET =
       Pattern.compile("(?is)\\b(auth\\s|acl\\s+setuser|config\\s+set\\s.*(pass|auth|secret))");
+
+  /**
+   * Forms of Redis that the command of the same name in {@code memdi cli} would refuse. Each word
+   * ends with a NUL. A word that begins with a dash may be an option of that command.
+   */
+  private static final Pattern ONLY_OF_REDIS =
+      Pattern.compile(
+          """
+          (?isx) scan\\0 \\d+\\0 (match|count|type)\\0 .*
+          | set\\0 WORD WORD (OPTION)* (get|exat|pxat)\\0 (OPTION)*
+          | expire\\0 WORD \\d+\\0 ((nx|xx|gt|lt)\\0)+
+          | move\\0 WORD \\d+\\0
+          | ping\\0 WORD
+          """
+              .replace("WORD", "(?!-\\D)[^\\0]*\\0")
+              .replace("OPTION", "(nx|xx|get|keepttl|[ep]x(at)?|\\d+)\\0")
+              .replace("\\0", "\\x00"));
+
+  private static final int MOST_WORDS = 8; // of these forms
 
   /** Loads the table of commands only if a line needs it. */
   private static final class Known {
@@ -61,6 +81,24 @@ record RedisWords(List<String> words) {
 
   List<Bytes> bytes() {
     return words.stream().map(word -> Bytes.wrap(TerminalText.encode(word))).toList();
+  }
+
+  boolean isOnlyOfRedis() {
+    return name().matches("scan|set|expire|move|ping")
+        && words.size() <= MOST_WORDS
+        && ONLY_OF_REDIS.matcher(String.join("\0", words) + "\0").matches();
+  }
+
+  /** An option that says where to run a command. Redis would store it as a value, elsewhere. */
+  Optional<String> lateOption() {
+    return IntStream.range(1, words.size())
+        .filter(at ->
+            words.get(at).matches("(?s)--(at|keyspace|database)(=.*)?")
+                || (words.get(at).equals("-n")
+                    && at + 1 < words.size()
+                    && words.get(at + 1).matches("\\d\\d?")))
+        .mapToObj(at -> words.get(at).replaceFirst("(?s)=.*", ""))
+        .findFirst();
   }
 
   /** Whether {@code POST /command} runs it, which takes larger values than a connection. */

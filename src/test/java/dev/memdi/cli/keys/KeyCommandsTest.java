@@ -242,6 +242,39 @@ class KeyCommandsTest {
   }
 
   @Test
+  void formsThatOnlyRedisHasNeedNoCall() throws IOException {
+    String lines =
+        """
+        select 4
+        set f a
+        SET f b xx get
+        set f c exat 9999999999
+        expire f 100 gt
+        move f 5
+        -n 5 set f d get
+        ping hello
+        """;
+    Ended ended = script(lines.getBytes(UTF_8));
+
+    assertThat(ended.err()).isEmpty();
+    assertThat(ended.out()).isEqualTo("OK\nok\na\nOK\n0\n1\nc\nhello\n");
+    assertThat(at(url, "set", "f", "please", "get", "tea").err()).contains("in quotes");
+    assertThat(cli("-n", "4", "set", "f", "--if-absent", "get")).isEqualTo("ok");
+    assertThat(at(url, "-n", "4", "keys", "[fg]").err()).contains("call keys");
+    assertThat(at(url, "move", "3", "node-1").err()).contains("two nodes");
+  }
+
+  @Test
+  void lateOptionsAreNotStoredInTheWrongPlace() {
+    for (String late : List.of("-n 1", "--database=1", "--keyspace lists", "--at " + url)) {
+      assertThat(at(url, ("rpush late a " + late).split(" ", -1)).err())
+          .contains("must come before rpush");
+    }
+    assertThat(cli("exists", "late")).isEqualTo("0");
+    assertThat(cli("call", "rpush", "late", "-n", "1")).isEqualTo("2");
+  }
+
+  @Test
   void ownCommandsUseTheDatabase() {
     Function<String, String> cli = line -> cli(("-n 2 " + line).split(" ", -1));
     assertThat(

@@ -3,6 +3,7 @@ package dev.memdi.edge.http.data;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.access.Access;
+import dev.memdi.access.CommandRights;
 import dev.memdi.access.FixedAccess;
 import dev.memdi.access.Need;
 import dev.memdi.access.Verb;
@@ -238,6 +239,32 @@ class RouteNeedsTest extends HttpEdgeFixture {
     assertThat(status(route, far, basic("user", "secret"))).isEqualTo(403);
     access.with("user", "secret", "write", "operate");
     assertThat(status(route, far, basic("user", "secret"))).isEqualTo(204);
+  }
+
+  @Test
+  void otherDatabasesNeedSelectAndSizesNeedTheirCommands() throws Exception {
+    access.withCommands("user", "secret", new CommandRights("- select memory|usage hlen "));
+    List<String> user = basic("user", "secret");
+    List<Route> reads =
+        routes()
+            .filter(route -> route.parameters().contains("database"))
+            .filter(route -> route.needs() != Need.WRITE)
+            .toList();
+
+    assertThat(reads).extracting(Route::template).contains("/kv", "/watch", "/command", "/resp");
+    for (Route route : reads) {
+      Example own = EXAMPLES.get(route.method().value() + " " + route.template());
+      Example other = new Example(own.target + "?database=1", own.body);
+      assertThat(status(route, other, user)).as(other.target).isEqualTo(403);
+    }
+    assertThat(router.requests).isEmpty();
+
+    Route get = ScanRoutes.databases();
+    assertThat(status(get, new Example("/databases"), user)).isEqualTo(200);
+    assertThat(router.requests).as("only database 0 is counted").hasSize(1);
+    assertThat(status(get, new Example("/kv?prefix=h&show=names"), user)).isEqualTo(200);
+    assertThat(status(get, new Example("/kv?prefix=h&largest=1"), user)).isEqualTo(403);
+    assertThat(status(get, new Example("/kv?prefix=h&sizes=true"), user)).isEqualTo(403);
   }
 
   private static List<String> basic(String user, String secret) {
