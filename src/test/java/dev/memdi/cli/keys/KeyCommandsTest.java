@@ -12,6 +12,7 @@ import dev.memdi.cli.admin.Ended;
 import dev.memdi.cli.admin.HttpOf;
 import dev.memdi.cli.terminal.StandardStreams;
 import dev.memdi.cli.terminal.TerminalText;
+import dev.memdi.testing.Await;
 import dev.memdi.testkit.MemdiTestKit;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -262,6 +263,20 @@ class KeyCommandsTest {
     assertThat(cli("-n", "4", "set", "f", "--if-absent", "get")).isEqualTo("ok");
     assertThat(at(url, "-n", "4", "keys", "[fg]").err()).contains("call keys");
     assertThat(at(url, "move", "3", "node-1").err()).contains("two nodes");
+  }
+
+  @Test
+  void aSubscriptionPrintsUntilItIsInterrupted() throws InterruptedException {
+    StringWriter out = new StringWriter();
+    var command = CliCommand.create(Map.of("MEMDI_URL", url), "").setOut(new PrintWriter(out));
+    Thread subscriber = Thread.ofVirtual().start(() -> command.execute("subscribe", "news"));
+    Await.that("it has subscribed", () -> out.toString().contains("news"));
+
+    assertThat(cli("publish", "news", "hello")).isEqualTo("1");
+    Await.that("it prints the message", () -> out.toString().contains("3) hello"));
+    subscriber.interrupt();
+    subscriber.join();
+    Await.that("the node has let it go", () -> cli("pubsub", "numsub", "news").endsWith("0"));
   }
 
   @Test
