@@ -26,6 +26,7 @@ final class CuttableProxy {
   private final InetAddress host;
   private final InetSocketAddress exit;
   private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
+  private final Set<Socket> stalled = ConcurrentHashMap.newKeySet();
   private final Lock lock = new ReentrantLock();
   private final Condition whole = lock.newCondition();
   private final AtomicLong carried = new AtomicLong();
@@ -84,7 +85,16 @@ final class CuttableProxy {
   }
 
   void heal() {
+    stalled.clear();
     set(false);
+  }
+
+  /** The connections that are cut now carry nothing until {@link #heal}. */
+  void healForNewConnections() {
+    if (cut) {
+      stalled.addAll(sockets);
+      set(false);
+    }
   }
 
   private void set(boolean toCut) {
@@ -113,7 +123,7 @@ final class CuttableProxy {
     Socket server = new Socket();
     sockets.add(server);
     try {
-      awaitWhole();
+      awaitWhole(client);
       server.connect(exit);
       server.setTcpNoDelay(true);
       client.setTcpNoDelay(true);
@@ -130,11 +140,11 @@ final class CuttableProxy {
     try (InputStream in = source.getInputStream();
         OutputStream out = sink.getOutputStream()) {
       for (int read = in.read(chunk); read >= 0; read = in.read(chunk)) {
-        awaitWhole();
+        awaitWhole(source);
         out.write(chunk, 0, read);
         count.addAndGet(read);
       }
-      awaitWhole(); // the end of a connection does not get through either
+      awaitWhole(source); // the end of a connection does not get through either
     } catch (IOException | InterruptedException e) {
       // one side is gone; so is the other now
     }
@@ -152,10 +162,10 @@ final class CuttableProxy {
     }
   }
 
-  private void awaitWhole() throws InterruptedException {
+  private void awaitWhole(Socket source) throws InterruptedException {
     lock.lock();
     try {
-      while (cut) {
+      while (cut || stalled.contains(source)) {
         whole.await();
       }
     } finally {

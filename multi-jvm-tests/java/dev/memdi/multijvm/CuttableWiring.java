@@ -99,6 +99,14 @@ final class CuttableWiring implements Wiring {
   }
 
   /**
+   * Heals all proxies, but not the connections that were cut. TCP retransmits ever more seldom, so
+   * these stay silent for up to two minutes.
+   */
+  void healForNewConnections() {
+    wires.forEach(CuttableProxy::healForNewConnections);
+  }
+
+  /**
    * Kills a node, and refuses connections to it as its machine would. Behind proxies that still
    * accept them, it would only look silent. Start it with {@link #start}.
    */

@@ -30,6 +30,8 @@ class SplitIT {
   /** Longer than it takes to write something and to wake a node, also on a busy machine. */
   private static final Duration LONG = Duration.ofSeconds(60);
 
+  private static final Duration LONG_SPLIT = Duration.ofSeconds(10);
+
   private static final CuttableWiring WIRING = new CuttableWiring();
 
   @RegisterExtension
@@ -53,6 +55,25 @@ class SplitIT {
       clients.awaitProgress();
       clients.judge();
     }
+  }
+
+  /** Elections use Pekko's remoting, whose connections have no timeout. */
+  @Test
+  void aNodeThatWasCutOffForLongVotesWithoutWaitingForTcp() throws Exception {
+    Node leader = CLUSTER.awaitLeader(0, CLUSTER.nodes());
+    Node returning = CLUSTER.without(leader).getFirst();
+    WIRING.isolate(returning);
+    Thread.sleep(LONG_SPLIT);
+    WIRING.healForNewConnections();
+    try {
+      Await.until(
+          "the return of " + returning, () -> Await.unless(returning.isReady(), "not ready"));
+      WIRING.isolate(leader);
+      CLUSTER.awaitLeader(0, CLUSTER.without(leader));
+    } finally {
+      WIRING.heal();
+    }
+    CLUSTER.awaitWhole();
   }
 
   /** An operator takes it for dead, and it is not. */

@@ -36,11 +36,15 @@ final class LinkStates {
    */
   static final int NEVER_OPENED = 60;
 
+  /** After about five seconds without a link, TCP pauses for six seconds or more. */
+  static final int LONG_OUTAGE = 15;
+
   private static final class State {
     int brokenAt = NEVER_OPENED;
     boolean linked;
     boolean usesLinks; // a node with links disabled sends nothing, and is not silent for that
     int quiet = -GRACE;
+    int outage; // ticks since a link was closed
     Optional<PeerLinks.Report> report = Optional.empty();
   }
 
@@ -61,7 +65,13 @@ final class LinkStates {
     return peers.getOrDefault(node, new State());
   }
 
+  /** Whether the node has had a link before, and has now been without one for long. */
+  boolean isInLongOutage(NodeId node) {
+    return of(node).outage >= LONG_OUTAGE;
+  }
+
   void opened(NodeId node) {
+    of(node).outage = 0;
     of(node).linked = true;
     of(node).brokenAt = BROKEN;
     of(node).usesLinks = true;
@@ -74,6 +84,7 @@ final class LinkStates {
   void closed(NodeId node, boolean wasSilent) {
     State state = of(node);
     state.linked = false;
+    state.outage = 1;
     state.quiet = wasSilent ? CUT_OFF - 1 : 0;
     state.report = Optional.empty();
   }
@@ -93,6 +104,7 @@ final class LinkStates {
     for (State state : peers.values()) {
       if (!state.linked) {
         state.quiet = Math.min(state.quiet + 1, state.brokenAt);
+        state.outage = state.outage == 0 ? 0 : Math.min(state.outage + 1, LONG_OUTAGE);
       }
     }
   }

@@ -294,6 +294,9 @@ public final class PeerLinks extends AbstractBehavior<PeerLinks.Command> {
     peer.link.ifPresent(earlier -> drop(peer, earlier));
     peer.link = Optional.of(link);
     peer.sent = Optional.empty();
+    if (states.isInLongOutage(id)) {
+      RemotingReset.start(getContext().getSystem(), peer.address);
+    }
     states.opened(id);
     linkRegistry.connect(pekko(peer), link);
   }

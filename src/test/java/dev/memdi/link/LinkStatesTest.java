@@ -127,6 +127,23 @@ class LinkStatesTest {
     assertThat(at(C).summary().reach()).isEqualTo(Reach.WHOLE);
   }
 
+  @Test
+  void onlyALinkThatWasOpenBeforeHasALongOutage() {
+    NodeId starting = new NodeId("d", 1);
+    at(A).follow(List.of(B, C, starting));
+    cut(A, B);
+
+    pass(1);
+    assertThat(at(A).isInLongOutage(B)).isFalse();
+    pass(LinkStates.LONG_OUTAGE);
+    at(A).heard(B); // its connection may recover before this node's
+    assertThat(List.of(B, C, starting)).filteredOn(at(A)::isInLongOutage).containsExactly(B);
+
+    at(A).opened(B);
+    pass(1_000);
+    assertThat(at(A).isInLongOutage(B)).isFalse();
+  }
+
   private LinkStates at(NodeId node) {
     return nodes.get(node);
   }
