@@ -8,7 +8,7 @@ const redis = new Redis({
   name: 'mymaster',
   sentinels: ports.map((port) => ({ host: '127.0.0.1', port: Number(port) })),
   password: secret,
-  failoverDetector: true,
+  socketTimeout: 7000,
   sentinelCommandTimeout: 1000,
 });
 
