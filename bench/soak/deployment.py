@@ -101,14 +101,16 @@ class Machine:
         subprocess.run([*self.enter, "sh", "-ec", script], check=True)
 
     def cut_off(self, hosts):
-        """Drops all packets from and to these hosts."""
-        self.run("""nft 'table ip cut {
-            chain in { type filter hook input priority 0; ip saddr { %(hosts)s } drop; }
-            chain out { type filter hook postrouting priority 0; ip daddr { %(hosts)s } drop; }
-        }'""" % {"hosts": ", ".join(host for host in hosts if host != self.host)})
+        """Drops all packets from and to these hosts where they arrive, so that the sender gets no error."""
+        names = {"own": self.host, "hosts": ", ".join(host for host in hosts if host != self.host)}
+        self.run("nft 'table ip cut { chain in { type filter hook input priority 0; "
+                 "ip saddr { %(hosts)s } drop; }; }'" % names)
+        shell("nft 'table bridge cut { chain out { type filter hook prerouting priority 0; "
+              "ip saddr %(own)s ip daddr { %(hosts)s } drop; }; }'" % names)
 
     def reconnect(self):
         self.run("nft delete table ip cut")
+        shell("nft delete table bridge cut")
 
 
 class Node(Process):

@@ -22,7 +22,7 @@ const ways = {
     sentinels: HOSTS.split(' ').map((host) => ({ host, port: 26379 })),
     enableTLSForSentinelMode: true,
     sentinelTLS: tls,
-    failoverDetector: true,
+    socketTimeout: 7000,
     sentinelCommandTimeout: 1000,
     connectTimeout: 1000,
   },
@@ -94,10 +94,10 @@ function auditor(way) {
   });
 }
 
-// It writes 2 GB an hour, so that the nodes compact their logs several times.
+// It writes so much that the nodes compact their logs in each third of an hour.
 function cache(way) {
   const redis = connect(way);
-  return repeat(40, (number) => redis.set(`page:${way}:${number}`, randomBytes(6000).toString('hex'), 'EX', 30));
+  return repeat(40, (number) => redis.set(`page:${way}:${number}`, randomBytes(12000).toString('hex'), 'EX', 30));
 }
 
 function producer() {
