@@ -81,6 +81,7 @@ final class CuttableProxy {
   }
 
   void cut() {
+    stalled.addAll(sockets);
     set(true);
   }
 
@@ -89,12 +90,9 @@ final class CuttableProxy {
     set(false);
   }
 
-  /** The connections that are cut now carry nothing until {@link #heal}. */
+  /** The connections from before the cut carry nothing until {@link #heal}. */
   void healForNewConnections() {
-    if (cut) {
-      stalled.addAll(sockets);
-      set(false);
-    }
+    set(false);
   }
 
   private void set(boolean toCut) {

@@ -99,8 +99,8 @@ final class CuttableWiring implements Wiring {
   }
 
   /**
-   * Heals all proxies, but not the connections that were cut. TCP retransmits ever more seldom, so
-   * these stay silent for up to two minutes.
+   * Heals all proxies, but not the connections from before the cut. TCP retransmits ever more
+   * seldom, so these stay silent for up to two minutes.
    */
   void healForNewConnections() {
     wires.forEach(CuttableProxy::healForNewConnections);

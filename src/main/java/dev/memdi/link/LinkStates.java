@@ -44,7 +44,7 @@ final class LinkStates {
     boolean linked;
     boolean usesLinks; // a node with links disabled sends nothing, and is not silent for that
     int quiet = -GRACE;
-    int outage; // ticks since a link was closed
+    int untilLongOutage; // counts down from the end of a link
     Optional<PeerLinks.Report> report = Optional.empty();
   }
 
@@ -65,13 +65,8 @@ final class LinkStates {
     return peers.getOrDefault(node, new State());
   }
 
-  /** Whether the node has had a link before, and has now been without one for long. */
-  boolean isInLongOutage(NodeId node) {
-    return of(node).outage >= LONG_OUTAGE;
-  }
-
   void opened(NodeId node) {
-    of(node).outage = 0;
+    of(node).untilLongOutage = 0;
     of(node).linked = true;
     of(node).brokenAt = BROKEN;
     of(node).usesLinks = true;
@@ -84,7 +79,7 @@ final class LinkStates {
   void closed(NodeId node, boolean wasSilent) {
     State state = of(node);
     state.linked = false;
-    state.outage = 1;
+    state.untilLongOutage = LONG_OUTAGE;
     state.quiet = wasSilent ? CUT_OFF - 1 : 0;
     state.report = Optional.empty();
   }
@@ -100,13 +95,16 @@ final class LinkStates {
     report.linked().forEach(node -> of(node).usesLinks = true);
   }
 
-  void tick() {
+  /** Returns the nodes whose link was closed {@link #LONG_OUTAGE} ticks ago. */
+  List<NodeId> tick() {
+    List<NodeId> lost = nodes(state -> state.untilLongOutage == 1);
     for (State state : peers.values()) {
       if (!state.linked) {
         state.quiet = Math.min(state.quiet + 1, state.brokenAt);
-        state.outage = state.outage == 0 ? 0 : Math.min(state.outage + 1, LONG_OUTAGE);
+        state.untilLongOutage = Math.max(0, state.untilLongOutage - 1);
       }
     }
+    return lost;
   }
 
   /** This node's report for the others. */

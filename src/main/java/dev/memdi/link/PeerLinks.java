@@ -189,7 +189,9 @@ public final class PeerLinks extends AbstractBehavior<PeerLinks.Command> {
   }
 
   private void retry() {
-    states.tick();
+    for (NodeId lost : states.tick()) {
+      RemotingReset.start(getContext().getSystem(), requireNonNull(peers.get(lost)).address);
+    }
     peers.forEach(this::connect);
     for (Peer peer : peers.values()) {
       if (peer.link.isEmpty() && peer.reports) {
@@ -294,9 +296,6 @@ public final class PeerLinks extends AbstractBehavior<PeerLinks.Command> {
     peer.link.ifPresent(earlier -> drop(peer, earlier));
     peer.link = Optional.of(link);
     peer.sent = Optional.empty();
-    if (states.isInLongOutage(id)) {
-      RemotingReset.start(getContext().getSystem(), peer.address);
-    }
     states.opened(id);
     linkRegistry.connect(pekko(peer), link);
   }

@@ -21,8 +21,9 @@ import org.slf4j.LoggerFactory;
  * Closes the connections of Pekko's remoting to a node, so that Pekko opens new ones.
  *
  * <p>During a network failure, TCP doubles its pause between retransmissions, up to two minutes. A
- * connection stays silent for the rest of that pause, though the network works again. Pekko has
- * neither a timeout nor a socket option for this, so its internal actors are searched.
+ * connection stays silent for the rest of that pause, though the network works again. Attempts to
+ * connect repeat every few seconds instead. Pekko has neither a timeout nor a socket option for
+ * this, so its internal actors are searched.
  */
 final class RemotingReset {
   private static final Logger LOG = LoggerFactory.getLogger(RemotingReset.class);
@@ -50,6 +51,7 @@ final class RemotingReset {
     }
     if (local.underlying() instanceof ActorCell cell
         && cell.actor() instanceof TcpOutgoingConnection connection
+        && connection.channel().isConnected() // Pekko would wait for ever for a stopped attempt
         && connection.channel().socket().getRemoteSocketAddress() instanceof InetSocketAddress peer
         && peer.getPort() == port
         && hosts.contains(peer.getAddress())) {

@@ -128,20 +128,17 @@ class LinkStatesTest {
   }
 
   @Test
-  void onlyALinkThatWasOpenBeforeHasALongOutage() {
-    NodeId starting = new NodeId("d", 1);
-    at(A).follow(List.of(B, C, starting));
+  void aLinkThatStaysClosedIsReportedOnce() {
+    at(A).follow(List.of(B, C, new NodeId("starting", 1)));
     cut(A, B);
+    cut(A, C);
+    pass(LinkStates.LONG_OUTAGE - 1);
+    at(A).opened(C);
 
-    pass(1);
-    assertThat(at(A).isInLongOutage(B)).isFalse();
-    pass(LinkStates.LONG_OUTAGE);
-    at(A).heard(B); // its connection may recover before this node's
-    assertThat(List.of(B, C, starting)).filteredOn(at(A)::isInLongOutage).containsExactly(B);
-
-    at(A).opened(B);
-    pass(1_000);
-    assertThat(at(A).isInLongOutage(B)).isFalse();
+    assertThat(at(A).tick()).containsExactly(B);
+    for (int i = 0; i < 1_000; i++) {
+      assertThat(at(A).tick()).isEmpty();
+    }
   }
 
   private LinkStates at(NodeId node) {
