@@ -2,7 +2,7 @@
 
 Each application appends lines to files in `history`: a time in seconds, and then what was acknowledged or done.
 """
-import collections, os, re, shutil, subprocess, time
+import collections, hashlib, os, re, shutil, subprocess, time
 
 from deployment import BALANCER, HOSTS, ROOT, Process
 
@@ -85,6 +85,8 @@ class Applications:
         found += ["%s lost the jobs %s" % (queue, sorted(self.undone(queue))[:20])
                   for queue in QUEUES if self.undone(queue)]
         with self.deployment.connect() as redis:
+            found += ["%s is not as it was written" % key for _, (key, digest) in self.read("pages")
+                      if hashlib.sha256((redis.call("GET", key) or "").encode()).hexdigest() != digest][:10]
             return found + self.wrong_accounts(redis, time.time())
 
     def wrong_accounts(self, redis, acknowledged_by):

@@ -74,16 +74,17 @@ class Process:
 
     def kill(self):
         self.signal(signal.SIGKILL)
-        self.await_end()
+        self.await_end(-signal.SIGKILL)
 
     def stop(self):
         self.signal(signal.SIGTERM)
-        return self.await_end()
+        self.await_end(0, -signal.SIGTERM, 128 + signal.SIGTERM)
 
-    def await_end(self):
+    def await_end(self, *expected_codes):
         self.deployment.running.discard(self)
         self.deployment.wait("the end of " + self.name, lambda: self.process.poll() is not None)
-        return self.process.returncode
+        if self.process.returncode not in expected_codes:
+            raise Failure("%s ended with code %d: see %s" % (self.name, self.process.returncode, self.log))
 
 
 class Machine:

@@ -10,7 +10,7 @@ from deployment import BALANCER, HOSTS
 Fault = collections.namedtuple("Fault", "kind description inject")
 
 # Each round has these faults, in a random order. The first round also ends the long-lived processes.
-ROUND = ["kill", "kill", "pause", "pause", "cut_off", "cut_off", "restart_in_turn", "replace"]
+ROUND = ["kill", "power_off", "pause", "pause", "cut_off", "cut_off", "restart_in_turn", "replace"]
 FIRST_ROUND = ROUND + ["kill_all", "kill_archiver"]
 # A short fault is over before anybody reacts. A long one outlasts the timeouts and the log that leaders keep.
 SECONDS = (1, 3, 8, 20, 60)
@@ -52,6 +52,19 @@ class Schedule:
     def kill(self):
         node, name = self.victim(self.mortal())
         return self.outage("kill " + name, node.kill, node.start)
+
+    def power_off(self):
+        """Nobody sees the connections close."""
+        node, name = self.victim(self.mortal())
+
+        def off():
+            node.machine.cut_off(HOSTS + [BALANCER])
+            node.kill()
+
+        def on():
+            node.machine.reconnect()
+            node.start()
+        return self.outage("power off " + name, off, on)
 
     def kill_all(self):
         def inject():
@@ -101,6 +114,6 @@ class Schedule:
             deployment.memdi("drain", node.name, "--wait")
             deployment.running.discard(node)
             deployment.memdi("remove", node.name)
-            node.await_end()
+            node.await_end(0)
             deployment.forget(node)
         return "add a node, drain %s and remove it" % name, inject

@@ -1,8 +1,12 @@
-"""Heap, disk, threads and descriptors of the long-lived processes of the soak test."""
+"""Heap, disk, threads and descriptors of the long-lived processes of the soak test: one node and the archiver.
+
+They are sampled after each fault. The last third of the run is compared with the second. A leak raises the lowest
+sample. The disk fills and empties with each compaction, so there the highest one counts.
+"""
 import collections, json, os, subprocess, time
 
-# The last third's peak may exceed the second third's by a tenth, and by this much.
-SLACK = {"heap_mib": 8, "disk_mib": 48, "threads": 4, "descriptors": 10}
+# which sample counts, and by how much it may rise
+LIMITS = {"heap_mib": (min, 10), "disk_mib": (max, 96), "threads": (min, 3), "descriptors": (min, 8)}
 
 
 def live_heap(pid):
@@ -20,7 +24,7 @@ def disk_bytes(folder):
 class Levels:
     def __init__(self, deployment):
         self.deployment = deployment
-        self.peak = collections.defaultdict(lambda: [0, 0, 0])
+        self.samples = collections.defaultdict(lambda: ([], [], []))
 
     def sample(self, third):
         witness = self.deployment.witness
@@ -34,13 +38,18 @@ class Levels:
             with open(self.deployment.path("%s-heap-%d.txt" % (name, third + 1)), "w") as file:
                 file.write(histogram)
         for name, value in row.items():
-            self.peak[name][third] = max(self.peak[name][third], value)
+            self.samples[name][third].append(value)
         with open(self.deployment.path("levels.jsonl"), "a") as file:
             print(json.dumps({"time": round(time.time()), **row}), file=file)
 
-    def peaks(self):
-        return {name: "%d, %d, %d" % tuple(thirds) for name, thirds in sorted(self.peak.items())}
+    def ranges(self):
+        return {name: ["%d to %d" % (min(third), max(third)) for third in thirds if third]
+                for name, thirds in sorted(self.samples.items())}
 
     def growth(self):
-        return ["%s grew from %d to %d" % (name, second, last) for name, (_, second, last) in self.peak.items()
-                if last > 1.1 * second + SLACK[name.split()[1]]]
+        found = []
+        for name, (_, second, last) in self.samples.items():
+            pick, slack = LIMITS[name.split()[1]]
+            if pick(last) > pick(second) + slack:
+                found.append("%s grew from %d to %d" % (name, pick(second), pick(last)))
+        return found

@@ -1,11 +1,13 @@
 """Restores the archive of the soak test into a new cluster, and checks what it has."""
 import datetime, re
 
-from deployment import MEMDI, Failure, Process, Redis
+from deployment import MEMDI, PATIENCE_SECONDS, Process, Redis
 
 HTTP, RESP = 4001, 7379
 # The archiver takes a point every ten seconds, and has stored it five seconds later.
 LOSS_SECONDS = 15
+# The time of a point is read after the point, within the timeout of a request.
+POINT_SECONDS = 5
 READS = {"string": ["GET"], "list": ["LRANGE", 0, -1], "set": ["SMEMBERS"], "hash": ["HGETALL"],
          "zset": ["ZRANGE", 0, -1, "WITHSCORES"], "stream": ["XRANGE", "-", "+"]}
 
@@ -31,11 +33,9 @@ def restored(deployment, when):
     restore = Process(deployment, "restore-" + when,
                       [MEMDI, "restore", deployment.archive, "--time", when, "--at", "http://127.0.0.1:%d" % HTTP],
                       {"TZ": "UTC"})
-    code = restore.await_end()
+    restore.await_end(0)
     with open(restore.log) as log:
         output = log.read()
-    if code:
-        raise Failure("the restore has failed: see " + restore.log)
     print(output.splitlines()[-1])
     point = re.search(r"the point of (.*) UTC", output).group(1)
     return node, datetime.datetime.fromisoformat(point + "+00:00").timestamp()
@@ -60,7 +60,10 @@ def check(deployment, applications, earlier):
              for key in sorted(expected.keys() | actual.keys()) if expected.get(key) != actual.get(key)][:10]
 
     node, point = restored(deployment, "%d" % earlier)
+    if not 0 <= earlier - point <= PATIENCE_SECONDS:
+        found.append("the last point before a time is %d s older" % (earlier - point))
     with Redis("127.0.0.1", RESP) as redis:
-        found += ["in an earlier point, " + wrong for wrong in applications.wrong_accounts(redis, point)]
+        found += ["in an earlier point, " + wrong
+                  for wrong in applications.wrong_accounts(redis, point - POINT_SECONDS)]
     node.kill()
     return found

@@ -5,17 +5,18 @@
 
 Three nodes on disk have TLS, users and --redeliver, and otherwise their default settings. The archiver runs beside
 them. Sidekiq finds the nodes by Sentinel, and BullMQ through conf/haproxy.cfg. Transfers and a cache take both ways.
-The seed chooses the faults, their victims and their lengths. It does not repeat the timing of the processes.
+The seed chooses the order of the faults and their lengths. Victims also depend on which node is the primary.
 
 The run passes if
   - every acknowledged job has run, and the accounts have exactly the acknowledged transfers;
-  - after each fault, the cluster is well and the applications go on. No process ends by itself;
+  - no application stands still for 30 s, unless all nodes are killed, and no process ends by itself;
+  - the cluster is well within 30 s after a pause or a cut, and within 180 s after a start;
   - the archive verifies, its last point has the cluster's keys, and an earlier one has what was acknowledged by then;
-  - heap, disk, threads and descriptors are level. That is judged only in a run of 45 minutes or more.
+  - heap, disk, threads and descriptors are level (see levels.py). That is judged only from 45 minutes on.
 
 It prints a line for each fault and a summary as JSON, and exits with 1 if a check fails. The folder keeps all logs, and
 takes 5 GB. All runs in namespaces of its own, so it uses no port of this machine, and leaves no process behind.
-Needs Linux with user namespaces or root, Python 3, npm, and Debian's iproute2, nftables, haproxy and ruby-sidekiq.
+Needs what ./memdi needs, user namespaces or root, npm, and Debian's iproute2, nftables, haproxy and ruby-sidekiq.
 """
 import argparse, json, os, random, shutil, signal, subprocess, sys, tempfile, time
 
@@ -26,10 +27,12 @@ from levels import Levels
 
 PROGRAMS = ("unshare", "nsenter", "ip", "nft", "haproxy", "sidekiq", "node", "npm")
 JUDGED_MINUTES = 45
+RECOVERY_SECONDS = 30
 
 
 def enter_namespaces(args):
     """Builds what needs the network, and runs this script again without it."""
+    os.environ["PATH"] += ":/usr/sbin:/sbin"
     missing = [program for program in PROGRAMS if not shutil.which(program)]
     if missing:
         sys.exit("install these programs first: " + ", ".join(missing))
@@ -60,6 +63,9 @@ def inject_faults(deployment, applications, levels, args, summary):
         applications.await_progress()
         name, stall = applications.longest_stall(start)
         print("; well %.0f s later; %s stood still for %.1f s" % (well, name, stall))
+        if ((stall > RECOVERY_SECONDS and fault.kind != "kill_all")
+                or (well > RECOVERY_SECONDS and fault.kind in ("pause", "cut_off"))):
+            summary["failures"].append("the recovery was too slow: " + fault.description)
         row = summary["faults"].setdefault(fault.kind, {"count": 0, "longest_stall_s": 0})
         row.update(count=row["count"] + 1, longest_stall_s=max(row["longest_stall_s"], round(stall, 1)))
         deployment.sleep(schedule.rest())
@@ -73,7 +79,7 @@ def soak(args, summary):
     levels = Levels(deployment)
     applications.await_progress()
     begun = inject_faults(deployment, applications, levels, args, summary)
-    summary["levels"] = levels.peaks()
+    summary["levels"] = levels.ranges()
     if args.minutes >= JUDGED_MINUTES:
         summary["failures"] += levels.growth()
     print("the applications finish their work")
@@ -98,8 +104,8 @@ def main():
     summary = {"seed": args.seed, "minutes": args.minutes, "faults": {}, "failures": []}
     try:
         soak(args, summary)
-    except Failure as failure:
-        summary["failures"].append(str(failure))
+    except (Failure, OSError, subprocess.CalledProcessError) as failure:
+        summary["failures"].append("the run has stopped: %s" % failure)
     print("\n" + json.dumps(summary, indent=1))
     sys.exit(1 if summary["failures"] else 0)
 

@@ -12,6 +12,7 @@ const { Queue, Worker } = require('bullmq');
 const Redis = require('ioredis');
 
 const accounts = Array.from({ length: Number(process.env.ACCOUNTS) }, (_, number) => `account:${number}`);
+const PAGE_SECONDS = 30;
 const tls = { ca: readFileSync(CA) };
 const login = { username: 'shop', password: SECRET, tls };
 const ways = {
@@ -94,10 +95,19 @@ function auditor(way) {
   });
 }
 
-// It writes so much that the nodes compact their logs in each third of an hour.
+// It writes so much that the nodes compact their logs in each third of an hour. A few pages have no TTL.
 function cache(way) {
   const redis = connect(way);
-  return repeat(40, (number) => redis.set(`page:${way}:${number}`, randomBytes(12000).toString('hex'), 'EX', 30));
+  let last;
+  return repeat(40, async (number) => {
+    const page = { key: `page:${way}:${number}`, text: randomBytes(12000).toString('hex'), sent: Date.now() };
+    const lasts = number % 1000 === 1;
+    await redis.set(page.key, page.text, ...(lasts ? [] : ['EX', PAGE_SECONDS]));
+    if (lasts) record('pages', `${page.key} ${createHash('sha256').update(page.text).digest('hex')}`);
+    const isMissing = last && await redis.getrange(last.key, -32, -1) !== last.text.slice(-32);
+    if (isMissing && Date.now() < last.sent + 1000 * (PAGE_SECONDS - 5)) record('violations', `${last.key} is missing`);
+    last = page;
+  });
 }
 
 function producer() {
