@@ -214,7 +214,6 @@ public final class Memdi implements Extension {
    */
   public Optional<InetSocketAddress> serveHttp() {
     NodeAccess.check(OpenPorts.http(settings.node()), access, settings);
-
     return settings.node().http().enabled()
         ? Optional.of(
             HttpEdge.serve(

@@ -276,7 +276,7 @@ final class SettingsPlan {
     } else {
       addLine(origin, "memdi.cluster.durability = async");
       addLine(
-          "as in Redis, a crash may lose the last writes",
+          "as in Redis, a crash may lose the last writes; sync loses none",
           "memdi.cluster.on-majority-loss = continue");
     }
     addLine("a directory for this node alone", "memdi.node.data = \"memdi-data\"");

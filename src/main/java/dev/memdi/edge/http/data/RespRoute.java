@@ -47,7 +47,6 @@ public final class RespRoute {
 
   private static CompletionStage<HttpResponse> answer(RequestContext context) {
     String keyspace = context.router().keyspace().name();
-
     return context
         .body()
         .read("the body", REQUEST_BYTES)
