@@ -53,7 +53,7 @@ spec:
                 # Old files are deleted only after a complete backup.
                 - |
                   conf/container-start backup "/backups/`date -u +%Y%m%dT%H%M%SZ`.backup"
-                  find /backups -maxdepth 1 -name '*.backup' -mtime +13 -delete
+                  find /backups -maxdepth 1 \( -name '*.backup' -o -name '*.partial' \) -mtime +13 -delete
               env:
                 # A user with the role operator is enough.
                 - name: MEMDI_URL

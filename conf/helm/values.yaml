@@ -69,6 +69,8 @@ archive:
   target: ""
   # A Secret with AWS_REGION, AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. Empty: RELEASE-archive.
   envSecretName: ""
+  # A service account with a role for the bucket, as in EKS. The Secret then needs only AWS_REGION.
+  serviceAccountName: ""
   # A user with the role operator is enough. Its Secret has the key "secret". Empty: that of admin.
   user: admin
   secretName: ""

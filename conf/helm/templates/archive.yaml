@@ -19,6 +19,9 @@ spec:
         app: {{ $name }}
     spec:
       {{- include "memdi.pod" . | nindent 6 }}
+      {{- with $archive.serviceAccountName }}
+      serviceAccountName: {{ quote . }}
+      {{- end }}
       containers:
         - name: archive
           {{- include "memdi.container" . | nindent 10 }}

@@ -33,7 +33,7 @@ spec:
                 # Old files are deleted only after a complete backup.
                 - |
                   conf/container-start backup "/backups/`date -u +%Y%m%dT%H%M%SZ`.backup"
-                  find /backups -maxdepth 1 -name '*.backup' -mtime +{{ sub $backup.keepDays 1 }} -delete
+                  find /backups -maxdepth 1 \( -name '*.backup' -o -name '*.partial' \) -mtime +{{ sub $backup.keepDays 1 }} -delete
               env:
                 # A user with the role operator is enough.
                 {{- include "memdi.signIn" (list . (print $name "-client") $backup.user $backup.secretName) | nindent 16 }}
