@@ -8,6 +8,7 @@ import java.lang.management.ManagementFactory;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -87,10 +88,15 @@ class TicklessSchedulerTest {
   @Test
   void aCancelledTaskIsNotRun() throws InterruptedException {
     AtomicInteger runs = new AtomicInteger();
+    CompletableFuture<Void> cancelled = new CompletableFuture<>();
+    var _ =
+        scheduler.scheduleOnce(Duration.ofMillis(1), cancelled::join, HERE); // holds up the next
     Cancellable task = scheduler.scheduleOnce(Duration.ofMillis(20), runs::incrementAndGet, HERE);
 
-    assertThat(task.cancel()).isTrue();
+    boolean wasWaiting = task.cancel();
+    cancelled.complete(null);
 
+    assertThat(wasWaiting).isTrue();
     assertThat(task.isCancelled()).isTrue();
     assertThat(task.cancel()).isFalse();
     await(Duration.ofMillis(40));
