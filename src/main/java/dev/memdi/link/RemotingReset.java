@@ -3,8 +3,13 @@ package dev.memdi.link;
 import dev.memdi.config.Address;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.StandardSocketOptions;
+import java.net.UnknownHostException;
+import java.nio.channels.SocketChannel;
+import java.util.ArrayList;
 import java.util.List;
+import jdk.net.ExtendedSocketOptions;
 import org.apache.pekko.actor.ActorCell;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.ActorRefWithCell;
@@ -13,7 +18,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.io.Tcp;
-import org.apache.pekko.io.TcpOutgoingConnection;
+import org.apache.pekko.io.TcpConnection;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,41 +29,71 @@ import org.slf4j.LoggerFactory;
  * connection stays silent for the rest of that pause, though the network works again. Attempts to
  * connect repeat every few seconds instead. Pekko has neither a timeout nor a socket option for
  * this, so its internal actors are searched.
+ *
+ * <p>Pekko never writes to a connection that it has accepted, so it would keep those of the lost
+ * node for ever. An address does not tell which these are. So all get TCP's keepalive.
  */
 final class RemotingReset {
   private static final Logger LOG = LoggerFactory.getLogger(RemotingReset.class);
+  private static final int KEEPALIVE_SECONDS = 20;
 
   private RemotingReset() {}
 
   /** Returns at once, since resolving the host may take long. */
   static void start(ActorSystem<?> system, Address node) {
-    ActorRef manager = Tcp.get(Adapter.toClassic(system)).manager();
     system
         .dispatchers()
         .lookup(DispatcherSelector.blocking())
         .execute(() -> {
-          try {
-            closeBelow(manager, List.of(InetAddress.getAllByName(node.host())), node.port());
-          } catch (IOException e) {
-            LOG.debug("the connections to {} stay as they are", node, e);
-          }
+          List<TcpConnection> all = new ArrayList<>();
+          addConnections(Tcp.get(Adapter.toClassic(system)).manager(), all);
+          int ownPort = ownPort(system);
+          all.stream()
+              .filter(connection -> connection.channel().socket().getLocalPort() == ownPort)
+              .forEach(connection -> probeWhenIdle(connection.channel()));
+          close(all, node);
         });
   }
 
-  private static void closeBelow(ActorRef actor, List<InetAddress> hosts, int port) {
-    if (!(actor instanceof ActorRefWithCell local)) {
-      return;
+  private static int ownPort(ActorSystem<?> system) {
+    String bound = system.settings().config().getString("pekko.remote.artery.bind.port");
+    return bound.isEmpty() ? system.address().getPort().orElse(0) : Integer.parseInt(bound);
+  }
+
+  private static void addConnections(ActorRef actor, List<TcpConnection> all) {
+    if (actor instanceof ActorRefWithCell local) {
+      if (local.underlying() instanceof ActorCell cell
+          && cell.actor() instanceof TcpConnection connection
+          && connection.channel().isConnected()) { // Pekko waits for ever for a stopped attempt
+        all.add(connection);
+      }
+      for (var children = local.children().iterator(); children.hasNext(); ) {
+        addConnections(children.next(), all);
+      }
     }
-    if (local.underlying() instanceof ActorCell cell
-        && cell.actor() instanceof TcpOutgoingConnection connection
-        && connection.channel().isConnected() // Pekko would wait for ever for a stopped attempt
-        && connection.channel().socket().getRemoteSocketAddress() instanceof InetSocketAddress peer
-        && peer.getPort() == port
-        && hosts.contains(peer.getAddress())) {
-      actor.tell(PoisonPill.getInstance(), ActorRef.noSender());
+  }
+
+  private static void close(List<TcpConnection> all, Address node) {
+    try {
+      List<InetAddress> hosts = List.of(InetAddress.getAllByName(node.host()));
+      for (TcpConnection connection : all) {
+        Socket socket = connection.channel().socket();
+        if (socket.getPort() == node.port() && hosts.contains(socket.getInetAddress())) {
+          connection.self().tell(PoisonPill.getInstance(), ActorRef.noSender());
+        }
+      }
+    } catch (UnknownHostException e) {
+      LOG.debug("the connections to {} stay as they are", node, e);
     }
-    for (var children = local.children().iterator(); children.hasNext(); ) {
-      closeBelow(children.next(), hosts, port);
+  }
+
+  private static void probeWhenIdle(SocketChannel channel) {
+    try {
+      channel.setOption(StandardSocketOptions.SO_KEEPALIVE, true);
+      channel.setOption(ExtendedSocketOptions.TCP_KEEPIDLE, KEEPALIVE_SECONDS);
+      channel.setOption(ExtendedSocketOptions.TCP_KEEPINTERVAL, KEEPALIVE_SECONDS);
+    } catch (IOException | UnsupportedOperationException e) {
+      LOG.debug("a connection has closed, or keeps the system's times for keepalive", e);
     }
   }
 }

@@ -1,6 +1,7 @@
 package dev.memdi.link;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.linesOf;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
@@ -12,10 +13,12 @@ import dev.memdi.api.NodeId;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
+import dev.memdi.config.Address;
 import dev.memdi.config.ClusterSettings;
 import dev.memdi.config.Settings;
 import dev.memdi.link.LinkHandshake.Hello;
 import java.io.DataOutputStream;
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -24,6 +27,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -41,6 +45,7 @@ import org.junit.jupiter.api.Test;
 @Tag("long")
 class PeerLinksTest {
   private static final Duration LONG = Duration.ofSeconds(30);
+  private static final String KEEPALIVE_TIMER = "02";
   private static final ClusterSettings.Link SETTINGS = new ClusterSettings.Link(true, 0, 16 << 20);
 
   static final Config CONFIG =
@@ -262,6 +267,30 @@ class PeerLinksTest {
     b.overheard.awaitAssert(LONG, () -> reached(b, a));
     assertThat(a.linkRegistry.send(b.receiverSeenFrom(a), answers(1, 1), 100)).isTrue();
     assertThat(b.receiver.receiveMessage(LONG)).isEqualTo(answers(1, 1));
+  }
+
+  /** A node whose machine has lost power never closes its connections. */
+  @Test
+  void afterAnOutageTcpProbesTheConnectionsThatRemotingHasAccepted() {
+    awaitLink(); // b has sent its offer
+    int port = a.pekkoAddress().getPort().orElseThrow();
+    assertThat(timersOfAccepted(port)).isNotEmpty().doesNotContain(KEEPALIVE_TIMER);
+
+    RemotingReset.start(a.kit.system(), Address.parse(b.inView().address()).orElseThrow());
+
+    a.overheard.awaitAssert(
+        LONG, () -> assertThat(timersOfAccepted(port)).contains(KEEPALIVE_TIMER));
+  }
+
+  /** The kind of TCP timer that runs for each open connection at that port, as Linux lists it. */
+  private static List<String> timersOfAccepted(int port) {
+    return Stream.of(new File("/proc/net/tcp"), new File("/proc/net/tcp6"))
+        .filter(File::exists)
+        .flatMap(table -> linesOf(table).stream())
+        .map(line -> line.strip().split(" +"))
+        .filter(row -> row[1].endsWith(":%04X".formatted(port)) && row[3].equals("01"))
+        .map(row -> row[5].substring(0, 2))
+        .toList();
   }
 
   @Test
