@@ -1,7 +1,7 @@
 """The faults of the soak test, and their order.
 
 A leak shows only in a process that lives long. So one node, the witness, and the archiver are ended only in the first
-third of the run. Later the witness is still paused and cut off.
+quarter of the run, and are warm before their levels count. Later the witness is still paused and cut off.
 """
 import collections, signal
 

@@ -54,7 +54,7 @@ def inject_faults(deployment, applications, levels, args, summary):
     while time.time() < begun + seconds:
         start = time.time()
         third = int(3 * (start - begun) / seconds)
-        fault = schedule.next(may_end_witness=third == 0)
+        fault = schedule.next(may_end_witness=start < begun + seconds / 4)
         print("%5.1f min  %s" % ((start - begun) / 60, fault.description), end="")
         fault.inject()
         over = time.time()
