@@ -60,6 +60,7 @@ public record EmbeddedBackend(
     Optional<BlockingCall> waiting =
         CommandSubmission.submit(
             router,
+            /* database= */ 0,
             words,
             System.currentTimeMillis(),
             seed,

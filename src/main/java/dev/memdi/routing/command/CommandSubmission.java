@@ -42,23 +42,11 @@ public final class CommandSubmission {
   /**
    * Submits a command. If it is done, its result is a {@link Result.Replied} that is not blocked.
    *
+   * @param database a leaderless keyspace has only database 0
    * @param options makes the request for an operation
    * @param whenDone a {@link PacedCallback} if the command may wait for the memory of clients
    * @return the call if the command may wait; the edge must end it after its request's timeout
    */
-  public static Optional<BlockingCall> submit(
-      Router router,
-      List<Bytes> words,
-      long epochMillis,
-      long seed,
-      Function<Operation, Request> options,
-      int mostKeys,
-      Recipient recipient,
-      Consumer<Outcome> whenDone) {
-    return submit(router, 0, words, epochMillis, seed, options, mostKeys, recipient, whenDone);
-  }
-
-  /** Submits a command in a database. A leaderless keyspace has only database 0. */
   public static Optional<BlockingCall> submit(
       Router router,
       int database,

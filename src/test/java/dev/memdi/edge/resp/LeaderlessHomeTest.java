@@ -105,6 +105,7 @@ class LeaderlessHomeTest {
     var _ =
         CommandSubmission.submit(
             router,
+            /* database= */ 0,
             Stream.of(line.split(" ")).map(Bytes::utf8).toList(),
             System.currentTimeMillis(),
             1,

@@ -225,6 +225,7 @@ class PopRepliesTest {
     var _ =
         CommandSubmission.submit(
             router,
+            /* database= */ 0,
             List.of(Bytes.utf8("RPOP"), Bytes.utf8(KEY)),
             1,
             1,

@@ -108,6 +108,7 @@ public final class KeyValueService {
     PendingResponse<RunCommandResponse> response = new PendingResponse<>(ResultMessages::command);
     CommandSubmission.submit(
             router,
+            /* database= */ 0,
             request.getWordsList().stream().map(word -> Bytes.wrap(word.toByteArray())).toList(),
             System.currentTimeMillis(),
             ThreadLocalRandom.current().nextLong(),
