@@ -92,9 +92,13 @@ spec:
     - name: wanted
       expression: object.?spec.?replicas.orValue(0)
   matchConditions:
-    - name: fewer
-      expression: object.?spec.?replicas.orValue(0) < oldObject.?spec.?replicas.orValue(0)
+    - name: removes-pods
+      expression: >-
+        object.?spec.?replicas.orValue(0) < oldObject.?spec.?replicas.orValue(0)
+        || object.?spec.?ordinals.?start.orValue(0) != oldObject.?spec.?ordinals.?start.orValue(0)
   validations:
+    - expression: object.?spec.?ordinals.?start.orValue(0) == oldObject.?spec.?ordinals.?start.orValue(0)
+      message: keep ordinals as it is. A change would remove pods without a drain
     - expression: variables.wanted >= 3
       message: memdi needs three pods. To restart all at once, delete the pods
     - expression: >-

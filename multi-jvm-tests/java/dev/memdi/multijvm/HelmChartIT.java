@@ -77,6 +77,9 @@ class HelmChartIT {
     cluster.run(upgrade + ",image=memdi:3,replicas=5");
     pods.start(5);
     assertThat(cluster.refusal(upgrade + ",image=memdi:3")).contains("may hold replicas");
+    String renumber = "{\"spec\":{\"ordinals\":{\"start\":2}}}";
+    assertThat(cluster.refusal("kubectl -n shop patch statefulset/memdi -p " + renumber))
+        .contains("keep ordinals");
     pods.drainDownTo(4);
     assertThat(cluster.refusal("kubectl -n shop scale statefulset/memdi --replicas 3"))
         .contains("memdi drain memdi-3 --wait");
