@@ -83,7 +83,12 @@ public final class FixedAccess implements Access {
 
   /** Adds a user that may read, but only with these commands. */
   public FixedAccess withCommands(String name, String secret, CommandRights commands) {
-    User user = new User(name, List.of(), new Grants(grants("read").list(), commands));
+    return withCommands(name, secret, commands, "read");
+  }
+
+  public FixedAccess withCommands(
+      String name, String secret, CommandRights commands, String... grants) {
+    User user = new User(name, List.of(), new Grants(grants(grants).list(), commands));
     accounts.put(name, new Account(user, Bytes.utf8(secret)));
     return this;
   }

@@ -109,6 +109,9 @@ final class CallCommand extends KeyWriteCommand {
   private void runInConnection(NodeClient node, RedisWords command) throws IOException {
     List<RedisWords> all = Stream.concat(queued.stream(), Stream.of(command)).toList();
     String target = target("/resp", Map.of("heartbeat", "true"));
+    if (!queued.isEmpty()) {
+      checkMulti(node, target);
+    }
     try (RedisReplies replies = RedisReplies.of(node, target, all)) {
       var _ = replies.next();
       for (RedisWords each : queued) {
@@ -134,6 +137,18 @@ final class CallCommand extends KeyWriteCommand {
               200, true, "a command of the transaction has failed; the others are done");
         }
       } while (command.isEndless() && isOutputOpen());
+    }
+  }
+
+  /** The commands are sent at once. After a refused {@code MULTI} they would run one by one. */
+  private void checkMulti(NodeClient node, String target) throws IOException {
+    try (RedisReplies replies = RedisReplies.of(node, target, List.of(queued.getFirst()))) {
+      var _ = replies.next();
+      JsonNode reply = replies.next();
+      if (reply.has("error")) {
+        throw new NodeClient.RefusedException(
+            200, false, "multi: " + reply.path("error").asText() + "; nothing was run");
+      }
     }
   }
 

@@ -79,7 +79,7 @@ public final class CliCommand implements Callable<Integer>, CommandEnvironment {
       names = {"-n", "--database"},
       paramLabel = "N",
       converter = DatabaseNumber.class,
-      description = "The database, for all commands (default: MEMDI_DATABASE, or 0).")
+      description = "The database, for all commands (default: MEMDI_DB, or 0).")
   void database(String number) {
     environment.put(DatabaseNumber.VARIABLE, number);
   }

@@ -8,7 +8,7 @@ import picocli.CommandLine.TypeConversionException;
 /** Checks the value of {@code -n} and of {@code select}. */
 final class DatabaseNumber implements ITypeConverter<String> {
   /** The environment variable with the database. */
-  static final String VARIABLE = "MEMDI_DATABASE";
+  static final String VARIABLE = "MEMDI_DB";
 
   @Override
   public String convert(String text) {

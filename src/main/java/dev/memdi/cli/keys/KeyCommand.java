@@ -68,7 +68,7 @@ abstract class KeyCommand extends ClusterCommand {
       names = {"-n", "--database"},
       paramLabel = "N",
       converter = DatabaseNumber.class,
-      description = "The database (default: MEMDI_DATABASE in the environment, or 0).")
+      description = "The database (default: MEMDI_DB in the environment, or 0).")
   private String database = "";
 
   /** Empty for database 0, since nodes of earlier releases reject the parameter. */

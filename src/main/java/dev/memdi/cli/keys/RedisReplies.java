@@ -112,7 +112,7 @@ final class RedisReplies implements Closeable {
 
   private static IOException ended() {
     return new EOFException(
-        "the node has closed the connection, as it does if 4 MiB of replies wait");
+        "the connection has ended: the node has stopped, or more than 4 MiB of replies waited");
   }
 
   @Override

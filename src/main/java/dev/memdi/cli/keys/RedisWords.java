@@ -93,7 +93,7 @@ record RedisWords(List<String> words) {
   Optional<String> lateOption() {
     return IntStream.range(1, words.size())
         .filter(at ->
-            words.get(at).matches("(?s)--(at|keyspace|database)(=.*)?")
+            words.get(at).matches("(?s)--(at|keyspace|database)(=.*)?|-n=\\d\\d?")
                 || (words.get(at).equals("-n")
                     && at + 1 < words.size()
                     && words.get(at + 1).matches("\\d\\d?")))

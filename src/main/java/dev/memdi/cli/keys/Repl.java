@@ -299,6 +299,11 @@ final class Repl {
     } else if (command.name().equals("multi") && !queued.isEmpty()) {
       err.println("memdi: a transaction is open already: end it with exec or discard");
       return ExitCode.USAGE;
+    } else if (!isCall && command.lateOption().isPresent()) {
+      err.printf(
+          "memdi: a transaction takes no %s; if it is a value, put call before %s%n",
+          command.lateOption().get(), command.name());
+      return ExitCode.USAGE;
     } else {
       queued.add(command);
     }

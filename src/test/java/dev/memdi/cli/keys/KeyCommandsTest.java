@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.Ports;
+import dev.memdi.access.CommandRights;
+import dev.memdi.access.FixedAccess;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
 import dev.memdi.cli.admin.Ended;
@@ -122,11 +124,15 @@ class KeyCommandsTest {
   }
 
   private Ended script(byte[] commands) throws IOException {
+    return script(Map.of("MEMDI_URL", url), commands);
+  }
+
+  private static Ended script(Map<String, String> environment, byte[] commands) throws IOException {
     StringWriter out = new StringWriter();
     StringWriter err = new StringWriter();
     int code =
         new Repl(
-                new TreeMap<>(Map.of("MEMDI_URL", url)),
+                new TreeMap<>(environment),
                 StandardStreams.ofProcess(),
                 new PrintWriter(out, true),
                 new PrintWriter(err, true))
@@ -280,10 +286,12 @@ class KeyCommandsTest {
   }
 
   @Test
-  void lateOptionsAreNotStoredInTheWrongPlace() {
-    for (String late : List.of("-n 1", "--database=1", "--keyspace lists", "--at " + url)) {
+  void lateOptionsAreNotStoredInTheWrongPlace() throws IOException {
+    for (String late : List.of("-n 1", "-n=1", "--database=1", "--keyspace lists", "--at " + url)) {
       assertThat(at(url, ("rpush late a " + late).split(" ", -1)).err())
           .contains("must come before rpush");
+      assertThat(script(("multi\nrpush late a " + late + "\nexec").getBytes(UTF_8)).err())
+          .contains("a transaction takes no");
     }
     assertThat(cli("exists", "late")).isEqualTo("0");
     assertThat(cli("call", "rpush", "late", "-n", "1")).isEqualTo("2");
@@ -325,6 +333,30 @@ class KeyCommandsTest {
         .isEqualTo(KeyCommand.UNKNOWN);
     assertThat(script("hset\u00A0user:9\u00A0name\u00A0Ada".getBytes(UTF_8)).err())
         .contains("no-break space (U+00A0)");
+  }
+
+  /** {@code MEMDI_DATABASE} belongs to conf/postgresql.conf. */
+  @Test
+  void environmentSelectsTheDatabase() throws IOException {
+    var environment =
+        Map.of("MEMDI_URL", url, "MEMDI_DB", "4", "MEMDI_DATABASE", "jdbc:postgresql://db/memdi");
+
+    assertThat(script(environment, "rpush chosen a".getBytes(UTF_8)).err()).isEmpty();
+
+    assertThat(cli("-n", "4", "llen", "chosen")).isEqualTo("1");
+  }
+
+  @Test
+  void transactionOfAUserWithoutMultiRunsNothing() throws Exception {
+    var access = new FixedAccess();
+    access.withCommands("shop", "mdi_1", new CommandRights("- multi "), "read", "write");
+    var shop = Map.of("MEMDI_URL", HttpOf.url(cluster.node(0), access), "MEMDI_SECRET", "mdi_1");
+
+    Ended denied = script(shop, "multi\nset denied 1\nexec".getBytes(UTF_8));
+
+    assertThat(cli("exists", "denied")).isEqualTo("0");
+    assertThat(denied.err()).contains("multi: NOPERM", "nothing was run");
+    assertThat(denied.code()).isEqualTo(1);
   }
 
   @Test
