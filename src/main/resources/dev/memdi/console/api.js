@@ -16,6 +16,9 @@ export class Problem extends Error {
 /** The pages name a database like a keyspace: `cache@2` is database 2 of `cache`. */
 export const scopeOf = (keyspace, database) => (Number(database) ? `${keyspace}@${database}` : keyspace);
 
+/** For people: `cache[2]`. */
+export const scopeLabel = (scope) => scope.replace(/@(.*)/, '[$1]');
+
 /** The values of `query` are percent-encoded. Those that are undefined or empty are left out. */
 export function address(path, query = {}) {
   const [keyspace, database] = query.keyspace?.split('@') ?? [];

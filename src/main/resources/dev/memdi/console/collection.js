@@ -1,5 +1,6 @@
 // The card beside the list for a collection: a page of its elements, and a form for one of them.
 
+import { scopeLabel } from './api.js';
 import { confirmed } from './dialog.js';
 import { byId, element, list, say } from './dom.js';
 import {
@@ -250,11 +251,11 @@ byId('collection-tools').addEventListener('submit', (event) => {
 
 byId('collection-delete').addEventListener('click', async () => {
   const asked = open;
-  const text = `Delete the key ${label(asked.key)} with all that it holds? This can't be undone.`;
+  const text = `Delete the key ${label(asked.key)} in ${scopeLabel(asked.keyspace)}, with all that it holds? This can't be undone.`;
   if ((await confirmed({ title: 'Delete', text, action: 'Delete' })) && asked === open) {
     change('', async () => {
       await deleteAll(asked);
-      byId('keys').dispatchEvent(new CustomEvent('keygone', { detail: asked.key }));
+      byId('keys').dispatchEvent(new CustomEvent('keygone', { detail: asked }));
       if (asked === open) {
         fill();
         location.hash = asked.back;

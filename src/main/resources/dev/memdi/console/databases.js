@@ -4,9 +4,10 @@ import { json } from './api.js';
 import { byId, element, list, say } from './dom.js';
 import { counted, whole } from './units.js';
 
-const REST = 3000; // between two counts
+const REST = 3000; // between two counts, at least
+const IDLE = 5; // how much longer than a count the rest is: a count may read all keys from a disk
 
-let shown; // {keyspace, database, keys, internal, at}
+let shown; // {keyspace, database, keys, internal, isDue, rested}
 
 const showOptions = list(byId('database'), ({ number }) => {
   const root = element('option', { value: number });
@@ -15,7 +16,7 @@ const showOptions = list(byId('database'), ({ number }) => {
 
 export function showDatabases(scope) {
   const [keyspace, database = '0'] = scope.split('@');
-  shown = shown?.keyspace === keyspace ? Object.assign(shown, { database }) : { keyspace, database, keys: [], at: 0 };
+  shown = shown?.keyspace === keyspace ? Object.assign(shown, { database }) : { keyspace, database, keys: [] };
   show();
 }
 
@@ -33,10 +34,15 @@ export async function countDatabases() {
   const own = shown;
   if (!own.isDue) {
     own.isDue = true;
-    await new Promise((done) => setTimeout(done, Math.max(0, own.at + REST - Date.now())));
-    Object.assign(own, { isDue: false, at: Date.now() });
-    // the list of keys reports the trouble
-    Object.assign(own, await json('databases', { query: { keyspace: own.keyspace } }).catch(() => ({})));
-    show();
+    await own.rested;
+    Object.assign(own, { isDue: false, rested: countAndRest(own) });
   }
+}
+
+async function countAndRest(own) {
+  const start = Date.now();
+  // the list of keys reports the trouble
+  Object.assign(own, await json('databases', { query: { keyspace: own.keyspace } }).catch(() => ({})));
+  show();
+  await new Promise((done) => setTimeout(done, Math.max(REST, IDLE * (Date.now() - start))));
 }

@@ -1,6 +1,6 @@
 // The form beside the list: one key, with its value and its TTL.
 
-import { address } from './api.js';
+import { address, scopeLabel } from './api.js';
 import { hideCollection, showCollection } from './collection.js';
 import { confirmed } from './dialog.js';
 import { byId, say } from './dom.js';
@@ -249,7 +249,7 @@ form.addEventListener('submit', (event) => {
 byId('delete').addEventListener('click', async () => {
   const asked = open;
   const { revision } = stored; // the form goes on behind the dialog
-  const text = `Delete the key ${label(asked.key)}? This can't be undone.`;
+  const text = `Delete the key ${label(asked.key)} in ${scopeLabel(asked.keyspace)}? This can't be undone.`;
   if (!(await confirmed({ title: 'Delete', text, action: 'Delete' }))) {
     return;
   }
@@ -260,7 +260,7 @@ byId('delete').addEventListener('click', async () => {
   const conflict = 'Somebody else has changed this key. It is not deleted.';
   change({ beginning: 'Deleting…', success: '', conflict }, async ({ keyspace, key, back }) => {
     await deleteKey(keyspace, key, revision);
-    byId('keys').dispatchEvent(new CustomEvent('keygone', { detail: key }));
+    byId('keys').dispatchEvent(new CustomEvent('keygone', { detail: asked }));
     return () => leaveFor(back);
   });
 });

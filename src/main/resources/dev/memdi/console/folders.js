@@ -47,10 +47,11 @@ const withoutSizes = new Set(); // keyspaces in which the user may not count ele
 
 /** Lists keys, with the number of elements of each collection if the user may know it. */
 export async function withSizes(query) {
+  const sizes = !withoutSizes.has(query.keyspace);
   try {
-    return await json('kv', { query: { ...query, sizes: !withoutSizes.has(query.keyspace) } });
+    return await json('kv', { query: { ...query, sizes } });
   } catch (problem) {
-    if (problem.status !== 403 || withoutSizes.has(query.keyspace)) {
+    if (problem.status !== 403 || !sizes) {
       throw problem;
     }
     withoutSizes.add(query.keyspace);

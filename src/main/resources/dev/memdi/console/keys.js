@@ -1,11 +1,11 @@
 // Shows the keys of a keyspace, a folder and a page at a time, and keeps the page up to date.
 
-import { address, json } from './api.js';
+import { address, json, scopeLabel } from './api.js';
 import { byId, element, list, say } from './dom.js';
 import { countDatabases, showDatabases } from './databases.js';
 import { checkKey, openEditor } from './editor.js';
 import { readPage } from './folders.js';
-import { SEPARATOR, bytesOf, encode, label } from './names.js';
+import { SEPARATOR, bytesOf, encode, isText, label } from './names.js';
 import { mayWrite } from './rights.js';
 import { endSearch, forget, search } from './search.js';
 import { bytes, counted, remaining } from './units.js';
@@ -44,8 +44,14 @@ function find({ pattern, type, largest }) {
 }
 
 export function openKeys(place) {
-  const isOther = shown?.keyspace !== place.keyspace || shown?.folder !== place.folder;
+  const isElsewhere = shown?.keyspace !== place.keyspace;
+  const isOther = isElsewhere || shown.folder !== place.folder;
   shown = place;
+  if (isElsewhere) { // the old rows would stay if the new ones can't be read
+    showRows([], idOf);
+    say(byId('count'), '');
+    byId('empty').hidden = byId('pages').hidden = true;
+  }
   showPath();
   showDatabases(place.keyspace);
   openEditor(place, linkTo(place.keyspace, place.folder));
@@ -67,6 +73,7 @@ function startSearch() {
   const { pattern, type, largest } = wanted();
   say(byId('third-column'), largest ? 'Memory' : 'Size');
   byId('type-filter').value = type;
+  byId('type-filter').disabled = byId('largest').disabled = !isText(shown.folder); // a pattern is text
   byId('largest').setAttribute('aria-pressed', Boolean(largest));
   if (isSearch()) {
     byId('beginning').value = pattern;
@@ -244,7 +251,7 @@ const showSteps = list(byId('path'), () => {
 
 function showPath() {
   const { keyspace, folder } = shown;
-  const steps = [{ text: keyspace.replace(/@(.*)/, '[$1]'), href: linkTo(keyspace) }];
+  const steps = [{ text: scopeLabel(keyspace), href: linkTo(keyspace) }];
   let end = 0;
   if (isSearch()) {
     steps.push({ text: wanted().pattern, href: linkTo(keyspace, folder) });
@@ -262,7 +269,7 @@ function showPath() {
 }
 
 byId('collection').addEventListener('keychange', () => look());
-byId('keys').addEventListener('keygone', ({ detail }) => forget(detail));
+byId('keys').addEventListener('keygone', ({ detail }) => detail.keyspace === shown.keyspace && forget(detail.key));
 byId('next').addEventListener('click', () => turn(() => starts.push(next)));
 byId('previous').addEventListener('click', () => turn(() => starts.pop()));
 

@@ -7,7 +7,7 @@ import { startOverview } from './overview.js';
 import { may, readRights, readable, rights } from './rights.js';
 import { pauseSearch } from './search.js';
 import { openSlowLog } from './slowlog.js';
-import { openTerminal } from './terminal.js';
+import { openTerminal, showPrompt } from './terminal.js';
 import { openUsers } from './users.js';
 
 async function start() {
@@ -54,6 +54,7 @@ function showChoices() {
   byId('to-keys').hidden = readable().length === 0;
   showReadable(readable(), String);
   showUsable(rights.keyspaces.map(({ keyspace }) => keyspace), String);
+  showPrompt();
 }
 
 function pageOf(hash) {

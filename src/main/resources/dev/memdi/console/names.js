@@ -27,17 +27,19 @@ export function nameOf({ key, keyBase64 }) {
   return Array.from(bytesOf(keyBase64), letter).join('');
 }
 
+export function isText(name) {
+  try {
+    decodeURIComponent(name);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
 /** For people: bytes that are not text are written as \xFF. */
 export function label(name) {
-  try {
-    return decodeURIComponent(name);
-  } catch {
-    return name.replace(/(?:%[0-9A-F]{2})+/g, (bytes) => {
-      try {
-        return decodeURIComponent(bytes);
-      } catch {
-        return bytes.replace(/%([0-7][0-9A-F])/g, decodeURIComponent).replaceAll('%', '\\x');
-      }
-    });
-  }
+  const escaped = (bytes) => bytes.replace(/%([0-7][0-9A-F])/g, decodeURIComponent).replaceAll('%', '\\x');
+  return isText(name)
+    ? decodeURIComponent(name)
+    : name.replace(/(?:%[0-9A-F]{2})+/g, (bytes) => (isText(bytes) ? decodeURIComponent(bytes) : escaped(bytes)));
 }

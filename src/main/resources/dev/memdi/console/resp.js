@@ -1,7 +1,7 @@
 // The Redis protocol, with the quoting and the output of redis-cli. Its strings have one character
 // for each byte.
 
-import { ask } from './api.js';
+import { Problem, ask } from './api.js';
 
 export const lettersOf = (bytes) => Array.from(bytes, (byte) => String.fromCharCode(byte)).join('');
 export const octetsOf = (letters) => Uint8Array.from(letters, (letter) => letter.charCodeAt(0));
@@ -63,13 +63,17 @@ export function parse(letters, at = 0) {
   return { kind, items, end };
 }
 
-/** Runs one command, and resolves with its reply: a string, or lists of strings. */
-export async function replyTo(keyspace, ...words) {
-  const body = octetsOf(request(words) + request(['QUIT']));
+/** Resolves with the reply to the last command: a string, or lists of strings. Fails at an error. */
+export async function replyTo(keyspace, ...commands) {
+  const body = octetsOf([...commands, ['QUIT']].map(request).join(''));
   const response = await ask('resp', { method: 'POST', query: { keyspace }, body });
-  const reply = parse(lettersOf(new Uint8Array(await response.arrayBuffer())));
-  if (!reply || reply.kind === '-') {
-    throw new Error(reply?.text ?? 'the reply was cut short');
+  const letters = lettersOf(new Uint8Array(await response.arrayBuffer()));
+  let reply;
+  for (const _ of commands) {
+    reply = parse(letters, reply?.end);
+    if (!reply || reply.kind === '-') {
+      throw new Problem(reply ? response.status : 0, { detail: readable(reply?.text ?? 'the reply was cut short') });
+    }
   }
   const plain = ({ text, items }) => items?.map(plain) ?? text;
   return plain(reply);

@@ -25,7 +25,7 @@ export async function openSlowLog() {
   try {
     const [{ node: own }, entries] = await Promise.all([
       json('status'),
-      replyTo(rights.keyspaces[0]?.keyspace, 'SLOWLOG', 'GET', ENTRIES),
+      replyTo(rights.keyspaces[0]?.keyspace, ['SLOWLOG', 'GET', ENTRIES]),
     ]);
     say(byId('slow-title'), `Slow log of ${own}`);
     showRows(entries.map(rowOf), ({ id }) => id);

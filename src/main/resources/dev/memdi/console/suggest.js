@@ -7,7 +7,7 @@ import { counted } from './units.js';
 
 const [input, box, hint] = ['command', 'suggestions', 'command-hint'].map(byId);
 
-let summaries; // by names such as `CLIENT` and `CLIENT LIST`
+let summaries = new Map(); // by names such as `CLIENT` and `CLIENT LIST`
 let offered = [];
 let chosen = -1;
 
@@ -19,10 +19,10 @@ const summariesIn = (docs) =>
     return [[name.toUpperCase().replace('|', ' '), summary], ...summariesIn(subcommands)];
   });
 
+/** A user without the right to COMMAND gets none. */
 export async function loadSuggestions(keyspace) {
-  if (!summaries) {
-    summaries = new Map(); // stays empty for a user without the right to COMMAND
-    const docs = await replyTo(keyspace, 'COMMAND', 'DOCS').catch(() => []);
+  if (summaries.size === 0) {
+    const docs = await replyTo(keyspace, ['COMMAND', 'DOCS']).catch(() => []);
     summaries = new Map(summariesIn(docs).sort(([a], [b]) => (a < b ? -1 : 1)));
     suggest();
   }

@@ -1,9 +1,9 @@
 // Runs Redis commands. Each input has a connection of its own.
 
-import { ask, scopeOf } from './api.js';
+import { ask, scopeLabel, scopeOf } from './api.js';
 import { confirmed } from './dialog.js';
 import { byId, element, say } from './dom.js';
-import { format, lettersOf, octetsOf, parse, request, split } from './resp.js';
+import { format, lettersOf, octetsOf, parse, replyTo, request, split } from './resp.js';
 import { closeSuggestions, loadSuggestions, takesKey } from './suggest.js';
 
 const REPLY_BYTES = 4 << 20; // more would freeze the page
@@ -12,20 +12,23 @@ const REPORTS = /^(info|lolwut|cluster (nodes|info)|client (list|info)|latency (
 const ENDLESS = /^([ps]?subscribe|monitor)\b/;
 const SECRET = /^(auth|acl setuser|hello .*auth|config set .*(pass|auth)|migrate .*auth)/s;
 const FLEETING = /^(auth|hello \d|watch|readonly|client (keyspace|ack|read|setname|tracking) )/;
+const PREPARING = /^(auth|hello \d auth|select|client keyspace) /;
 
 const [input, log, keyspace, databases] = ['command', 'replies', 'command-keyspace', 'command-database'].map(byId);
 databases.append(...Array.from({ length: 16 }, (_, number) => element('option', {}, number)));
 const past = JSON.parse(sessionStorage.getItem('commands') ?? '[]');
 let recalled = past.length;
 let draft = '';
-let database = '0';
+let scope; // that the prompt names, and in which commands run
 let running; // stops the input that runs
 
 const lineOf = (words) => words.join(' ').toLowerCase();
 
-function showPrompt(chosen = database) {
-  databases.value = database = chosen;
-  say(byId('prompt'), `${keyspace.value}${database === '0' ? '' : `[${database}]`}>`);
+/** Another keyspace begins in database 0, also if it is chosen because the last one is gone. */
+export function showPrompt(database = scope?.split('@')[0] === keyspace.value ? databases.value : '0') {
+  databases.value = database;
+  scope = scopeOf(keyspace.value, database);
+  say(byId('prompt'), `${scopeLabel(scope)}>`);
 }
 
 export const openTerminal = () => (showPrompt(), loadSuggestions(keyspace.value), input.focus());
@@ -36,12 +39,13 @@ async function submit() {
   const lines = commands.map(lineOf);
   if (lines.findLast((line) => /^(multi|exec|discard)$/.test(line)) === 'multi') {
     input.value = `${text}\n`;
+    closeSuggestions();
     throw new Error('Type the commands of the transaction, and EXEC as its last line.');
   }
   if (running) {
     throw new Error('The last input still runs. Wait for it, or stop it with Esc.');
   }
-  const question = { title: 'Delete all keys?', text: `${text} can't be undone.`, action: 'Delete' };
+  const question = { title: 'Delete all keys?', text: `${byId('prompt').textContent} ${text} can't be undone.`, action: 'Delete' };
   if (!text || (lines.some((line) => /^flush(all|db)\b/.test(line)) && !(await confirmed(question)))) {
     return;
   }
@@ -71,11 +75,21 @@ async function submit() {
   setRunning(undefined);
 }
 
+/** All lines are sent at once. So those after a refused SELECT or MULTI would run all the same. */
+async function checkFirst(keyspace, commands, lines) {
+  const first = commands.slice(0, -1).filter((_, at) => PREPARING.test(lines[at]));
+  first.push(...(lines.includes('multi') ? [['MULTI']] : []));
+  if (first.length) {
+    await replyTo(keyspace, ...first);
+  }
+}
+
 async function run(commands, lines, print) {
   const isEndless = ENDLESS.test(lines.at(-1));
   const all = [...commands, ...(isEndless ? [] : [['QUIT']])];
   const body = octetsOf(all.map(request).join(''));
-  const query = { keyspace: scopeOf(keyspace.value, database), heartbeat: true };
+  const query = { keyspace: scope, heartbeat: true };
+  await checkFirst(query.keyspace, commands, lines);
   const options = { method: 'POST', query, body, signal: running.signal };
   const reader = (await ask('resp', options)).body.getReader();
   let letters = '';
@@ -142,5 +156,5 @@ input.addEventListener('keydown', (event) => {
 });
 byId('run').addEventListener('click', () => (running ? running.abort() : enter(), input.focus()));
 byId('clear').addEventListener('click', () => (log.replaceChildren(), input.focus()));
-databases.addEventListener('change', () => showPrompt(databases.value));
-keyspace.addEventListener('change', () => showPrompt('0'));
+databases.addEventListener('change', () => showPrompt());
+keyspace.addEventListener('change', () => showPrompt());

@@ -228,6 +228,44 @@ class ConsoleKeysTest {
   }
 
   @Test
+  void linesAfterARefusedSelectDoNotRun() {
+    browser.openTab(cluster.console(0, "#commands"));
+    assertThat(replies("select 16", "set cli:astray 1")).startsWith("Not done: ERR DB index");
+    assertThat(store.get("cli:astray")).isEmpty();
+  }
+
+  @Test
+  void keysOfADatabaseAreNotListedForOneThatCannotBeRead() {
+    store.set("stale:a", "of database 0");
+    browser.openTab(keys("stale%3A"));
+    browser.text("#rows", text -> text.contains("of database 0"));
+
+    browser.run("window.fetch = () => Promise.reject(); location.hash = '#keys/default@6'");
+
+    browser.text("#keys-trouble", text -> text.startsWith("The keys can't be read"));
+    assertThat(browser.run("return document.querySelector('#rows').textContent")).isEqualTo("");
+  }
+
+  @Test
+  void promptLeavesAKeyspaceThatIsGone() {
+    browser.openTab(cluster.console(0, "#commands"));
+    replies("select 3");
+    browser.click("#to-keys");
+    browser.text("#path", "default"::equals);
+    browser.run(
+        """
+        const real = fetch;
+        window.fetch = async (url, options) => url.pathname.endsWith('/access/me')
+          ? new Response((await (await real(url)).text()).replaceAll('"default"', '"other"'))
+          : real(url, options);
+        """);
+
+    browser.click("#to-terminal");
+
+    browser.text("#prompt", "presence>"::equals);
+  }
+
+  @Test
   void suggestedCommandShowsInTheSlowLog() {
     browser.openTab(cluster.console(0, "#commands"));
     browser.type("#command", "conf");
