@@ -44,5 +44,6 @@ async function countAndRest(own) {
   // the list of keys reports the trouble
   Object.assign(own, await json('databases', { query: { keyspace: own.keyspace } }).catch(() => ({})));
   show();
-  await new Promise((done) => setTimeout(done, Math.max(REST, IDLE * (Date.now() - start))));
+  const took = own.keys.length ? Date.now() - start : 0; // there is no choice before the first count
+  await new Promise((done) => setTimeout(done, Math.max(REST, IDLE * took)));
 }

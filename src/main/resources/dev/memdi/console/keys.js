@@ -57,6 +57,7 @@ export function openKeys(place) {
   openEditor(place, linkTo(place.keyspace, place.folder));
   if (isOther) {
     starts = [undefined];
+    next = undefined;
     byId('keys').setAttribute('aria-busy', 'true');
     startSearch();
   }

@@ -12,7 +12,8 @@ const REPORTS = /^(info|lolwut|cluster (nodes|info)|client (list|info)|latency (
 const ENDLESS = /^([ps]?subscribe|monitor)\b/;
 const SECRET = /^(auth|acl setuser|hello .*auth|config set .*(pass|auth)|migrate .*auth)/s;
 const FLEETING = /^(auth|hello \d|watch|readonly|client (keyspace|ack|read|setname|tracking) )/;
-const PREPARING = /^(auth|hello \d auth|select|client keyspace) /;
+const OF_CONNECTION = /^(auth|hello|select|client (keyspace|tracking)|(un)?watch|multi|exec|discard|reset)( |$)/;
+const OF_USERS = /^(acl (setuser|load)|config set)\b/; // a later AUTH may need it
 
 const [input, log, keyspace, databases] = ['command', 'replies', 'command-keyspace', 'command-database'].map(byId);
 databases.append(...Array.from({ length: 16 }, (_, number) => element('option', {}, number)));
@@ -75,10 +76,13 @@ async function submit() {
   setRunning(undefined);
 }
 
-/** All lines are sent at once. So those after a refused SELECT or MULTI would run all the same. */
+/**
+ * All lines are sent at once, so those after a refused SELECT or MULTI would run all the same.
+ * This tries the lines that change only the connection.
+ */
 async function checkFirst(keyspace, commands, lines) {
-  const first = commands.slice(0, -1).filter((_, at) => PREPARING.test(lines[at]));
-  first.push(...(lines.includes('multi') ? [['MULTI']] : []));
+  const end = lines.findIndex((line, at) => OF_USERS.test(line) || at === lines.length - 1);
+  const first = commands.slice(0, end).filter((_, at) => OF_CONNECTION.test(lines[at]));
   if (first.length) {
     await replyTo(keyspace, ...first);
   }

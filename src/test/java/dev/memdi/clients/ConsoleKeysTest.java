@@ -231,6 +231,9 @@ class ConsoleKeysTest {
   void linesAfterARefusedSelectDoNotRun() {
     browser.openTab(cluster.console(0, "#commands"));
     assertThat(replies("select 16", "set cli:astray 1")).startsWith("Not done: ERR DB index");
+    assertThat(replies("select", "set cli:astray 1")).startsWith("Not done: ERR wrong number");
+    assertThat(replies("watch k", "client keyspace lists", "set cli:astray 1"))
+        .startsWith("Not done:");
     assertThat(store.get("cli:astray")).isEmpty();
   }
 
