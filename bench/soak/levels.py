@@ -1,12 +1,18 @@
 """Heap, disk, threads and descriptors of the long-lived processes of the soak test: one node and the archiver.
 
 They are sampled after each fault. The last third of the run is compared with the second. A leak raises the lowest
-sample. The disk fills and empties with each compaction, so there the highest one counts.
+sample. For the heap that would not do: after a long cut it is 20 MiB smaller for a minute, which could hide a leak, or
+feign one. The disk fills and empties with each compaction, so there the highest sample counts.
 """
-import collections, json, os, subprocess, time
+import collections, contextlib, json, os, subprocess, time
+
+
+def lower_quartile(samples):
+    return sorted(samples)[len(samples) // 4]
+
 
 # which sample counts, and by how much it may rise
-LIMITS = {"heap_mib": (min, 10), "disk_mib": (max, 96), "threads": (min, 3), "descriptors": (min, 8)}
+LIMITS = {"heap_mib": (lower_quartile, 10), "disk_mib": (max, 96), "threads": (min, 3), "descriptors": (min, 8)}
 
 
 def live_heap(pid):
@@ -19,6 +25,15 @@ def live_heap(pid):
 def disk_bytes(folder):
     """A file may vanish while du reads, so its exit code does not count."""
     return int(subprocess.run(["du", "-sB1", folder], capture_output=True, text=True).stdout.split()[0])
+
+
+def descriptors(pid, data):
+    """Leaves out one for each file in the data directory, since these come and go with the disk's use."""
+    targets = []
+    for number in os.listdir("/proc/%d/fd" % pid):
+        with contextlib.suppress(FileNotFoundError):
+            targets.append(os.readlink("/proc/%d/fd/%s" % (pid, number)))
+    return len(targets) - len({file for file in targets if file.startswith(data + "/") and os.path.exists(file)})
 
 
 class Levels:
@@ -34,7 +49,7 @@ class Levels:
             histogram = live_heap(pid)
             row[name + " heap_mib"] = int(histogram.split()[-1]) >> 20
             row[name + " threads"] = len(os.listdir("/proc/%d/task" % pid))
-            row[name + " descriptors"] = len(os.listdir("/proc/%d/fd" % pid))
+            row[name + " descriptors"] = descriptors(pid, os.path.realpath(witness.data))
             with open(self.deployment.path("%s-heap-%d.txt" % (name, third + 1)), "w") as file:
                 file.write(histogram)
         for name, value in row.items():
