@@ -2,6 +2,7 @@ package dev.memdi.command.hyperloglog;
 
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.RandomComparison;
+import dev.memdi.command.WireReply;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -11,6 +12,7 @@ import org.junit.jupiter.api.Tag;
 @Tag("long")
 public class HyperLogLogComparisonTest extends RandomComparison {
   private static final String HEADER = "HYLL\1\0\0\0\0\0\0\0\0\0\0\u0080";
+  private static final int DENSE_REGISTER_BYTES = 12_288;
 
   @Override
   protected List<String> next(Random random) {
@@ -33,6 +35,43 @@ public class HyperLogLogComparisonTest extends RandomComparison {
         yield words;
       }
     };
+  }
+
+  @Override
+  protected WireReply comparable(List<String> words, WireReply answer) {
+    boolean isSparse =
+        words.getFirst().equals("GETRANGE")
+            && words.get(2).equals("16")
+            && answer.kind() == '"'
+            && answer.text().length() != DENSE_REGISTER_BYTES;
+    return isSparse ? new WireReply('"', withFullRuns(answer.text()), List.of()) : answer;
+  }
+
+  /**
+   * A run has at most four equal registers. Redis splits five into 4 and 1, or into 2 and 3,
+   * depending on the order in which they were set.
+   */
+  private static String withFullRuns(String sparse) {
+    StringBuilder runs = new StringBuilder();
+    boolean followsValue = false;
+    for (int at = 0; at < sparse.length(); at++) {
+      char code = sparse.charAt(at);
+      if (code < 0x80) { // zeros, with a length of one or two bytes
+        runs.append(code >= 0x40 ? "" + code + sparse.charAt(++at) : "" + code);
+        followsValue = false;
+        continue;
+      }
+      for (int register = 0; register <= (code & 3); register++) {
+        int last = followsValue ? runs.charAt(runs.length() - 1) : 0;
+        if (last >> 2 == code >> 2 && (last & 3) < 3) {
+          runs.setCharAt(runs.length() - 1, (char) (last + 1));
+        } else {
+          runs.append((char) (code & ~3));
+        }
+        followsValue = true;
+      }
+    }
+    return runs.toString();
   }
 
   @Override
