@@ -38,12 +38,6 @@
       <outputDirectory>conf</outputDirectory>
       <fileMode>0644</fileMode>
     </file>
-    <!-- A link in the sources. As a file, it lets users copy the chart. -->
-    <file>
-      <source>conf/prometheus-alerts.yml</source>
-      <outputDirectory>conf/helm</outputDirectory>
-      <fileMode>0644</fileMode>
-    </file>
     <file>
       <source>${project.build.directory}/${project.build.finalName}.jar</source>
       <fileMode>0644</fileMode>
@@ -52,9 +46,6 @@
   <fileSets>
     <fileSet>
       <directory>conf</directory>
-      <excludes>
-        <exclude>helm/prometheus-alerts.yml</exclude>
-      </excludes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>

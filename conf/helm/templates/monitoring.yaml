@@ -58,6 +58,6 @@ metadata:
   name: {{ $name }}
   labels: {{ $labels }}
 spec:
-  {{- .Files.Get "prometheus-alerts.yml" | required "prometheus-alerts.yml is missing: copy it from conf into the chart" | nindent 2 }}
+  {{- .Files.Get "prometheus-alerts.yml" | nindent 2 }}
 {{- end }}
 {{- end }}

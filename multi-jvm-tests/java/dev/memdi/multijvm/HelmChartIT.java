@@ -204,7 +204,9 @@ class HelmChartIT {
     String parts = cluster.run(TEMPLATE + "--set monitoring.enabled=true");
     Object alerts = new Yaml().load(Files.readString(Path.of("conf/prometheus-alerts.yml")));
 
-    assertThat(find(parts, "PrometheusRule").path("spec")).isEqualTo(JSON.valueToTree(alerts));
+    assertThat(find(parts, "PrometheusRule").path("spec"))
+        .as("run src/packaging/render-manifests")
+        .isEqualTo(JSON.valueToTree(alerts));
   }
 
   /** One node as a process, with the files, variables and arguments of its pod. */
