@@ -88,9 +88,7 @@ class PartialOutageIT {
     String named = "Not well: a and b can't reach each other: check the network between them. All";
     placeLeadersAtTheLink(leaders);
     WIRING.cut(node(0), node(1));
-    long cut = System.nanoTime();
-    var _ = Await.success("writes and messages at all nodes", PartialOutageIT::writeAndPublish);
-    assertThat(Duration.ofNanos(System.nanoTime() - cut)).isLessThan(RECOVERY);
+    awaitRelay();
     for (Node node : CLUSTER.nodes()) {
       Await.value(
           "the link in the status at " + node,
@@ -111,6 +109,7 @@ class PartialOutageIT {
     }
 
     CLUSTER.killAndStart(List.of(node(1)));
+    awaitRelay();
     serveAllCommands(CLUSTER.nodes());
 
     WIRING.heal();
@@ -184,6 +183,13 @@ class PartialOutageIT {
             });
   }
 
+  /** Both ends must notice the broken link, also after one of them has restarted. */
+  private static void awaitRelay() {
+    long start = System.nanoTime();
+    var _ = Await.success("writes and messages at all nodes", PartialOutageIT::writeAndPublish);
+    assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(RECOVERY);
+  }
+
   /** A command that the cut has caught may fail, and a new subscriber may miss its message. */
   private static boolean writeAndPublish() {
     for (Node node : CLUSTER.nodes()) {
@@ -193,7 +199,7 @@ class PartialOutageIT {
         }
         assertThat(redis.mset("a", "1", "b", "2", "c", "3", "d", "4")).isEqualTo("OK");
         assertThat(redis.eval("return redis.call('incr', KEYS[2])", 2, "a", "b")).isEqualTo(3L);
-        CLUSTER.nodes().forEach(other -> publish(redis, other, "first", 2_000));
+        CLUSTER.nodes().forEach(other -> publish(redis, other, "relayed", 2_000));
       }
     }
     return true;
