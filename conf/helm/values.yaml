@@ -1,6 +1,6 @@
 # The values of the chart. docs/kubernetes.md says how to install, update and scale.
 
-# Built from the Dockerfile, such as registry.example.com/memdi:0.3.0.
+# Built from the Dockerfile, such as registry.example.com/memdi:0.4.0.
 image: memdi
 imagePullSecrets: []
 
