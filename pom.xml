@@ -31,31 +31,31 @@
     <jackson.version>2.23.1</jackson.version>
     <netty.version>4.2.22.Final</netty.version>
     <micrometer.version>1.18.1</micrometer.version>
-    <slf4j.version>2.0.19</slf4j.version>
+    <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.10</logback.version>
-    <jline.version>4.6.0</jline.version>
+    <jline.version>4.7.0</jline.version>
     <picocli.version>4.7.7</picocli.version>
     <hash4j.version>0.31.0</hash4j.version>
-    <zstd-jni.version>1.6.0-2</zstd-jni.version>
+    <zstd-jni.version>1.6.0-3</zstd-jni.version>
     <jcache.version>1.1.1</jcache.version>
     <spring.version>6.2.19</spring.version>
-    <grpc.version>1.85.1</grpc.version>
+    <grpc.version>1.86.0</grpc.version>
     <guava.version>33.8.0-jre</guava.version>
-    <protobuf.version>4.36.2</protobuf.version>
-    <rocksdb.version>11.8.1</rocksdb.version>
-    <aws-sdk.version>2.59.7</aws-sdk.version>
+    <protobuf.version>4.37.1</protobuf.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
+    <aws-sdk.version>2.61.5</aws-sdk.version>
     <jspecify.version>1.0.1</jspecify.version>
 
     <!-- tests -->
     <junit.version>6.1.3</junit.version>
-    <jqwik.version>1.9.3</jqwik.version>
-    <assertj.version>3.27.6</assertj.version>
+    <jqwik.version>1.9.3</jqwik.version> <!-- from 1.10 on, its terms restrict its use -->
+    <assertj.version>3.27.7</assertj.version>
     <archunit.version>1.5.0</archunit.version>
     <hibernate.version>7.4.17.Final</hibernate.version>
     <h2.version>2.5.252</h2.version>
     <hamcrest.version>1.3</hamcrest.version>
-    <jedis.version>7.5.0</jedis.version>
-    <lettuce.version>7.5.0.RELEASE</lettuce.version>
+    <jedis.version>8.0.2</jedis.version>
+    <lettuce.version>7.9.0.RELEASE</lettuce.version>
     <selenium.version>4.53.0</selenium.version>
     <pekko-persistence-jdbc.version>1.1.1</pekko-persistence-jdbc.version>
     <postgresql.version>42.7.13</postgresql.version>

@@ -302,6 +302,7 @@ class TrackingFaultsTest {
 
   @Test
   @Order(2)
+  @SuppressWarnings("deprecation") // programs still use Lettuce's ClientSideCaching
   void cachesOfLettuceAndNodeRedisFollowChangesWhenALeaderIsKilled() throws Exception {
     assumeTrue(NpmPrograms.install(), "no Node.js, or no package: see target/node/npm.log");
     int leader = nodes.cluster().leaderOf(Key.utf8("k0"));
