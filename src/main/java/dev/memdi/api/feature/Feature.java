@@ -49,7 +49,8 @@ public enum Feature {
   LARGE_DATA(8, "large values, messages and commands"),
   ARCHIVES(8, "continuous backups"),
   PARTITION_ZONES(8, "zones for leaderless keyspaces"),
-  REDIS_8(8, "the commands of Redis 8", Mode.COMMANDS);
+  REDIS_8(8, "the commands of Redis 8", Mode.COMMANDS),
+  KILL_BY_AGE(9, "CLIENT KILL MAXAGE");
 
   private enum Mode {
     /** For all keyspaces. */

@@ -10,6 +10,7 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
+import dev.memdi.api.feature.Feature;
 import dev.memdi.routing.ForwardingRouter;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.Routers;
@@ -80,6 +81,14 @@ class AnyKeysTest {
     String all = String.join("\r\n", commands) + "\r\n";
     client.write(all.replaceAll("\\bA\\b", a).replaceAll("\\bB\\b", b));
     return IntStream.range(0, commands.length).mapToObj(_ -> client.read()).toList();
+  }
+
+  @Test
+  void killByAgeWaitsForTheLastNodeToBeUpgraded() {
+    try (RawRespClient client = connect(Feature.REDIS_8.level(), Integer.MAX_VALUE)) {
+      assertThat(client.call("CLIENT", "KILL", "MAXAGE", "100000")).contains("upgrade all nodes");
+      assertThat(client.call("CLIENT", "KILL", "ID", "1")).isEqualTo(":0");
+    }
   }
 
   @Test

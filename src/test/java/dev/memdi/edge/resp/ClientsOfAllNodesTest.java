@@ -77,6 +77,28 @@ class ClientsOfAllNodesTest {
   }
 
   @Test
+  void killByAgeSparesYoungerClients() {
+    String id = idOf(b);
+    assertThat(a.call("CLIENT", "KILL", "ID", id, "MAXAGE", "100000")).isEqualTo(":0");
+    assertThat(a.call("CLIENT", "KILL", "MAXAGE", "0"))
+        .isEqualTo("-ERR maxage should be greater than 0");
+    assertThat(a.call("CLIENT", "KILL", "MAXAGE", "x"))
+        .isEqualTo("-ERR maxage is not an integer or out of range");
+    Await.that("it is a second old", () -> !c.call("CLIENT", "LIST", "ID", id).contains(" age=0 "));
+    assertThat(a.call("CLIENT", "KILL", "ID", id, "MAXAGE", "1")).isEqualTo(":1");
+    assertThat(b.read()).isEqualTo("closed");
+  }
+
+  @Test
+  void killUsesTheLastOfRepeatedFilters() {
+    List<String> words = new ArrayList<>(List.of("CLIENT", "KILL"));
+    IntStream.range(0, 20_000).forEach(_ -> words.addAll(List.of("ID", "1")));
+    words.addAll(List.of("id", idOf(b)));
+    assertThat(a.call(words.toArray(String[]::new))).isEqualTo(":1");
+    assertThat(b.read()).isEqualTo("closed");
+  }
+
+  @Test
   void unblockReachesAnotherNode() {
     String id = idOf(b);
     b.send("BLPOP", "nothing", "0");

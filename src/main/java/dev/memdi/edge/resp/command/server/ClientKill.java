@@ -1,15 +1,23 @@
 package dev.memdi.edge.resp.command.server;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.Refusal;
+import dev.memdi.api.feature.Feature;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.Numbers;
 import dev.memdi.command.Words;
 import dev.memdi.edge.resp.client.Client;
 import dev.memdi.edge.resp.client.Clients;
 import dev.memdi.edge.resp.dispatch.Call;
+import dev.memdi.edge.resp.dispatch.RespBackend;
 import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Reply;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /** {@code CLIENT KILL}: closes the connections that match an address or all of several filters. */
@@ -17,9 +25,17 @@ final class ClientKill {
   private ClientKill() {}
 
   static Plan plan(Call call) {
-    var _ = conditions(call.words(), call.client().id(), name -> isUser(call, name));
+    Set<String> users = new HashSet<>(Set.of(SignInCommands.DEFAULT));
+    call.backend().users().forEach(user -> users.add(user.name()));
+    Map<String, Bytes> filters = filters(call.words(), users::contains);
+    if (filters.containsKey("maxage") && !call.router().has(Feature.KILL_BY_AGE)) {
+      throw new CommandException(new Refusal.Invalid(Feature.KILL_BY_AGE.refusal().message()));
+    }
+    // Each filter is sent once: thousands of them overflow the stack of a node of memdi 0.3.
+    List<Bytes> sent = new ArrayList<>(call.words().subList(0, 2));
+    filters.forEach((name, value) -> sent.addAll(List.of(Bytes.utf8(name), value)));
     return ClusterClients.plan(
-        call,
+        new Call(call.command(), sent, call.client(), call.backend()),
         ClusterClients.Question.KILL,
         answers -> {
           long killed = ClusterClients.sum(answers);
@@ -29,59 +45,68 @@ final class ClientKill {
         });
   }
 
-  private static Predicate<Client> conditions(
-      List<Bytes> words, long asker, Predicate<String> isUser) {
+  /** Validates the filters. As in Redis, a repeated filter replaces the earlier one. */
+  private static Map<String, Bytes> filters(List<Bytes> words, Predicate<String> isUser) {
     if (words.size() == 3) {
-      return client -> client.address().equals(words.get(2).utf8());
+      return Map.of("addr", words.get(2), "skipme", Bytes.utf8("no"));
     }
     if (words.size() % 2 == 1) {
       throw CommandException.syntax();
     }
-    boolean skipMe = true;
-    Predicate<Client> wanted = client -> true;
+    Map<String, Bytes> filters = new HashMap<>(Map.of("skipme", Bytes.utf8("yes")));
     for (int at = 2; at < words.size(); at += 2) {
-      String value = words.get(at + 1).utf8();
-      switch (Words.lower(words.get(at))) {
-        case "id" -> {
-          long id =
-              Numbers.integer(words.get(at + 1))
-                  .filter(number -> number > 0)
-                  .orElseThrow(
-                      () -> new CommandException("ERR client-id should be greater than 0"));
-          wanted = wanted.and(client -> client.id() == id);
-        }
-        case "addr" -> wanted = wanted.and(client -> client.address().equals(value));
-        case "laddr" -> wanted = wanted.and(client -> client.local().equals(value));
-        case "type" -> wanted = wanted.and(ClientList.ofType(value));
-        case "user" -> {
-          if (!isUser.test(value)) {
-            throw new CommandException("ERR No such user '" + value + "'");
-          }
-          wanted = wanted.and(client -> AclRules.nameOf(client.node().user()).equals(value));
-        }
-        case "skipme" ->
-            skipMe =
-                switch (Words.lower(words.get(at + 1))) {
-                  case "yes" -> true;
-                  case "no" -> false;
-                  default -> throw CommandException.syntax();
-                };
-        default -> throw CommandException.syntax();
+      String name = Words.lower(words.get(at));
+      Bytes value = words.get(at + 1);
+      var _ = condition(name, value, 0, 0);
+      if (name.equals("user") && !isUser.test(value.utf8())) {
+        throw new CommandException("ERR No such user '" + value.utf8() + "'");
       }
+      filters.put(name, value);
     }
-    boolean mine = !skipMe;
-    return wanted.and(client -> mine || client.id() != asker);
+    return filters;
   }
 
-  private static boolean isUser(Call call, String name) {
-    return name.equals(SignInCommands.DEFAULT)
-        || call.backend().users().stream().anyMatch(user -> user.name().equals(name));
+  private static Predicate<Client> condition(String filter, Bytes value, long asker, long now) {
+    String text = value.utf8();
+    return switch (filter) {
+      case "id" -> {
+        long id =
+            Numbers.integer(value)
+                .filter(number -> number > 0)
+                .orElseThrow(() -> new CommandException("ERR client-id should be greater than 0"));
+        yield client -> client.id() == id;
+      }
+      case "maxage" -> {
+        long seconds =
+            Numbers.integer(value)
+                .orElseThrow(
+                    () -> new CommandException("ERR maxage is not an integer or out of range"));
+        if (seconds <= 0) {
+          throw new CommandException("ERR maxage should be greater than 0");
+        }
+        yield client -> client.stats().age(now) / 1000 >= seconds;
+      }
+      case "addr" -> client -> client.address().equals(text);
+      case "laddr" -> client -> client.local().equals(text);
+      case "type" -> ClientList.ofType(text);
+      case "user" -> client -> AclRules.nameOf(client.node().user()).equals(text);
+      case "skipme" ->
+          switch (Words.lower(value)) {
+            case "yes" -> client -> client.id() != asker;
+            case "no" -> _ -> true;
+            default -> throw CommandException.syntax();
+          };
+      default -> throw CommandException.syntax();
+    };
   }
 
   /** Runs a valid command on the clients of this node, and returns how many it has closed. */
-  static int kill(List<Bytes> words, long asker, Clients clients) {
-    List<Client> found =
-        clients.open().stream().filter(conditions(words, asker, _ -> true)).toList();
+  static int kill(List<Bytes> words, long asker, RespBackend backend) {
+    Clients clients = backend.clients();
+    long now = backend.clock().epochMillis();
+    List<Client> found = new ArrayList<>(clients.open());
+    filters(words, _ -> true)
+        .forEach((name, value) -> found.removeIf(condition(name, value, asker, now).negate()));
     for (Client client : found) {
       if (client.id() == asker) {
         client.closeSoon(); // after the reply to this command

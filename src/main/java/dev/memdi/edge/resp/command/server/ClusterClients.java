@@ -139,7 +139,7 @@ public final class ClusterClients {
       case LIST -> {
         return ClientList.lines(words, limit, backend);
       }
-      case KILL -> out.putVarint(ClientKill.kill(words, asker, backend.clients()));
+      case KILL -> out.putVarint(ClientKill.kill(words, asker, backend));
       case UNBLOCK -> out.putVarint(ClientCommands.unblock(words, backend.clients()));
       case PAUSED ->
           backend
