@@ -114,9 +114,18 @@ final class ArchiveObject implements Closeable {
 
   /** Opens an object. Read its {@link #head} first. */
   static ArchiveObject open(ArchiveStore store, String name, Kind kind) throws IOException {
+    return open(store, name, kind, () -> store.read(name));
+  }
+
+  interface Source {
+    InputStream open() throws IOException;
+  }
+
+  static ArchiveObject open(ArchiveStore store, String name, Kind kind, Source source)
+      throws IOException {
     try {
       return new ArchiveObject(
-          name, store.locate(name), kind, new BufferedInputStream(store.read(name)));
+          name, store.locate(name), kind, new BufferedInputStream(source.open()));
     } catch (ArchiveStore.MissingException e) {
       throw new DamagedObjectException(name, store.locate(name), "is missing");
     }

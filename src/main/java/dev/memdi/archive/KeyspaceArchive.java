@@ -2,6 +2,7 @@ package dev.memdi.archive;
 
 import dev.memdi.api.codec.MalformedBytesException;
 import dev.memdi.archive.store.ArchiveStore;
+import dev.memdi.archive.store.ReadAhead;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -16,6 +17,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.LongStream;
 
 /**
  * One keyspace's objects in an archive, as a listing has shown them. It finds the points that can
@@ -219,6 +221,22 @@ public final class KeyspaceArchive {
   ArchiveObject open(long segment) throws IOException {
     return ArchiveObject.open(
         store, ObjectNames.segment(keyspace, segment), ArchiveObject.Kind.SEGMENT);
+  }
+
+  /** Prepares to open the segments of an inclusive range in order. */
+  ReadAhead readAhead(long first, long last, long maxBytes) {
+    var objects =
+        LongStream.rangeClosed(first, last)
+            .mapToObj(number ->
+                new ArchiveStore.Stored(
+                    ObjectNames.segment(keyspace, number), segments.getOrDefault(number, 0L)));
+    return new ReadAhead(store, objects.toList(), maxBytes);
+  }
+
+  /** Opens a segment, which must be the next one of {@code ahead}. */
+  ArchiveObject open(long segment, ReadAhead ahead) throws IOException {
+    return ArchiveObject.open(
+        store, ObjectNames.segment(keyspace, segment), ArchiveObject.Kind.SEGMENT, ahead::next);
   }
 
   /** Returns the head of a segment, unless that is missing or damaged. */

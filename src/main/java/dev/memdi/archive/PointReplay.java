@@ -3,6 +3,7 @@ package dev.memdi.archive;
 import dev.memdi.api.Bytes;
 import dev.memdi.archive.feed.FeedCodec;
 import dev.memdi.archive.feed.LogCursor;
+import dev.memdi.archive.store.ReadAhead;
 import dev.memdi.raft.SnapshotExporter;
 import dev.memdi.raft.core.log.Entry;
 import dev.memdi.replay.ShardReplay;
@@ -24,6 +25,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PointReplay implements Closeable {
   private static final long SPOOLED_IN_HEAP = 64 << 20;
+  private static final long READ_AHEAD_BYTES = 64 << 20;
+
+  /** The spools may take an eighth of the heap, and so may the segments that are read ahead. */
+  private static final int BUFFER_SHARE = 8;
 
   /** A table takes several times the size of its rows. */
   private static final int HEAP_PER_BYTE = 5;
@@ -57,8 +62,12 @@ public final class PointReplay implements Closeable {
     this.parts = base.names().iterator();
     this.entryBytes = new long[first.to().shards()];
     while (spools.size() < entryBytes.length) {
-      spools.add(new Spool(workspace.scratch, SPOOLED_IN_HEAP / entryBytes.length));
+      spools.add(new Spool(workspace.scratch, buffer(SPOOLED_IN_HEAP) / entryBytes.length));
     }
+  }
+
+  private long buffer(long maxBytes) {
+    return Math.min(maxBytes, workspace.heapBytes / BUFFER_SHARE);
   }
 
   /**
@@ -102,12 +111,18 @@ public final class PointReplay implements Closeable {
       throw new IllegalArgumentException(
           "the base at segment %d is newer than its point".formatted(first.number()));
     }
+    try (var ahead = archive.readAhead(first.number(), lastSegment, buffer(READ_AHEAD_BYTES))) {
+      spoolUpTo(lastSegment, ahead);
+    }
+  }
+
+  private void spoolUpTo(long lastSegment, ReadAhead ahead) throws IOException {
     LogCursor reached = first.from();
     for (long number = first.number(); number <= lastSegment; number++) {
       workspace.progress.accept(
           "reading segment %d of %d"
               .formatted(number - first.number() + 1, lastSegment - first.number() + 1));
-      try (ArchiveObject segment = archive.open(number)) {
+      try (ArchiveObject segment = archive.open(number, ahead)) {
         SegmentHead head = archive.head(number, segment);
         if (head.chain() != first.chain() || !head.from().equals(reached)) {
           throw segment.damaged("it does not continue the segment before it");

@@ -31,16 +31,20 @@ public final class OutgoingTls {
         List<X509Certificate> chain = file.certificates();
         own = TlsContexts.keys(chain, CertificateSet.keyOf(chain.getFirst(), file, secret));
       }
-      TrustManager[] trust =
-          authorities.isEmpty()
-              ? null
-              : new TrustManager[] {
-                CertificateSet.trust(PemFile.read(authorities.get()).certificates())
-              };
+      TrustManager[] trust = authorities.isEmpty() ? null : trustOnly(authorities.get());
       SSLContext context = SSLContext.getInstance("TLS");
       context.init(own, trust, null);
       return context;
     } catch (GeneralSecurityException | TlsFileException e) {
+      throw new IOException(e.getMessage(), e);
+    }
+  }
+
+  /** Trusts the certificates in a PEM file, and no others. */
+  public static TrustManager[] trustOnly(Path authorities) throws IOException {
+    try {
+      return new TrustManager[] {CertificateSet.trust(PemFile.read(authorities).certificates())};
+    } catch (TlsFileException e) {
       throw new IOException(e.getMessage(), e);
     }
   }

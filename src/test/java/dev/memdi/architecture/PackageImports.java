@@ -142,7 +142,7 @@ record PackageImports(String name, List<String> mayImport) {
               "raft.core",
               "replay",
               "store"),
-          row("archive.store", "api", "config"),
+          row("archive.store", "api", "config", "tls"),
           row(
               "cli",
               "api",

@@ -33,6 +33,11 @@ public interface ArchiveStore extends Closeable {
    */
   InputStream read(String name) throws IOException;
 
+  /** How many objects a {@link ReadAhead} should read at once, to hide the store's latency. */
+  default int parallelReads() {
+    return 1;
+  }
+
   /**
    * Returns all objects below a prefix, at any depth, sorted by name.
    *

@@ -1,15 +1,22 @@
 package dev.memdi.archive.store;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.memdi.archive.store.ArchiveStore.DeniedException;
+import dev.memdi.config.TextFile;
+import dev.memdi.tls.OutgoingTls;
+import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import javax.net.ssl.TrustManager;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProviderChain;
@@ -20,11 +27,13 @@ import software.amazon.awssdk.auth.credentials.ProfileCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.WebIdentityTokenFileCredentialsProvider;
 import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
+import software.amazon.awssdk.awscore.endpoint.AwsClientEndpointProvider;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.profiles.ProfileFile;
+import software.amazon.awssdk.profiles.ProfileFileSystemSetting;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
@@ -35,27 +44,61 @@ import software.amazon.awssdk.services.s3.S3ClientBuilder;
  */
 final class S3Clients {
   private final Map<String, String> environment;
-  private final ProfileFile profiles;
+  private final List<String> malformed = new ArrayList<>(); // a message for each such file
+  private final ProfileFile profiles; // without the malformed files
   private final String profile;
 
-  /** Throws {@link IllegalArgumentException} if a file of profiles is malformed. */
   S3Clients(Map<String, String> environment) {
     this.environment = environment;
     this.profile = variable("AWS_PROFILE").orElse("default");
     this.profiles =
         ProfileFile.aggregator()
-            .addFile(
-                file("AWS_SHARED_CREDENTIALS_FILE", "credentials", ProfileFile.Type.CREDENTIALS))
-            .addFile(file("AWS_CONFIG_FILE", "config", ProfileFile.Type.CONFIGURATION))
+            .addFile(file(ProfileFile.Type.CREDENTIALS))
+            .addFile(file(ProfileFile.Type.CONFIGURATION))
             .build();
   }
 
-  private ProfileFile file(String variable, String name, ProfileFile.Type type) {
-    Path usual = Path.of(variable("HOME").orElse(System.getProperty("user.home")), ".aws", name);
-    Path file = variable(variable).map(Path::of).orElse(usual);
-    return Files.isReadable(file)
-        ? ProfileFile.builder().content(file).type(type).build()
-        : ProfileFile.aggregator().build();
+  private ProfileFile file(ProfileFile.Type type) {
+    boolean isConfig = type == ProfileFile.Type.CONFIGURATION;
+    var setting =
+        isConfig
+            ? ProfileFileSystemSetting.AWS_CONFIG_FILE
+            : ProfileFileSystemSetting.AWS_SHARED_CREDENTIALS_FILE;
+    String home = variable("HOME").orElse(System.getProperty("user.home"));
+    Path usual = Path.of(home, ".aws", isConfig ? "config" : "credentials");
+    Path file = variable(setting.environmentVariable()).map(Path::of).orElse(usual);
+    try {
+      if (Files.isReadable(file)) {
+        byte[] bytes = Files.readAllBytes(file);
+        String text = TextFile.decodeLeniently(bytes);
+        if (!Arrays.equals(bytes, text.getBytes(UTF_8))) { // a byte order mark, for example
+          hideFromSdk(setting);
+        }
+        return ProfileFile.builder().content(text).type(type).build();
+      }
+    } catch (IOException | IllegalArgumentException | IllegalStateException e) {
+      hideFromSdk(setting);
+      malformed.add(
+          "can't read %s: %s. Correct it, or set %s=/dev/null"
+              .formatted(file, e.getMessage(), setting.environmentVariable()));
+    }
+    return ProfileFile.aggregator().build();
+  }
+
+  /** The SDK's builder parses the process's own files and may fail, even if it is given others. */
+  private static void hideFromSdk(ProfileFileSystemSetting file) {
+    System.setProperty(file.property(), "/dev/null");
+  }
+
+  /**
+   * Returns the profiles, for a setting that no variable has. Skipping a malformed file could send
+   * the data to another store or account.
+   */
+  private ProfileFile requiredProfiles() throws DeniedException {
+    if (!malformed.isEmpty()) {
+      throw new DeniedException(malformed.getFirst());
+    }
+    return profiles;
   }
 
   private Optional<String> variable(String... names) {
@@ -65,8 +108,8 @@ final class S3Clients {
         .findFirst();
   }
 
-  private Optional<String> property(String name) {
-    return profiles.profile(profile).flatMap(it -> it.property(name));
+  private Optional<String> property(ProfileFile file, String name) {
+    return file.profile(profile).flatMap(it -> it.property(name)).filter(it -> !it.isEmpty());
   }
 
   boolean isOn(String variable) {
@@ -74,25 +117,60 @@ final class S3Clients {
   }
 
   /** The address of a compatible store. Empty for AWS. */
-  Optional<String> endpoint() {
-    return variable("AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL").or(() -> property("endpoint_url"));
+  Optional<String> endpoint() throws DeniedException {
+    Optional<String> named = variable("AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL");
+    if (named.isPresent()) {
+      return named;
+    }
+    ProfileFile file = requiredProfiles();
+    return AwsClientEndpointProvider.builder()
+        .serviceEndpointOverrideEnvironmentVariable("AWS_ENDPOINT_URL_S3")
+        .serviceEndpointOverrideSystemProperty("aws.endpointUrlS3")
+        .serviceProfileProperty("s3")
+        .profileFile(() -> file)
+        .profileName(profile)
+        .resolveFromOverrides()
+        .map(URI::toString);
+  }
+
+  private String region() throws DeniedException {
+    Optional<String> named = variable("AWS_REGION", "AWS_DEFAULT_REGION");
+    return (named.isPresent() ? named : property(requiredProfiles(), "region"))
+        .orElseThrow(() ->
+            new DeniedException(
+                "no region is set: set AWS_REGION to that of the bucket, or to us-east-1 for a"
+                    + " store without regions"));
+  }
+
+  /** As in the AWS CLI, a CA bundle replaces the CAs that this machine trusts. */
+  private UrlConnectionHttpClient.Builder http(Duration timeout) throws DeniedException {
+    var http = UrlConnectionHttpClient.builder().connectionTimeout(timeout).socketTimeout(timeout);
+    Optional<Path> bundle =
+        variable("AWS_CA_BUNDLE").or(() -> property(profiles, "ca_bundle")).map(Path::of);
+    if (bundle.isEmpty()) {
+      return http;
+    }
+    try {
+      TrustManager[] trust = OutgoingTls.trustOnly(bundle.get());
+      return http.tlsTrustManagersProvider(() -> trust);
+    } catch (IOException e) {
+      throw new DeniedException(
+          "AWS_CA_BUNDLE or the profile's ca_bundle must name a PEM file with certificates: "
+              + (Files.isReadable(bundle.get()) ? e.getMessage() : "can't read " + bundle.get()),
+          e);
+    }
   }
 
   /**
    * @param timeout for a connection, and for each read from it
    */
   S3Client build(Duration timeout) throws DeniedException {
-    String region =
-        variable("AWS_REGION", "AWS_DEFAULT_REGION")
-            .or(() -> property("region"))
-            .orElseThrow(() ->
-                new DeniedException(
-                    "no region is set: set AWS_REGION to that of the bucket, or to us-east-1 for a"
-                        + " store without regions"));
-    if (endpoint().filter(url -> !url.matches("https?://[^/@\\s]+(/\\S*)?")).isPresent()) {
+    String region = region();
+    Optional<String> endpoint = endpoint();
+    if (endpoint.filter(url -> !url.matches("https?://[^/@\\s]+(/\\S*)?")).isPresent()) {
       throw new DeniedException("AWS_ENDPOINT_URL must be like https://HOST or http://HOST:PORT");
     }
-    boolean isVirtual = endpoint().isEmpty() || isOn("MEMDI_S3_VIRTUAL_HOSTS");
+    boolean isVirtual = endpoint.isEmpty() || isOn("MEMDI_S3_VIRTUAL_HOSTS");
     S3ClientBuilder builder =
         S3Client.builder()
             .region(Region.of(region))
@@ -100,8 +178,7 @@ final class S3Clients {
             .credentialsProvider(credentials())
             .overrideConfiguration(
                 it -> it.defaultProfileFile(profiles).defaultProfileName(profile))
-            .httpClientBuilder(
-                UrlConnectionHttpClient.builder().connectionTimeout(timeout).socketTimeout(timeout))
+            .httpClientBuilder(http(timeout))
             // Compatible stores reject the newer checksums, or store the chunks' framing as data.
             // Each upload has a Content-MD5.
             .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
@@ -110,7 +187,7 @@ final class S3Clients {
                 it.chunkedEncodingEnabled(false)
                     .expectContinueEnabled(false) // the JDK would drop the text of a refusal
                     .pathStyleAccessEnabled(!isVirtual));
-    endpoint().ifPresent(url -> builder.endpointOverride(URI.create(url)));
+    endpoint.ifPresent(url -> builder.endpointOverride(URI.create(url)));
     return builder.build();
   }
 
@@ -132,7 +209,10 @@ final class S3Clients {
       sources.add(WebIdentityTokenFileCredentialsProvider.create());
     }
     sources.add(
-        ProfileCredentialsProvider.builder().profileFile(profiles).profileName(profile).build());
+        ProfileCredentialsProvider.builder()
+            .profileFile(requiredProfiles())
+            .profileName(profile)
+            .build());
     if (variable("AWS_CONTAINER_CREDENTIALS_RELATIVE_URI", "AWS_CONTAINER_CREDENTIALS_FULL_URI")
         .isPresent()) {
       sources.add(ContainerCredentialsProvider.create());

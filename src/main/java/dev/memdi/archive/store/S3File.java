@@ -2,11 +2,10 @@ package dev.memdi.archive.store;
 
 import dev.memdi.archive.store.ArchiveStore.DeniedException;
 import dev.memdi.archive.store.ArchiveStore.ExistsException;
-import dev.memdi.archive.store.ArchiveStore.MissingException;
+import dev.memdi.archive.store.S3Requests.Attempt;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,7 +13,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.s3.model.CompleteMultipartUploadRequest;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
@@ -25,6 +23,8 @@ public final class S3File implements Closeable {
   static final int PART_BYTES = 16 << 20;
 
   private static final int MOST_PARTS = 10_000;
+  private static final int MAX_UPLOADS = 3;
+  private static final int CONFLICT = 409;
 
   /** Hears how a transfer goes. */
   public interface Progress {
@@ -34,29 +34,23 @@ public final class S3File implements Closeable {
     default void retrying(IOException failure) {}
   }
 
-  private interface Attempt<T> {
-    T run() throws IOException;
-  }
-
   private final S3Store store;
   private final String name;
-  private final Duration patience;
 
   S3File(String url, Map<String, String> environment, Duration patience) throws IOException {
     int slash = url.lastIndexOf('/');
     if (!url.matches("[^/]*//[^/]+/.*[^/]")) {
-      throw new DeniedException("an object is named like s3://BUCKET/PATH/monday.backup");
+      throw new DeniedException(
+          "an object is named like s3://BUCKET/PATH/monday.backup. For a local file, begin with ./");
     }
     this.store = new S3Store(url.substring(0, slash), environment, patience);
     this.name = url.substring(slash + 1);
-    this.patience = patience;
   }
 
   /** An object of an open store, which must not be closed through it. */
   S3File(S3Store store, String name) {
     this.store = store;
     this.name = name;
-    this.patience = S3Store.PATIENCE;
   }
 
   /** Opens {@code s3://bucket/path/name}, as {@link ArchiveStores#open} does. */
@@ -93,16 +87,33 @@ public final class S3File implements Closeable {
     Map<String, String> write = S3Store.newWrite();
     if (Files.size(file) <= PART_BYTES) {
       byte[] content = Files.readAllBytes(file);
-      publish(
-          overwrite,
-          write,
-          progress,
-          () -> {
-            store.put(name, content, condition(overwrite), write);
-            return true;
-          });
+      var _ =
+          publish(
+              overwrite,
+              write,
+              progress,
+              () -> {
+                store.put(name, content, condition(overwrite), write);
+                return true;
+              });
       return;
     }
+    for (int uploads = 1; !uploadInParts(file, overwrite, write, progress); uploads++) {
+      var conflict =
+          new IOException(
+              "can't write %s: another request has changed it during the upload (409)"
+                  .formatted(store.locate(name)));
+      if (uploads == MAX_UPLOADS) {
+        throw conflict;
+      }
+      progress.retrying(conflict);
+    }
+  }
+
+  /** Returns false after a conflict with another request. S3 then requires a new upload. */
+  private boolean uploadInParts(
+      Path file, boolean overwrite, Map<String, String> write, Progress progress)
+      throws IOException {
     Attempt<String> begin =
         () ->
             store
@@ -124,15 +135,11 @@ public final class S3File implements Closeable {
               .ifNoneMatch(condition(overwrite))
               .multipartUpload(it -> it.parts(parts))
               .build();
-      publish(
-          overwrite,
-          write,
-          progress,
-          () ->
-              store
-                  .call("write", name)
-                  .slow()
-                  .run(() -> store.client.completeMultipartUpload(request)));
+      if (publish(overwrite, write, progress, () -> complete(request))) {
+        return true;
+      }
+      abort(id);
+      return false;
     } catch (IOException e) {
       abort(id);
       throw e;
@@ -145,11 +152,23 @@ public final class S3File implements Closeable {
     }
   }
 
+  private boolean complete(CompleteMultipartUploadRequest request) throws IOException {
+    try {
+      store.call("write", name).slow().run(() -> store.client.completeMultipartUpload(request));
+      return true;
+    } catch (IOException e) {
+      if (!S3Requests.hasStatus(e, CONFLICT)) {
+        throw e;
+      }
+      return false;
+    }
+  }
+
   /** Runs the request that makes the object appear. An earlier attempt may have been done. */
-  private void publish(
-      boolean overwrite, Map<String, String> write, Progress progress, Attempt<?> request)
+  private boolean publish(
+      boolean overwrite, Map<String, String> write, Progress progress, Attempt<Boolean> request)
       throws IOException {
-    patiently(
+    return patiently(
         progress,
         () -> {
           try {
@@ -213,62 +232,19 @@ public final class S3File implements Closeable {
 
   /** Copies the object. After a lost connection it goes on where it was. */
   public void download(OutputStream out, Progress progress) throws IOException {
-    S3Store.Download in = store.read(name, 0);
-    String version = in.head().eTag();
-    long total = Objects.requireNonNullElse(in.head().contentLength(), 0L);
-    byte[] buffer = new byte[1 << 16];
-    long resumedAt = -1;
-    try {
-      for (long at = 0; ; ) {
-        int count;
-        try {
-          count = in.read(buffer);
-        } catch (IOException e) {
-          if (at == resumedAt) {
-            throw e;
-          }
-          progress.retrying(e);
-          in.close();
-          long from = at;
-          resumedAt = at;
-          in = patiently(progress, () -> store.read(name, from));
-          if (!Objects.equals(version, in.head().eTag())) {
-            throw new IOException(store.locate(name) + " was replaced meanwhile: try again", e);
-          }
-          continue;
-        }
-        if (count < 0) {
-          return;
-        }
+    try (S3Download in = new S3Download(store, name, progress::retrying)) {
+      byte[] buffer = new byte[1 << 16];
+      long done = 0;
+      for (int count; (count = in.read(buffer)) >= 0; ) {
         out.write(buffer, 0, count);
-        at += count;
-        progress.transferred(at, total);
+        done += count;
+        progress.transferred(done, Math.max(0, in.size()));
       }
-    } finally {
-      in.close();
     }
   }
 
   private <T> T patiently(Progress progress, Attempt<T> attempt) throws IOException {
-    long begun = System.nanoTime();
-    for (long pause = 250; ; pause = Math.min(2 * pause, 5_000)) {
-      try {
-        return attempt.run();
-      } catch (DeniedException | ExistsException | MissingException | InterruptedIOException e) {
-        throw e;
-      } catch (IOException e) {
-        if (System.nanoTime() - begun > patience.toNanos()) {
-          throw e;
-        }
-        progress.retrying(e);
-      }
-      try {
-        Thread.sleep(pause);
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        throw new InterruptedIOException("interrupted");
-      }
-    }
+    return store.requests.retrying(progress::retrying, attempt);
   }
 
   @Override

@@ -6,6 +6,7 @@ import dev.memdi.archive.store.ArchiveStore.MissingException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.net.ConnectException;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.Objects;
@@ -13,16 +14,22 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLHandshakeException;
 import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.core.sync.RequestBody;
 
-/** Runs calls of the SDK within a time limit, and explains their failures. */
+/** Runs calls of the SDK within a time limit, retries them, and explains their failures. */
 final class S3Requests {
+  interface Attempt<T> {
+    T run() throws IOException;
+  }
+
   private final String server;
   private final Duration patience;
+  private volatile boolean wasReached;
 
   /**
    * @param server for messages
@@ -31,6 +38,34 @@ final class S3Requests {
   S3Requests(String server, Duration patience) {
     this.server = server;
     this.patience = patience;
+  }
+
+  /**
+   * Retries with exponential backoff until the patience ends. A server that was never reached gets
+   * no retry, since its address is more likely wrong than down.
+   *
+   * @param onRetry gets each failure that is followed by another attempt
+   */
+  <T> T retrying(Consumer<IOException> onRetry, Attempt<T> attempt) throws IOException {
+    long begun = System.nanoTime();
+    for (long pause = 250; ; pause = Math.min(2 * pause, 5_000)) {
+      try {
+        return attempt.run();
+      } catch (DeniedException | ExistsException | MissingException | InterruptedIOException e) {
+        throw e;
+      } catch (IOException e) {
+        if (!wasReached || System.nanoTime() - begun > patience.toNanos()) {
+          throw e;
+        }
+        onRetry.accept(e);
+      }
+      try {
+        Thread.sleep(pause);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw new InterruptedIOException("interrupted");
+      }
+    }
   }
 
   /** Starts the clock of one call. */
@@ -80,7 +115,9 @@ final class S3Requests {
       try {
         while (true) {
           try {
-            return task.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+            T answer = task.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+            wasReached = true;
+            return answer;
           } catch (TimeoutException e) {
             if (deadline - System.nanoTime() <= 0) {
               throw new IOException(
@@ -107,16 +144,20 @@ final class S3Requests {
       for (Throwable it = thrown; it != null; it = it.getCause()) {
         cause = it;
         if (it instanceof AwsServiceException refusal) {
+          wasReached = true;
           return refused(refusal);
         } else if (it instanceof SSLHandshakeException) {
           return new IOException(
               start()
-                  + "no secure connection to %s: %s. Java must trust its certificate"
+                  + "no secure connection to %s: %s. For a private CA, set AWS_CA_BUNDLE"
                       .formatted(server, it.getMessage()),
               thrown);
         } else if (it instanceof Error error) {
           throw error;
         }
+      }
+      if (!(cause instanceof ConnectException || cause instanceof UnknownHostException)) {
+        wasReached = true;
       }
       String why = cause instanceof UnknownHostException ? "unknown host" : cause.getMessage();
       return new IOException(

@@ -1,29 +1,27 @@
 package dev.memdi.archive.store;
 
 import dev.memdi.api.Bytes;
-import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Base64;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
-import software.amazon.awssdk.core.ResponseInputStream;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.services.s3.S3Client;
-import software.amazon.awssdk.services.s3.model.GetObjectResponse;
-import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
-import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.PutObjectRequest;
+import software.amazon.awssdk.services.s3.model.S3Object;
 
 /** Keeps objects below a prefix in a bucket of S3, or of a compatible store. */
 final class S3Store implements ArchiveStore {
@@ -39,18 +37,27 @@ final class S3Store implements ArchiveStore {
 
   final S3Client client;
   final String bucket;
+  final S3Requests requests;
   private final String root; // empty, or ending with a slash
-  private final S3Requests requests;
+  private final Consumer<IOException> onRetry;
   private final boolean isSingleWriter;
   private volatile boolean hasProbed;
 
   /**
    * @param patience how long a request may go without progress
+   * @param onRetry gets each failure of a read or a listing that is retried
    */
-  S3Store(String target, Map<String, String> environment, Duration patience) throws IOException {
+  S3Store(
+      String target,
+      Map<String, String> environment,
+      Duration patience,
+      Consumer<IOException> onRetry)
+      throws IOException {
+    this.onRetry = onRetry;
     Matcher url = URL.matcher(target);
     if (!url.matches()) {
-      throw new DeniedException("a bucket is named like s3://BUCKET/PATH, without credentials");
+      throw new DeniedException(
+          "a bucket is named like s3://BUCKET/PATH, without credentials. For a local directory, begin with ./");
     }
     bucket = url.group(1);
     root = (url.group(2) + "/").substring(1);
@@ -62,6 +69,10 @@ final class S3Store implements ArchiveStore {
     } catch (DeniedException | SdkException | IllegalArgumentException | IllegalStateException e) {
       throw new DeniedException("can't use %s: %s".formatted(target, e.getMessage()), e);
     }
+  }
+
+  S3Store(String target, Map<String, String> environment, Duration patience) throws IOException {
+    this(target, environment, patience, _ -> {});
   }
 
   String key(String name) {
@@ -197,81 +208,72 @@ final class S3Store implements ArchiveStore {
 
   @Override
   public InputStream read(String name) throws IOException {
-    return read(name, 0);
+    return new S3Download(this, name, onRetry);
   }
 
-  Download read(String name, long from) throws IOException {
-    String range = from == 0 ? null : "bytes=" + from + "-";
-    S3Requests.Call call = call("read", name);
-    return new Download(
-        call,
-        call.run(() -> client.getObject(it -> it.bucket(bucket).key(key(name)).range(range))));
+  /** The JDK keeps five idle connections to a server. More would need new TLS handshakes. */
+  @Override
+  public int parallelReads() {
+    return 5;
   }
 
-  /** The body of an answer. It fails if the connection ends too soon. */
-  static final class Download extends InputStream {
-    private final S3Requests.Call call;
-    private final ResponseInputStream<GetObjectResponse> in;
-    private long left; // negative if the answer does not have its length
-
-    private Download(S3Requests.Call call, ResponseInputStream<GetObjectResponse> in) {
-      this.call = call;
-      this.in = in;
-      this.left = in.response().contentLength() == null ? -1 : in.response().contentLength();
-    }
-
-    GetObjectResponse head() {
-      return in.response();
-    }
-
-    @Override
-    public int read() throws IOException {
-      byte[] one = new byte[1];
-      return read(one, 0, 1) < 0 ? -1 : one[0] & 0xFF;
-    }
-
-    @Override
-    public int read(byte[] into, int at, int length) throws IOException {
-      try {
-        int count = in.read(into, at, length);
-        if (count < 0 && left > 0) {
-          throw new EOFException("the answer was cut short");
-        }
-        left -= Math.max(0, count);
-        return count;
-      } catch (IOException | SdkException e) {
-        throw call.failure(e);
-      }
-    }
-
-    @Override
-    public void close() throws IOException {
-      if (left != 0) {
-        in.abort();
-      }
-      in.close();
-    }
-  }
+  /**
+   * A part of a listing.
+   *
+   * @param token for the next page; empty if the store has sent none
+   */
+  private record Page(List<S3Object> objects, boolean isTruncated, String token) {}
 
   @Override
   public List<Stored> list(String prefix) throws IOException {
-    List<Stored> found = new ArrayList<>();
-    ListObjectsV2Request.Builder next =
-        ListObjectsV2Request.builder().bucket(bucket).prefix(key(prefix));
-    ListObjectsV2Response page;
-    do {
-      page = call("list", prefix).run(() -> client.listObjectsV2(next.build()));
-      for (var object : page.contents()) {
+    SortedMap<String, Stored> found = new TreeMap<>();
+    Page page = requests.retrying(onRetry, () -> pageAt(prefix, null));
+    while (true) {
+      for (S3Object object : page.objects) {
         String name = object.key().substring(root.length());
         // Consoles show an empty object whose name ends with a slash as a folder.
         if (!object.key().endsWith("/") && !("/" + name).contains("/.")) {
-          found.add(new Stored(name, object.size()));
+          found.put(name, new Stored(name, object.size()));
         }
       }
-      next.continuationToken(page.nextContinuationToken());
-    } while (page.nextContinuationToken() != null && !page.nextContinuationToken().isEmpty());
-    found.sort(Comparator.comparing(Stored::name));
-    return found;
+      if (!page.isTruncated && page.token.isEmpty()) {
+        return List.copyOf(found.values());
+      }
+      page = next(prefix, page);
+    }
+  }
+
+  /** A store that knows only version 1 of the call sends no token, and continues after a key. */
+  private Page next(String prefix, Page last) throws IOException {
+    Page next = last;
+    if (!last.token.isEmpty()) {
+      next = requests.retrying(onRetry, () -> pageAt(prefix, last.token));
+    } else if (!last.objects.isEmpty()) {
+      next = requests.retrying(onRetry, () -> pageAfter(prefix, last.objects.getLast().key()));
+    }
+    if (next.equals(last)) {
+      throw new DeniedException(
+          "can't list %s: the store has truncated the listing, and does not continue it. Copy the archive to a directory with the store's own tool"
+              .formatted(locate(prefix)));
+    }
+    return next;
+  }
+
+  private Page pageAt(String prefix, @Nullable String token) throws IOException {
+    var answer =
+        call("list", prefix)
+            .run(() ->
+                client.listObjectsV2(
+                    it -> it.bucket(bucket).prefix(key(prefix)).continuationToken(token)));
+    String next = Objects.requireNonNullElse(answer.nextContinuationToken(), "");
+    return new Page(answer.contents(), Objects.equals(answer.isTruncated(), true), next);
+  }
+
+  private Page pageAfter(String prefix, String key) throws IOException {
+    var answer =
+        call("list", prefix)
+            .run(() -> client.listObjects(it -> it.bucket(bucket).prefix(key(prefix)).marker(key)));
+    return new Page(answer.contents(), Objects.equals(answer.isTruncated(), true), "");
   }
 
   @Override

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
@@ -99,7 +100,12 @@ public final class ArchiveCommand implements Callable<Integer> {
     Map<String, String> environment = CommandEnvironment.of(spec).variables();
     PrintWriter out = spec.commandLine().getOut();
     PrintWriter err = spec.commandLine().getErr();
-    try (ArchiveStore store = ArchiveStores.open(target, environment);
+    Consumer<IOException> onRetry =
+        failure -> {
+          err.println("memdi: trying again: " + failure.getMessage());
+          err.flush();
+        };
+    try (ArchiveStore store = ArchiveStores.open(target, environment, onRetry);
         ScratchFile scratch = new ScratchFile(environment)) {
       if (list && !verify) {
         return new ArchiveReport(store, points, out, err).list() ? ExitCode.OK : ExitCode.SOFTWARE;

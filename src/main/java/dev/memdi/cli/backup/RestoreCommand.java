@@ -206,7 +206,9 @@ public final class RestoreCommand implements Callable<Integer> {
       throw new IOException(toFile.get() + " exists: choose another name");
     }
     Path file = toFile.isPresent() ? toFile.get() : scratch.path();
-    try (ArchiveStore store = ArchiveStores.open(source, CommandEnvironment.of(spec).variables())) {
+    var transfer = new TransferProgress(source, "received", progress);
+    try (ArchiveStore store =
+        ArchiveStores.open(source, CommandEnvironment.of(spec).variables(), transfer::retrying)) {
       new ArchiveRestore(store, until, ZoneId.systemDefault(), scratch.directory(), progress)
           .toFile(file, keyspaces);
     }

@@ -15,15 +15,21 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Against a scripted server on loopback. */
 @Tag("long")
@@ -146,24 +152,132 @@ class S3FaultsTest {
         .hasMessageContainingAll(TARGET + "/a", "full");
   }
 
+  private static String listing(boolean isTruncated, String key) {
+    return ("<ListBucketResult><IsTruncated>%s</IsTruncated><Contents><Key>shop/%s</Key>"
+            + "<Size>1</Size></Contents></ListBucketResult>")
+        .formatted(isTruncated, key);
+  }
+
+  private static void cutShort(HttpExchange exchange, int status, String body, int length)
+      throws IOException {
+    exchange.sendResponseHeaders(status, body.length());
+    exchange.getResponseBody().write(body.substring(0, length).getBytes(UTF_8));
+    exchange.getResponseBody().flush();
+  }
+
   @Test
-  void answerThatIsCutShortFailsAReadAndResumesADownload() throws IOException {
+  void listUsesMarkersIfTheStoreGivesNoToken() throws IOException {
     ArchiveStore store =
         serve(exchange -> {
-          if ("bytes=4-".equals(exchange.getRequestHeaders().getFirst("Range"))) {
-            answer(exchange, 206, "456789");
+          String query = exchange.getRequestURI().getQuery();
+          String key =
+              query.contains("marker=shop/b") ? "c" : query.contains("marker=shop/a") ? "b" : "a";
+          answer(exchange, 200, listing(!key.equals("c"), key));
+        });
+
+    assertThat(store.list("")).extracting(ArchiveStore.Stored::name).containsExactly("a", "b", "c");
+  }
+
+  @Test
+  void listFailsIfTheStoreRepeatsATruncatedPage() throws IOException {
+    ArchiveStore store = serve(exchange -> answer(exchange, 200, listing(true, "a")));
+
+    assertThatThrownBy(() -> store.list("")).hasMessageContainingAll(TARGET, "truncated");
+  }
+
+  @Test
+  void listRetriesAnswersThatAreCutShort() throws IOException {
+    AtomicInteger requests = new AtomicInteger();
+    String whole = listing(false, "a");
+    List<Integer> lengths = List.of(0, whole.indexOf("<Contents>"), whole.length());
+    ArchiveStore store =
+        serve(exchange -> cutShort(exchange, 200, whole, lengths.get(requests.getAndIncrement())));
+
+    assertThat(store.list("")).extracting(ArchiveStore.Stored::name).containsExactly("a");
+  }
+
+  @Test
+  void readAndListOutlastTheRetriesOfTheSdk() throws IOException {
+    AtomicInteger requests = new AtomicInteger();
+    ArchiveStore store =
+        serve(exchange -> {
+          if (requests.incrementAndGet() % 6 != 0) {
+            refuse(exchange, 503, "ServiceUnavailable");
           } else {
-            exchange.sendResponseHeaders(200, 10);
-            exchange.getResponseBody().write("0123".getBytes(UTF_8));
-            exchange.getResponseBody().flush();
+            boolean isList = exchange.getRequestURI().getQuery() != null;
+            answer(exchange, 200, isList ? listing(false, "a") : "content");
           }
         });
 
-    assertThatThrownBy(() -> ArchiveStoreContract.read(store, "a"))
-        .hasMessageContaining(TARGET + "/a");
+    assertThat(ArchiveStoreContract.read(store, "a").utf8()).isEqualTo("content");
+    assertThat(store.list("")).hasSize(1);
+  }
+
+  /** The second answer brings no byte, and the third one ignores the range. */
+  @Test
+  void readAndDownloadResumeAnswersThatAreCutShort() throws IOException {
+    List<String> ranges = new CopyOnWriteArrayList<>();
+    ArchiveStore store =
+        serve(exchange -> {
+          ranges.add(Objects.toString(exchange.getRequestHeaders().getFirst("Range"), "all"));
+          switch (ranges.size()) {
+            case 1 -> cutShort(exchange, 200, "0123456789", 4);
+            case 2 -> cutShort(exchange, 206, "456789", 0);
+            case 3 -> cutShort(exchange, 200, "0123456789", 7);
+            default -> answer(exchange, 206, "789");
+          }
+        });
+
+    assertThat(ArchiveStoreContract.read(store, "a").utf8()).isEqualTo("0123456789");
+    assertThat(ranges).containsExactly("all", "bytes=4-", "bytes=4-", "bytes=7-");
+    ranges.clear();
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     S3File.open(TARGET + "/a", environment).download(out, (_, _) -> {});
     assertThat(out.toString(UTF_8)).isEqualTo("0123456789");
+  }
+
+  @Test
+  void readFailsIfTheObjectWasReplacedBeforeItResumes() throws IOException {
+    AtomicInteger version = new AtomicInteger();
+    ArchiveStore store =
+        serve(exchange -> {
+          exchange.getResponseHeaders().add("ETag", "v" + version.incrementAndGet());
+          cutShort(exchange, 200, "0123456789", 4);
+        });
+
+    assertThatThrownBy(() -> ArchiveStoreContract.read(store, "a"))
+        .hasMessageContainingAll(TARGET + "/a", "replaced");
+  }
+
+  @Test
+  void conflictAtTheEndOfAMultipartUploadStartsANewUpload(@TempDir Path directory)
+      throws IOException {
+    AtomicInteger uploads = new AtomicInteger();
+    List<String> ends = new CopyOnWriteArrayList<>();
+    var _ =
+        serve(exchange -> {
+          String request = exchange.getRequestMethod() + " " + exchange.getRequestURI().getQuery();
+          if (request.startsWith("POST uploads")) {
+            answer(
+                exchange,
+                200,
+                "<Result><UploadId>%d</UploadId></Result>".formatted(uploads.incrementAndGet()));
+          } else if (request.matches("(POST|DELETE) .*")) {
+            ends.add(request);
+            if (ends.size() == 1) {
+              refuse(exchange, 409, "ConditionalRequestConflict");
+            } else {
+              answer(exchange, 200, "<Result/>");
+            }
+          } else {
+            answer(exchange, 200, "");
+          }
+        });
+    Path file = Files.write(directory.resolve("large"), new byte[S3File.PART_BYTES + 1]);
+
+    S3File.open(TARGET + "/a", environment).upload(file, true, (_, _) -> {});
+
+    assertThat(ends).containsExactly("POST uploadId=1", "DELETE uploadId=1", "POST uploadId=2");
   }
 
   @Test
@@ -182,7 +296,15 @@ class S3FaultsTest {
 
   @Test
   void missingSettingsAreNamed() {
-    for (String wrong : List.of("s3://", "gs://bucket/x", "s3://key:secret@bucket/x")) {
+    for (String wrong :
+        List.of(
+            "s3://",
+            "gs://bucket/x",
+            "s3://key:secret@bucket/x",
+            "s3:/bucket/x",
+            "S3:bucket",
+            "s3//bucket",
+            "host:/x")) {
       assertThatThrownBy(() -> ArchiveStores.open(wrong, environment))
           .hasMessageContaining("s3://BUCKET/PATH")
           .hasMessageNotContaining("secret");
