@@ -11,11 +11,6 @@ const redis = new Redis({
   socketTimeout: 7000,
   sentinelCommandTimeout: 1000,
 });
-// Before ioredis 6, the timer of a closed connection ends the next one.
-redis.on('close', () => {
-  clearTimeout(redis.socketTimeoutTimer);
-  redis.socketTimeoutTimer = undefined;
-});
 
 for (let number = 0; ; ) {
   try {
