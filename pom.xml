@@ -924,7 +924,8 @@
       </plugin>
 
       <!-- What was written against a release works with every later one: nothing that applications see
-           may be removed, or changed so that they no longer compile or run. -->
+           may be removed, or changed so that they no longer compile or run.
+           japicmp misses changed components of records: ReleasedApiTest checks those. -->
       <plugin>
         <groupId>com.github.siom79.japicmp</groupId>
         <artifactId>japicmp-maven-plugin</artifactId>
@@ -938,11 +939,18 @@
           </newVersion>
           <parameter>
             <onlyModified>true</onlyModified>
-            <!-- No release has API there, and japicmp takes some of their new classes for breaks. -->
-            <excludes>
-              <exclude>dev.memdi.command</exclude>
-              <exclude>dev.memdi.raft</exclude>
-            </excludes>
+            <!-- Only the packages that the released jars have, as ReleasedApiTest checks. To analyze and
+                 report all other classes as new would take most of the time. -->
+            <includeExclusively>true</includeExclusively>
+            <includes>
+              <include>dev.memdi</include>
+              <include>dev.memdi.api</include>
+              <include>dev.memdi.api.codec</include>
+              <include>dev.memdi.engine</include>
+              <include>dev.memdi.jcache</include>
+              <include>dev.memdi.routing</include>
+              <include>dev.memdi.testkit</include>
+            </includes>
             <ignoreMissingClasses>true</ignoreMissingClasses>
             <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
             <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
@@ -990,6 +998,20 @@
               <oldVersion>
                 <file>
                   <path>${project.basedir}/src/test/compat/api-0.2.0.jar</path>
+                </file>
+              </oldVersion>
+            </configuration>
+          </execution>
+          <execution>
+            <id>API-of-0.3.0</id>
+            <phase>package</phase>
+            <goals>
+              <goal>cmp</goal>
+            </goals>
+            <configuration>
+              <oldVersion>
+                <file>
+                  <path>${project.basedir}/src/test/compat/api-0.3.0.jar</path>
                 </file>
               </oldVersion>
             </configuration>
