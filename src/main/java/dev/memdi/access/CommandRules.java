@@ -18,13 +18,27 @@ record CommandRules(List<String> rules, List<RuledCommand> table) {
   /** The Java client's. The guard checks the operations in them, so no category has them. */
   private static final Set<String> ENVELOPES = Set.of("memdi|hello", "memdi|do");
 
-  /** Rules that were written for Redis often forbid these. */
+  /** The names of Redis 8.8 and its Sentinel that memdi lacks. Rules for Redis may have them. */
   private static final Set<String> ONLY_IN_REDIS =
       Set.of(
-          ("asking bgrewriteaof bgsave debug failover lastsave lolwut migrate module pfdebug"
-                  + " pfselftest psync replconf replicaof restore-asking role save shutdown slaveof"
-                  + " swapdb sync script|debug")
-              .split(" "));
+          """
+          @array arcount ardel ardelrange arget argetrange argrep arinfo arinsert arlastitems
+          arlen armget armset arnext arop arring arscan arseek arset asking bgrewriteaof
+          cluster|addslots cluster|addslotsrange cluster|bumpepoch cluster|count-failure-reports
+          cluster|delslots cluster|delslotsrange cluster|failover cluster|flushslots
+          cluster|forget cluster|links cluster|meet cluster|migration cluster|myshardid
+          cluster|replicas cluster|replicate cluster|reset cluster|saveconfig
+          cluster|set-config-epoch cluster|setslot cluster|slaves cluster|slot-stats
+          cluster|syncslots debug digest failover hotkeys hotkeys|get hotkeys|help hotkeys|reset
+          hotkeys|start hotkeys|stop increx lolwut memory|doctor memory|malloc-stats memory|purge
+          migrate module|load module|loadex module|unload pfdebug pfselftest psync replconf
+          replicaof restore-asking script|debug sentinel|config sentinel|debug
+          sentinel|flushconfig sentinel|info-cache sentinel|is-master-down-by-addr
+          sentinel|monitor sentinel|pending-scripts sentinel|remove sentinel|set
+          sentinel|simulate-failure shutdown slaveof sync trimslots vadd vcard vdim vemb vgetattr
+          vinfo vismember vlinks vrandmember vrange vrem vsetattr vsim xcfgset xidmprecord xnack
+          """
+              .split("\\s+"));
 
   /** Whether a rule can have this name. */
   static boolean exists(String target, List<RuledCommand> table) {

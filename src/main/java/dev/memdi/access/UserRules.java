@@ -129,7 +129,8 @@ public final class UserRules {
             .forEach(this::apply);
         commands.clear();
       }
-      case "", "sanitize-payload", "clearselectors" -> {} // these always hold
+      // memdi has no selectors, and always validates the payload of RESTORE
+      case "", "sanitize-payload", "skip-sanitize-payload", "clearselectors" -> {}
       default -> applyWithArgument(rule, lower);
     }
   }

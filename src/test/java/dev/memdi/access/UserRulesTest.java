@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class UserRulesTest {
   private static UserRules rules(String text) {
@@ -97,5 +98,26 @@ class UserRulesTest {
       feed.follow(new TreeMap<>(Map.of("default", new UserFeed.Stored("1", List.of("off")))));
       assertThat(Need.USER.isMetBy(anybody.user())).isFalse();
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"-cluster|reset", "+arcount", "+vadd", "-@array", "+hotkeys|get", "+sentinel|set"})
+  void ruleMayNameWhatOnlyRedisHas(String rule) {
+    var table = StandardCommands.table().ruled();
+    assertThat(UserRules.isCommand(rule.substring(1), table)).isTrue();
+    assertThat(UserRules.isCommand(rule.substring(1) + "x", table)).isFalse();
+    assertThat(grants("~* +get " + rule).commands()).isEqualTo(grants("~* +get").commands());
+  }
+
+  @Test
+  void skipSanitizePayloadIsAcceptedAndNotStored() {
+    assertThat(rules("on skip-sanitize-payload").rules()).containsExactly("on");
+  }
+
+  @Test
+  void waitIsABlockingCommand() {
+    CommandRights commands = grants("+@all -@blocking").commands();
+    assertThat(List.of("wait", "waitaof")).noneMatch(commands::allow);
   }
 }

@@ -3,6 +3,7 @@ package dev.memdi.edge.resp.dispatch;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.memdi.access.UserRules;
 import dev.memdi.api.feature.Feature;
 import dev.memdi.command.ComparisonScript;
 import dev.memdi.command.SampleRequests;
@@ -17,6 +18,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -100,6 +102,7 @@ class RedisComparisonTest {
   void sharedCommandsHaveTheSameCategories() throws Exception {
     assumeTrue(RedisTools.isInstalled("redis-server"), "there is no redis-server here");
     CommandTable table = StandardCommands.table();
+    boolean isRecent = RedisServer.isRecent();
     try (RedisServer redis = RedisServer.start(directory);
         RawRespClient theirs = redis.raw()) {
       assertThat(elements(theirs.call("ACL", "CAT")))
@@ -113,13 +116,28 @@ class RedisComparisonTest {
       for (Category category : Category.values()) {
         List<String> there = elements(theirs.call("ACL", "CAT", category.text()));
         assertThat(shared)
-            .filteredOn(command ->
-                category != Category.BLOCKING || !command.name().startsWith("wait")) // new in 7.4
+            .filteredOn(
+                command -> // Redis 7.0 does not count them as blocking
+                isRecent || category != Category.BLOCKING || !command.name().startsWith("wait"))
             .filteredOn(command -> command.isIn(category) != there.contains(command.name()))
             .extracting(Command::name)
             .as(category.text())
             .isEmpty();
       }
+    }
+  }
+
+  @Test
+  void rulesMayNameEveryCommandAndCategoryOfRedis8() throws Exception {
+    try (RedisServer redis = RedisServer.start8(directory);
+        RawRespClient theirs = redis.raw()) {
+      List<String> names = new ArrayList<>(elements(theirs.call("COMMAND", "LIST")));
+      elements(theirs.call("ACL", "CAT")).forEach(category -> names.add("@" + category));
+      assertThat(names)
+          .hasSizeGreaterThan(400)
+          .map(name -> name.toLowerCase(Locale.ROOT))
+          .filteredOn(name -> !UserRules.isCommand(name, StandardCommands.table().ruled()))
+          .isEmpty();
     }
   }
 

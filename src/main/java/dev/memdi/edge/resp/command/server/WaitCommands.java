@@ -9,6 +9,7 @@ import dev.memdi.edge.resp.client.ClientStats;
 import dev.memdi.edge.resp.cluster.FollowerCount;
 import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.dispatch.Call;
+import dev.memdi.edge.resp.dispatch.Category;
 import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Reply;
 import java.util.List;
@@ -29,8 +30,8 @@ public final class WaitCommands {
 
   public static List<CommandRow> rows() {
     return List.of(
-        plain("wait", 3, WaitCommands::replicas).alone(),
-        plain("waitaof", 4, WaitCommands::disks).noScript().alone());
+        plain("wait", 3, WaitCommands::replicas).also(Category.BLOCKING).alone(),
+        plain("waitaof", 4, WaitCommands::disks).also(Category.BLOCKING).noScript().alone());
   }
 
   private static Plan replicas(Call call) {
