@@ -82,6 +82,15 @@ final class JoinedUsers {
 
   /** Returns whether only this node had the user before. */
   synchronized boolean setOnNode(String name, Optional<UserRules> rules) {
+    long others =
+        ofNode.entrySet().stream()
+            .filter(user -> !user.getKey().equals(name))
+            .mapToLong(user -> UserRules.heapBytes(user.getValue().rules()))
+            .sum();
+    if (others + rules.map(it -> UserRules.heapBytes(it.rules())).orElse(0L)
+        > UserRules.MAX_HEAP_BYTES) {
+      throw new IllegalArgumentException(UserRules.NO_ROOM);
+    }
     UserFeed.Stored before = ofNode.remove(name);
     if (rules.isPresent() && ofNode.size() < UserRules.MOST_USERS) {
       String id = before == null ? "node " + ++lastId : before.id();

@@ -26,6 +26,16 @@ public final class UserRules {
   public static final String DEFAULT = "default";
 
   public static final int MOST_USERS = 1024;
+
+  /** The limit on the {@link #heapBytes} of all users: an eighth of the smallest usual heap. */
+  public static final long MAX_HEAP_BYTES = 32 << 20;
+
+  /** Why a change is refused that exceeds {@link #MAX_HEAP_BYTES}. */
+  public static final String NO_ROOM =
+      "the rules of all users would take more than %d MiB of each node's heap: delete users, or"
+              .formatted(MAX_HEAP_BYTES >> 20)
+          + " replace many patterns by one prefix";
+
   private static final int MOST_RULES = 1024;
   private static final int LONGEST_RULE = 1024;
   private static final int LONGEST_TEXT = 64 * 1024;
@@ -63,6 +73,19 @@ public final class UserRules {
     } catch (IllegalArgumentException e) {
       return new UserRules();
     }
+  }
+
+  /**
+   * Estimates the heap that a user with these {@link #rules} takes at each node. The catalog's
+   * replica, its cache, these rules and the grants each hold a copy of a rule. {@code off} and
+   * {@code -@all} count as nothing, so that a user can always be locked out.
+   */
+  public static long heapBytes(List<String> stored) {
+    return 4096
+        + stored.stream()
+            .filter(rule -> !Set.of("on", "off", "-@all").contains(rule))
+            .mapToLong(rule -> 400 + 6L * Bytes.utf8(rule).length())
+            .sum();
   }
 
   /** Replaces a password by its hash, so that no other part of the node gets it. */

@@ -47,6 +47,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -89,25 +90,31 @@ public final class CatalogAdministration implements CommandExecutor {
 
   private final Clock clock;
   private final RepeatedCommands repeats;
+  private final AtomicLong userGrowth;
   private final Duration timeout;
 
   public CatalogAdministration(Administration administration, Parts parts) {
-    this(administration, parts, new RepeatedCommands(), USUAL_TIMEOUT);
+    this(administration, parts, new RepeatedCommands(), new AtomicLong(), USUAL_TIMEOUT);
   }
 
   private CatalogAdministration(
-      Administration administration, Parts parts, RepeatedCommands repeats, Duration timeout) {
+      Administration administration,
+      Parts parts,
+      RepeatedCommands repeats,
+      AtomicLong userGrowth,
+      Duration timeout) {
     this.administration = administration;
     this.parts = parts;
 
     this.clock = parts.clock();
     this.repeats = repeats;
+    this.userGrowth = userGrowth;
     this.timeout = timeout;
   }
 
   @Override
   public Administration within(Duration other) {
-    return new CatalogAdministration(administration, parts, repeats, other);
+    return new CatalogAdministration(administration, parts, repeats, userGrowth, other);
   }
 
   @Override
@@ -276,7 +283,8 @@ public final class CatalogAdministration implements CommandExecutor {
 
   private UserChanges users() {
     CatalogClient client = begin();
-    return new UserChanges(client, new CatalogSpread(this::catalogState, client), clock);
+    return new UserChanges(
+        client, new CatalogSpread(this::catalogState, client), clock, userGrowth);
   }
 
   private NodeDrains drains() {

@@ -12,14 +12,18 @@ import dev.memdi.routing.Administration.Verdict;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
  * Executes the commands that change the cluster's users. Each reads the user from the catalog's
  * leader, and starts again if another command has changed it in between.
+ *
+ * @param growthInFlight the heap that this node's unfinished changes add to the users
  */
-record UserChanges(CatalogClient client, CatalogSpread spread, Clock clock) {
+record UserChanges(
+    CatalogClient client, CatalogSpread spread, Clock clock, AtomicLong growthInFlight) {
   private static final String ADVICE = "look at the users before you try again";
 
   CompletionStage<Verdict> change(ChangeUser command) {
@@ -48,16 +52,28 @@ record UserChanges(CatalogClient client, CatalogSpread spread, Clock clock) {
     } catch (IllegalArgumentException e) {
       return impossible(String.valueOf(e.getMessage()));
     }
+    long growth =
+        Math.max(
+            0,
+            UserRules.heapBytes(rules)
+                - (before == null ? 0 : UserRules.heapBytes(before.rules())));
+    long used = users.values().stream().mapToLong(it -> UserRules.heapBytes(it.rules())).sum();
+    // memdi 0.3 may have stored more than the limit: these users may still shrink
+    if (used + growthInFlight.addAndGet(growth) > UserRules.MAX_HEAP_BYTES && growth > 0) {
+      growthInFlight.addAndGet(-growth);
+      return impossible(UserRules.NO_ROOM);
+    }
     String id = before == null ? clock.epochMillis() + "/" + catalog.age() : before.id();
     Key key = UserEntries.keyOf(name);
     boolean isAsAtFirst =
         name.equals(UserRules.DEFAULT) && rules.equals(UserRules.initial(name).rules());
     return write(
-        isAsAtFirst
-            ? new Operation.Delete(key, catalog.unchanged(key))
-            : catalog.setIfUnchanged(key, UserEntries.entry(new UserFeed.Stored(id, rules))),
-        "user %s is %s".formatted(name, before == null ? "added" : "changed"),
-        () -> change(command));
+            isAsAtFirst
+                ? new Operation.Delete(key, catalog.unchanged(key))
+                : catalog.setIfUnchanged(key, UserEntries.entry(new UserFeed.Stored(id, rules))),
+            "user %s is %s".formatted(name, before == null ? "added" : "changed"),
+            () -> change(command))
+        .whenComplete((_, _) -> growthInFlight.addAndGet(-growth));
   }
 
   CompletionStage<Verdict> remove(String name) {

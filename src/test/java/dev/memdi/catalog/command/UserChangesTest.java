@@ -1,0 +1,97 @@
+package dev.memdi.catalog.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.memdi.MachineClock;
+import dev.memdi.access.UserRules;
+import dev.memdi.api.CatalogState;
+import dev.memdi.api.Operation;
+import dev.memdi.api.admin.AdminCommand.ChangeUser;
+import dev.memdi.catalog.entry.ClusterCatalog;
+import dev.memdi.catalog.entry.UserEntries;
+import dev.memdi.config.UserFeed;
+import dev.memdi.routing.Administration.Verdict;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** The limit on the rules of all users together. */
+class UserChangesTest {
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
+  private static final List<String> MANY_PATTERNS =
+      IntStream.range(0, 1000).mapToObj("~%055d*"::formatted).toList();
+
+  /** The number of users with these patterns that fit into the limit. */
+  private static final int FITTING =
+      (int) (UserRules.MAX_HEAP_BYTES / UserRules.heapBytes(MANY_PATTERNS));
+
+  private final OneShardRouter router = new OneShardRouter();
+  private final AtomicLong inFlight = new AtomicLong();
+
+  private Verdict change(String name, List<String> rules) {
+    CatalogClient client = CatalogClients.of(router, CatalogClients.AHEAD, TIMEOUT);
+    var noOtherNodes = new CatalogState(true, 0, List.of(), List.of());
+    var spread = new CatalogSpread(() -> CompletableFuture.completedFuture(noOtherNodes), client);
+    return new UserChanges(client, spread, new MachineClock(), inFlight)
+        .change(new ChangeUser(name, rules, ChangeUser.Expected.ANY))
+        .toCompletableFuture()
+        .join();
+  }
+
+  /** Writes users without any check, as memdi 0.3 did. */
+  private void store(int users) {
+    List<String> rules = new ArrayList<>(List.of("on"));
+    rules.addAll(MANY_PATTERNS);
+    var entry = UserEntries.entry(new UserFeed.Stored("1", rules)).toBytes();
+    for (int i = 0; i < users; i++) {
+      var set = Operation.Set.of(UserEntries.keyOf("old" + i), entry);
+      router.submit(ClusterCatalog.request(set, TIMEOUT), _ -> {});
+    }
+  }
+
+  @Test
+  void rulesBeyondTheLimitAreRefused() {
+    assertThat(FITTING).isBetween(30, 60);
+    store(FITTING - 1);
+
+    assertThat(change("last", MANY_PATTERNS)).isInstanceOf(Verdict.Accepted.class);
+    assertThat(change("more", MANY_PATTERNS))
+        .isInstanceOfSatisfying(
+            Verdict.Impossible.class,
+            refusal -> assertThat(refusal.toString()).contains("32 MiB", "delete users"));
+    assertThat(change("old0", List.of("resetkeys"))).isInstanceOf(Verdict.Accepted.class);
+    assertThat(change("more", MANY_PATTERNS)).isInstanceOf(Verdict.Accepted.class);
+    assertThat(inFlight).hasValue(0);
+  }
+
+  @Test
+  void concurrentChangesDoNotShareTheLastRoom() {
+    store(FITTING - 1);
+    List<Verdict> other = new ArrayList<>();
+    router.beforeNextWrite(() -> other.add(change("other", MANY_PATTERNS)));
+
+    assertThat(change("last", MANY_PATTERNS)).isInstanceOf(Verdict.Accepted.class);
+    assertThat(other).singleElement().isInstanceOf(Verdict.Impossible.class);
+  }
+
+  @Test
+  void storedUsersOverTheLimitCanBeDisabledAndShrinkButNotGrow() {
+    store(FITTING + 2);
+
+    assertThat(change("old0", List.of("off", "-@all"))).isInstanceOf(Verdict.Accepted.class);
+    assertThat(change("old1", List.of("resetkeys", "~a*"))).isInstanceOf(Verdict.Accepted.class);
+    assertThat(change("old2", List.of("&news"))).isInstanceOf(Verdict.Impossible.class);
+  }
+
+  @Test
+  void theMostUsersFitWithUsualRules() {
+    List<String> rules =
+        IntStream.range(0, 40).mapToObj("~tenant-1234:orders-%d:*"::formatted).toList();
+    assertThat(UserRules.MOST_USERS * UserRules.heapBytes(rules))
+        .isLessThan(UserRules.MAX_HEAP_BYTES);
+  }
+}
