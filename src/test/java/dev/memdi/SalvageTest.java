@@ -120,6 +120,25 @@ class SalvageTest {
   }
 
   @Test
+  void shardThatExceedsTheHeapIsRebuiltInTheScratchDirectory() throws Exception {
+    try (SampleCluster cluster = new SampleCluster(folder)) {
+      cluster.start(1, ConfigFactory.parseString("memdi.cluster.shards = 1"));
+      var keys = cluster.node(0).keyValues();
+      for (int i = 0; i < 20; i++) {
+        await(keys.call("RPUSH", "list", "x".repeat(100_000)));
+      }
+      for (int i = 0; i < 70; i++) {
+        await(keys.call("COPY", "list", "copy" + i));
+      }
+    }
+    Path file = folder.resolve(BACKUP);
+
+    SmallHeap.run("salvage", folder.resolve("n0").toString(), file.toString());
+
+    assertThat(BackupReader.read(file, (_, _, _) -> {}).keys()).isEqualTo(71);
+  }
+
+  @Test
   void damagedJournalIsReadUpToTheDamage() throws IOException {
     try (SampleCluster cluster = new SampleCluster(folder)) {
       cluster.start(1, ConfigFactory.parseString("memdi.cluster.shards = 1"));

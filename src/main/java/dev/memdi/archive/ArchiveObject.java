@@ -59,18 +59,10 @@ final class ArchiveObject implements Closeable {
       return (int) new ByteReader(bytes).takeUpTo(Integer.MAX_VALUE, "a shard");
     }
 
-    int contentLength() {
-      return contentLength(new ByteReader(bytes));
-    }
-
-    private static int contentLength(ByteReader in) {
-      var _ = in.takeVarint();
-      return (int) in.takeUpTo(Integer.MAX_VALUE - 8, "a block's length");
-    }
-
     Bytes content() {
       ByteReader in = new ByteReader(bytes);
-      int length = contentLength(in);
+      var _ = in.takeVarint(); // the shard
+      int length = (int) in.takeUpTo(Integer.MAX_VALUE - 8, "a block's length");
       try {
         return Bytes.wrap(Zstd.decompress(in.takeRest().array(), length));
       } catch (ZstdException e) {

@@ -30,9 +30,6 @@ public final class PointReplay implements Closeable {
   /** The spools may take an eighth of the heap, and so may the segments that are read ahead. */
   private static final int BUFFER_SHARE = 8;
 
-  /** A table takes several times the size of its rows. */
-  private static final int HEAP_PER_BYTE = 5;
-
   /** Gets each shard at each point: all points of shard 0 first. */
   public interface Visitor {
     void reached(int shard, SegmentHead.Point point, ShardReplay state) throws IOException;
@@ -41,7 +38,7 @@ public final class PointReplay implements Closeable {
   /**
    * What a replay may use.
    *
-   * @param heapBytes a shard that may need more is rebuilt in the scratch directory
+   * @param heapBytes the size of the heap. A shard that outgrows it moves to the scratch directory
    */
   public record Workspace(Path scratch, long heapBytes, Consumer<String> progress) {}
 
@@ -50,7 +47,6 @@ public final class PointReplay implements Closeable {
   private final SegmentHead first;
   private final Iterator<String> parts;
   private final List<Spool> spools = new ArrayList<>();
-  private final long[] entryBytes; // of each shard, uncompressed
   private final List<SegmentHead.Point> points = new ArrayList<>();
   private @Nullable ArchiveObject part;
 
@@ -60,9 +56,9 @@ public final class PointReplay implements Closeable {
     this.workspace = workspace;
     this.first = archive.head(base.id().segment()).orElseThrow();
     this.parts = base.names().iterator();
-    this.entryBytes = new long[first.to().shards()];
-    while (spools.size() < entryBytes.length) {
-      spools.add(new Spool(workspace.scratch, buffer(SPOOLED_IN_HEAP) / entryBytes.length));
+    int shards = first.to().shards();
+    while (spools.size() < shards) {
+      spools.add(new Spool(workspace.scratch, buffer(SPOOLED_IN_HEAP) / shards));
     }
   }
 
@@ -133,7 +129,6 @@ public final class PointReplay implements Closeable {
         }
         for (var block = segment.next(); block.isPresent(); block = segment.next()) {
           spools.get(block.get().shard()).add(block.get().bytes());
-          entryBytes[block.get().shard()] += block.get().contentLength();
         }
       }
     }
@@ -143,9 +138,8 @@ public final class PointReplay implements Closeable {
     String doing = "rebuilding shard %d of %d".formatted(shard + 1, spools.size());
     SnapshotExporter.Chunk chunk = nextChunk(shard);
     int number = first.to().firstShard() + shard;
-    boolean fits = (chunk.wholeBytes() + entryBytes[shard]) * HEAP_PER_BYTE <= workspace.heapBytes;
-    try (ShardReplay state =
-        fits ? ShardReplay.inHeap(number) : ShardReplay.inScratch(number, workspace.scratch)) {
+    var spill = new ShardReplay.Spill(workspace.scratch, workspace.heapBytes);
+    try (ShardReplay state = ShardReplay.inHeap(number, spill)) {
       state.addChunk(chunk.bytes());
       for (int next = 1; next < chunk.count(); next++) {
         workspace.progress.accept("%s: chunk %d of %d".formatted(doing, next + 1, chunk.count()));

@@ -7,6 +7,7 @@ import dev.memdi.api.codec.BurstEncoder;
 import dev.memdi.api.codec.CopyStream;
 import dev.memdi.command.Popped;
 import dev.memdi.engine.Engine;
+import dev.memdi.engine.EngineException;
 import dev.memdi.engine.EngineOptions;
 import dev.memdi.engine.rocksdb.RocksEngine;
 import dev.memdi.raft.core.log.Entry;
@@ -24,9 +25,11 @@ import dev.memdi.table.layered.LayeredTable;
 import dev.memdi.table.layered.ReplicaStores;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state of one shard, rebuilt from a snapshot and the log entries after it. It needs no node
@@ -41,33 +44,71 @@ public final class ShardReplay implements AutoCloseable {
   /** The incarnations of nodes are random, so none has this one. */
   private static final long OWN_SESSION = 0x7265706C6179L;
 
-  private static final StateMachine.OutcomeListener NO_CLIENTS =
-      new StateMachine.OutcomeListener() {
-        @Override
-        public void answered(int burst, long sequence, Outcome outcome) {}
+  /** The table may take a quarter of the heap: its state before an entry is kept beside it. */
+  private static final int HEAP_PER_TABLE_BYTE = 4;
 
-        @Override
-        public void expired(long untilMillis) {}
-      };
+  /** A table takes up to five times the size of its chunks, which are kept beside it. */
+  private static final int HEAP_PER_CHUNK_BYTE = 10;
+
+  /**
+   * Where a shard moves when it outgrows the heap.
+   *
+   * @param directory gets a scratch RocksDB store, which closing the replay deletes
+   * @param heapBytes the size of the whole heap
+   */
+  public record Spill(Path directory, long heapBytes) {
+    public static final Spill NEVER = new Spill(Path.of(""), Long.MAX_VALUE);
+  }
+
+  /** Ends an entry between two of its commands. */
+  private static final class HeapFull extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    HeapFull() {
+      super(null, null, false, false);
+    }
+  }
 
   /** Receives the keys of a shard. */
   public interface PageSink {
     void accept(CopyStream.Page page) throws IOException;
   }
 
-  private final int shard;
-  private final Optional<ReplicaStores> stores;
-  private final Runnable onClose;
-  private final StateMachine state;
-  private SnapshotAssembler assembler;
+  /** One entry may have many commands that each copy a large value, so each is checked. */
+  private final StateMachine.OutcomeListener afterCommand =
+      new StateMachine.OutcomeListener() {
+        @Override
+        public void answered(int burst, long sequence, Outcome outcome) {
+          limitHeap();
+        }
 
-  private ShardReplay(int shard, Optional<ReplicaStores> stores, Runnable onClose) {
+        @Override
+        public void expired(long untilMillis) {
+          limitHeap();
+        }
+      };
+
+  private final int shard;
+  private final Spill spill;
+  private final List<Bytes> chunks = new ArrayList<>(); // of a snapshot that is read into the heap
+  private long chunkBytes;
+  private Optional<ReplicaStores> stores;
+  private StateMachine state;
+  private SnapshotAssembler assembler;
+  private @Nullable ScratchDirectory scratch;
+  private @Nullable Engine engine; // in the scratch directory
+
+  private ShardReplay(int shard, Optional<ReplicaStores> stores, Spill spill) {
     this.shard = shard;
+    this.spill = spill;
     this.stores = stores;
-    this.onClose = onClose;
-    Table table = stores.<Table>map(LayeredTable::new).orElseGet(MemoryTable::new);
-    this.state = new StateMachine(shard, /* historyBytes= */ 0, StoreRules.SOUND, table);
+    this.state = emptyState(shard, stores);
     this.assembler = new SnapshotAssembler(shard, stores);
+  }
+
+  private static StateMachine emptyState(int shard, Optional<ReplicaStores> stores) {
+    Table table = stores.<Table>map(LayeredTable::new).orElseGet(MemoryTable::new);
+    return new StateMachine(shard, /* historyBytes= */ 0, StoreRules.SOUND, table);
   }
 
   /**
@@ -76,48 +117,38 @@ public final class ShardReplay implements AutoCloseable {
    * @param shard the number in the cluster, as the shard's chunks have it
    */
   public static ShardReplay inHeap(int shard) {
-    return new ShardReplay(shard, Optional.empty(), () -> {});
+    return inHeap(shard, Spill.NEVER);
   }
 
   /**
-   * Keeps the rows in a scratch RocksDB store below that directory, so a shard may exceed the heap.
-   * Closing deletes the store. Its failures are {@link dev.memdi.engine.EngineException}s.
+   * Keeps the rows in the heap while they fit, and then in a scratch store. Its failures are {@link
+   * EngineException}s.
    */
-  public static ShardReplay inScratch(int shard, Path directory) throws IOException {
-    ScratchDirectory scratch = ScratchDirectory.below(directory);
-    Engine engine;
-    try {
-      engine = new RocksEngine(new EngineOptions(scratch.path(), ENGINE_MEMORY));
-    } catch (RuntimeException e) {
-      scratch.close();
-      throw e;
-    }
-    ReplicaStores stores =
-        new ReplicaStores(
-            "rocksdb", engine, "replay", new AtomicLong()::incrementAndGet, FlushRules.SOUND);
-    return new ShardReplay(
-        shard,
-        Optional.of(stores),
-        () -> {
-          try (scratch) {
-            engine.close();
-          }
-        });
+  public static ShardReplay inHeap(int shard, Spill spill) {
+    return new ShardReplay(shard, Optional.empty(), spill);
   }
 
   /** Keeps the rows in these stores, which it changes. A snapshot may name one of them. */
   public static ShardReplay inStores(int shard, ReplicaStores stores) {
-    return new ShardReplay(shard, Optional.of(stores), () -> {});
+    return new ShardReplay(shard, Optional.of(stores), Spill.NEVER);
   }
 
   /** Adds the next chunk of a snapshot. The last one installs it, unless the state is newer. */
   public void addChunk(Bytes chunk) {
+    if (stores.isEmpty() && chunkBytes + chunk.length() > spill.heapBytes / HEAP_PER_CHUNK_BYTE) {
+      moveToScratch(state.capture(PAGE_BYTES));
+    }
     assembler.add(chunk);
     if (assembler.isComplete()) {
       if (!state.install(assembler.snapshot())) {
         assembler.discard();
       }
       assembler = new SnapshotAssembler(shard, stores);
+      chunks.clear();
+      chunkBytes = 0;
+    } else if (stores.isEmpty()) {
+      chunks.add(chunk);
+      chunkBytes += chunk.length();
     }
   }
 
@@ -131,17 +162,57 @@ public final class ShardReplay implements AutoCloseable {
     if (entry.last() <= state.appliedIndex()) {
       return;
     }
+    if (stores.isEmpty()) {
+      ShardSnapshot before = state.capture(PAGE_BYTES); // shares the rows, and needs no release
+      try {
+        execute(entry);
+        return;
+      } catch (HeapFull _) {
+        moveToScratch(before);
+      }
+    }
+    execute(entry);
+  }
+
+  private void execute(Entry entry) {
     state.apply(
         entry.first(),
         entry.stamp(),
         entry.payload() instanceof Payload.Commands commands ? commands.bursts() : List.of(),
-        NO_CLIENTS);
+        afterCommand);
     if (entry.last() > state.appliedIndex()) {
       state.skipTo(entry.last());
     }
+  }
+
+  private void limitHeap() {
     if (stores.isPresent() && state.footprint() > FLUSH_BYTES) {
       flush();
+    } else if (stores.isEmpty() && state.footprint() > spill.heapBytes / HEAP_PER_TABLE_BYTE) {
+      throw new HeapFull();
     }
+  }
+
+  /** Continues in a scratch store, from that state in the heap and the chunks after it. */
+  private void moveToScratch(ShardSnapshot from) {
+    try {
+      scratch = ScratchDirectory.below(spill.directory);
+    } catch (IOException e) {
+      throw EngineException.failure("can't create a scratch store: " + e, e);
+    }
+    engine = new RocksEngine(new EngineOptions(scratch.path(), ENGINE_MEMORY));
+    stores =
+        Optional.of(
+            new ReplicaStores(
+                "rocksdb", engine, "replay", new AtomicLong()::incrementAndGet, FlushRules.SOUND));
+    state = emptyState(shard, stores);
+    assembler = new SnapshotAssembler(shard, stores);
+    List<Bytes> pending = List.copyOf(chunks);
+    chunks.clear();
+    for (int number = 0; from.index() > 0 && number < from.chunkCount(); number++) {
+      addChunk(from.chunk(number));
+    }
+    pending.forEach(this::addChunk);
   }
 
   /**
@@ -152,11 +223,12 @@ public final class ShardReplay implements AutoCloseable {
   public boolean applyNext(Operation.Write write) {
     state.forgetFreeze();
     long index = state.appliedIndex() + 1;
+    StateMachine before = state;
     long progress = state.lockProgress();
     BurstEncoder burst = new BurstEncoder(OWN_SESSION);
     burst.add(index, write);
     apply(new Entry(0, index, stampMillis(), new Payload.Commands(List.of(burst.build(index)))));
-    return state.lockProgress() != progress;
+    return state.lockProgress() != (state.equals(before) ? progress : 0); // a move counts from 0
   }
 
   /** The shard's part in two-phase commit. */
@@ -204,7 +276,11 @@ public final class ShardReplay implements AutoCloseable {
 
   @Override
   public void close() {
-    onClose.run();
+    try (var _ = scratch) {
+      if (engine != null) {
+        engine.close();
+      }
+    }
   }
 
   private void flush() {

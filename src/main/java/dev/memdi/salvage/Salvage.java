@@ -3,6 +3,7 @@ package dev.memdi.salvage;
 import static dev.memdi.salvage.SalvageReport.counted;
 
 import dev.memdi.api.Keyspace;
+import dev.memdi.replay.ShardReplay;
 import dev.memdi.salvage.Survivors.StoredKeyspace;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -70,9 +71,10 @@ public final class Salvage {
    * Passes on all keys. Call it once.
    *
    * @param nowMillis the wall clock, by which leaderless keys expire
-   * @throws dev.memdi.engine.EngineException if the copy of a store fails
+   * @param spill for a shard without a storage engine that outgrows the heap
+   * @throws dev.memdi.engine.EngineException if a store in the scratch directory fails
    */
-  public SalvageReport run(long nowMillis) throws IOException {
+  public SalvageReport run(long nowMillis, ShardReplay.Spill spill) throws IOException {
     report.warnings.addAll(survivors.warnings());
     int number = 0;
     for (StoredKeyspace keyspace : survivors.keyspaces()) {
@@ -93,7 +95,7 @@ public final class Salvage {
             "keyspace %s is leaderless, so it may lack writes that only other nodes had"
                 .formatted(keyspace.name()));
       } else {
-        ShardSalvage ofKeyspace = new ShardSalvage(keyspace, rules, shardTime, out, report);
+        ShardSalvage ofKeyspace = new ShardSalvage(keyspace, rules, spill, shardTime, out, report);
         for (ShardLogs logs : shardsOf(keyspace)) {
           ofKeyspace.salvage(logs, number++);
         }

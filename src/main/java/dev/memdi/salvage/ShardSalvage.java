@@ -22,6 +22,7 @@ import java.util.Optional;
 final class ShardSalvage {
   private final StoredKeyspace keyspace;
   private final SalvageRules rules;
+  private final ShardReplay.Spill spill;
   private final long shardTime;
   private final SalvageOutput out;
   private final SalvageReport report;
@@ -33,11 +34,13 @@ final class ShardSalvage {
   ShardSalvage(
       StoredKeyspace keyspace,
       SalvageRules rules,
+      ShardReplay.Spill spill,
       long shardTime,
       SalvageOutput out,
       SalvageReport report) {
     this.keyspace = keyspace;
     this.rules = rules;
+    this.spill = spill;
     this.shardTime = shardTime;
     this.out = out;
     this.report = report;
@@ -76,7 +79,7 @@ final class ShardSalvage {
             copies
                 .stores()
                 .map(stores -> ShardReplay.inStores(shard, stores))
-                .orElseGet(() -> ShardReplay.inHeap(shard))) {
+                .orElseGet(() -> ShardReplay.inHeap(shard, spill))) {
       export(replica, replay, shard, to);
     }
   }

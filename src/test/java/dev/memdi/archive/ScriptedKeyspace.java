@@ -4,10 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.Burst;
 import dev.memdi.api.Bytes;
+import dev.memdi.api.CommandCall;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
+import dev.memdi.api.Step;
 import dev.memdi.api.codec.BurstEncoder;
+import dev.memdi.api.feature.Feature;
 import dev.memdi.archive.feed.LogCursor;
 import dev.memdi.archive.feed.RestorePoint;
 import dev.memdi.archive.store.ArchiveStore;
@@ -78,6 +81,24 @@ public final class ScriptedKeyspace {
     append(key.hashCode() & 1, write(key, value));
   }
 
+  /** Appends one entry to shard 0, with a pipeline of Redis commands. */
+  public void pipeline(List<List<String>> commands) {
+    BurstEncoder burst = new BurstEncoder(1);
+    long floor = writes + 1;
+    for (List<String> words : commands) {
+      var call =
+          new CommandCall(
+              words.stream().map(Bytes::utf8).toList(),
+              words.getFirst().equals("COPY") ? List.of(1, 2) : List.of(1),
+              0,
+              now,
+              0,
+              Feature.REDELIVERY.level());
+      burst.add(++writes, new Operation.Steps(List.of(), List.of(new Step.Call(call, true))));
+    }
+    append(0, new Payload.Commands(List.of(burst.build(floor))));
+  }
+
   /** Changes a shard's state otherwise than its log does, as another release might. */
   public void diverge(String key) {
     int shard = key.hashCode() & 1;
@@ -93,7 +114,7 @@ public final class ScriptedKeyspace {
   }
 
   public void append(int shard, Payload payload) {
-    Entry entry = new Entry(term, logs.get(shard).size() + 1L, now, payload);
+    Entry entry = new Entry(term, states.get(shard).appliedIndex() + 1, now, payload);
     logs.get(shard).add(entry);
     List<Burst> bursts =
         payload instanceof Payload.Commands commands ? commands.bursts() : List.of();
@@ -102,7 +123,9 @@ public final class ScriptedKeyspace {
 
   public RestorePoint present() {
     var ends =
-        logs.stream().map(log -> new LogPosition(7, log.size(), log.getLast().term())).toList();
+        logs.stream()
+            .map(log -> new LogPosition(7, log.getLast().last(), log.getLast().term()))
+            .toList();
     return new RestorePoint(
         "c1", release, now, new LogCursor(0, ends), Collections.nCopies(SHARDS, now));
   }
@@ -117,7 +140,7 @@ public final class ScriptedKeyspace {
             pages.add(
                 new LogPage(
                     LogPage.Status.COMPLETE,
-                    log.subList((int) after.index(pages.size()), log.size())));
+                    log.stream().filter(it -> it.last() > after.index(pages.size())).toList()));
           }
           assertThat(archiver.received(after, pages, now)).isTrue();
         });

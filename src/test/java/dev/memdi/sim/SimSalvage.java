@@ -12,6 +12,7 @@ import dev.memdi.durable.disk.Disk;
 import dev.memdi.durable.disk.DiskFile;
 import dev.memdi.engine.EngineException;
 import dev.memdi.engine.SimEngine;
+import dev.memdi.replay.ShardReplay;
 import dev.memdi.salvage.Salvage;
 import dev.memdi.salvage.SalvageOutput;
 import dev.memdi.salvage.SalvageReport;
@@ -72,7 +73,7 @@ final class SimSalvage {
       var stored = new Survivors.StoredKeyspace("default", "", keyspace, Optional.empty(), "sim");
       var survivors =
           new Survivors(nodes, List.of(stored), ClusterCatalog.NONE, List.of(), () -> {});
-      report = new Salvage(survivors, rules, values).run(0);
+      report = new Salvage(survivors, rules, values).run(0, ShardReplay.Spill.NEVER);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     } finally {

@@ -5,6 +5,7 @@ import dev.memdi.cli.terminal.ProgressPrinter;
 import dev.memdi.compression.Zstandard;
 import dev.memdi.engine.EngineException;
 import dev.memdi.replay.ScratchDirectory;
+import dev.memdi.replay.ShardReplay;
 import dev.memdi.salvage.Salvage;
 import dev.memdi.salvage.SalvageReport;
 import dev.memdi.salvage.SalvageRules;
@@ -62,7 +63,7 @@ public final class SalvageCommand implements Callable<Integer> {
       names = "--scratch",
       paramLabel = "DIR",
       description =
-          "Where to copy the stores of a storage engine, one shard at a time. Default: beside FILE.")
+          "Where to rebuild a shard that has a storage engine or exceeds the heap. Default: beside FILE.")
   private Optional<Path> scratchParent = Optional.empty();
 
   @Option(names = "--overwrite", description = "Replace FILE if it exists.")
@@ -119,7 +120,7 @@ public final class SalvageCommand implements Callable<Integer> {
     try (ScratchDirectory scratch = ScratchDirectory.below(parent)) {
       var _ = Zstandard.load(scratch.path());
       try (Survivors survivors = opener.open(directories, scratch.path())) {
-        return write(survivors, file);
+        return write(survivors, file, scratch.path());
       } catch (EngineException e) {
         return fail(
             ("%s. The scratch directory in %s needs room for one shard's store, and for two of a"
@@ -140,7 +141,7 @@ public final class SalvageCommand implements Callable<Integer> {
     }
   }
 
-  private int write(Survivors survivors, Path file) throws IOException {
+  private int write(Survivors survivors, Path file, Path scratch) throws IOException {
     PrintWriter out = spec.commandLine().getOut();
     ProgressPrinter err = new ProgressPrinter(spec.commandLine().getErr());
     try (SalvagedBackup backup = new SalvagedBackup(file, survivors, err)) {
@@ -153,7 +154,7 @@ public final class SalvageCommand implements Callable<Integer> {
       String summary;
       try {
         backup.begin(salvage.shardTime() == 0 ? now : salvage.shardTime());
-        report = salvage.run(now);
+        report = salvage.run(now, new ShardReplay.Spill(scratch, Runtime.getRuntime().maxMemory()));
         if (!acceptLoss && !report.losses().isEmpty()) {
           return refuse(survivors, report.losses(), err);
         }
