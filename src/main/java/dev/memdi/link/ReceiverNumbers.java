@@ -59,6 +59,21 @@ final class ReceiverNumbers {
 
   /** Whether the receiver has a number, or can get one. */
   boolean takes(ActorRef<?> receiver) {
-    return numbers.size() < MOST || of(receiver).isPresent();
+    return of(receiver).isPresent() || (numbers.size() < MOST && !isShortLived(receiver.path()));
+  }
+
+  /**
+   * Numbers are never freed, so the actors of single requests get none, and use Pekko remoting.
+   * They are anonymous ({@code $a}) or temporary. A message adapter ({@code $$a}) lives as long as
+   * its parent.
+   */
+  private static boolean isShortLived(ActorPath path) {
+    for (ActorPath at = path; !at.equals(at.root()); at = at.parent()) {
+      String name = at.name();
+      if (name.contains("$") && !name.startsWith("$$")) {
+        return true;
+      }
+    }
+    return false;
   }
 }

@@ -3,8 +3,11 @@ package dev.memdi.link;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
+import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorRefResolver;
+import org.apache.pekko.actor.typed.Behavior;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
@@ -42,6 +45,28 @@ class ReceiverNumbersTest {
     for (int i = 0; i <= ReceiverNumbers.MOST; i++) {
       assertThat(numbers.of(receiver("one"))).hasValue(1);
     }
+  }
+
+  /** Reports its message adapter, and so does an anonymous child. */
+  private static Behavior<Object> reporting(ActorRef<ActorRef<?>> adapters, boolean hasChild) {
+    return Behaviors.setup(context -> {
+      adapters.tell(context.messageAdapter(String.class, it -> it));
+      if (hasChild) {
+        adapters.tell(context.spawnAnonymous(Behaviors.empty()));
+        context.spawnAnonymous(reporting(adapters, false));
+      }
+      return Behaviors.ignore();
+    });
+  }
+
+  @Test
+  void shortLivedActorsGetNoNumber() {
+    TestProbe<ActorRef<?>> refs = KIT.createTestProbe();
+    KIT.spawn(reporting(refs.getRef(), true), "session-0");
+
+    assertThat(numbers.takes(refs.receiveMessage())).as("adapter of a named actor").isTrue();
+    assertThat(numbers.takes(refs.receiveMessage())).as("anonymous actor").isFalse();
+    assertThat(numbers.takes(refs.receiveMessage())).as("adapter of such an actor").isFalse();
   }
 
   @Test
