@@ -25,6 +25,9 @@ public final class KeyspaceArchiver {
   /** The time of {@link #coveredAt} while no point can be restored. */
   public static final long NEVER = 0;
 
+  /** Clocks that differ by more are not drifting: one of them is wrong. */
+  public static final long MAX_SKEW_MILLIS = 60_000;
+
   private static final long FIRST_PAUSE = 500;
   private static final long LONGEST_PAUSE = 10_000;
   private static final long LONGEST_PAUSE_OF_BASES = 300_000;
@@ -69,6 +72,7 @@ public final class KeyspaceArchiver {
   private long storedUpTo;
   private long logBytes;
   private long lastMillis; // of a point
+  private boolean sawClockAhead; // of the caller's own, at a point
   private long pointAt;
   private long baseAt;
   private int pointFailures;
@@ -176,6 +180,12 @@ public final class KeyspaceArchiver {
   public void opened(RestorePoint point, OptionalLong baseId, long askedAt) {
     pointAt = askedAt + policy.every().toMillis();
     awaitsBase = baseId.isPresent();
+    sawClockAhead |= point.millis() > askedAt + MAX_SKEW_MILLIS;
+    if (sawClockAhead && lastMillis > Math.max(point.millis(), askedAt) + MAX_SKEW_MILLIS) {
+      // The clock is right again. A new chain may have earlier times: a search prefers the newest.
+      chain = null;
+      lastMillis = 0;
+    }
     // a search by time needs times that rise, also if the next node's clock is behind
     RestorePoint later = point.at(Math.max(point.millis(), lastMillis + 1));
     if (chain == null && baseId.isPresent()) {
@@ -185,6 +195,11 @@ public final class KeyspaceArchiver {
       opened = new Opened(later, baseId, askedAt);
       sealIfDue(chain);
     }
+  }
+
+  /** The time of the last point. */
+  public long lastMillis() {
+    return lastMillis;
   }
 
   public boolean awaitsEntries() {

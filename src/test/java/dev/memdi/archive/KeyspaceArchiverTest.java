@@ -190,6 +190,34 @@ class KeyspaceArchiverTest {
   }
 
   @Test
+  void pointFromTheFutureDoesNotShiftTheTimesOfLaterPoints() throws IOException {
+    long before = keyspace.base();
+    RestorePoint ahead = keyspace.present().at(keyspace.now + Duration.ofDays(365).toMillis());
+    keyspace.archiver.opened(ahead, OptionalLong.empty(), keyspace.now);
+    keyspace.set("a", "1");
+    keyspace.point();
+
+    assertThat(due()).isEqualTo(BASE);
+    List<Long> times = List.of(before, keyspace.base(), keyspace.point(), keyspace.point());
+    for (long time : times) {
+      assertThat(keyspace.archive().lastPointUntil(time).orElseThrow().point().millis())
+          .isEqualTo(time);
+    }
+    assertThat(keyspace.archive().lastMillis()).isEqualTo(times.getLast());
+  }
+
+  /** Retention would take a new chain of that time for an old one, and delete all before it. */
+  @Test
+  void timesKeepRisingIfAllClocksHaveFallenBack() throws IOException {
+    long last = keyspace.base();
+    keyspace.now -= Duration.ofDays(365).toMillis();
+    keyspace.archiver = keyspace.newArchiver();
+    keyspace.point();
+
+    assertThat(keyspace.archive().lastMillis()).isEqualTo(last + 1);
+  }
+
+  @Test
   void aSearchReadsFewHeadsAndTimesRiseIfAClockFallsBack() throws IOException {
     keyspace.base();
     for (int point = 0; point < 200; point++) {

@@ -11,7 +11,7 @@ final class ArchiverLog {
   private static final long REPEAT_MILLIS = 60_000;
 
   private final PrintWriter out;
-  private final Map<String, Long> printedAt = new HashMap<>(); // of the tasks that fail
+  private final Map<String, Long> printedAt = new HashMap<>(); // of lasting problems
 
   ArchiverLog(PrintWriter out) {
     this.out = out;
@@ -25,11 +25,19 @@ final class ArchiverLog {
   /**
    * @param task as in {@code default: storing a segment}
    */
-  synchronized void failed(String task, String why) {
+  void failed(String task, String why) {
+    printEachMinute(task, "%s fails, and is repeated: %s".formatted(task, why));
+  }
+
+  void warnOfClock(String problem) {
+    printEachMinute("clock", "warning: " + problem);
+  }
+
+  private synchronized void printEachMinute(String topic, String line) {
     long now = System.currentTimeMillis();
-    if (Math.abs(now - printedAt.getOrDefault(task, 0L)) >= REPEAT_MILLIS) {
-      printedAt.put(task, now);
-      print("%s fails, and is repeated: %s".formatted(task, why));
+    if (Math.abs(now - printedAt.getOrDefault(topic, 0L)) >= REPEAT_MILLIS) {
+      printedAt.put(topic, now);
+      print(line);
     }
   }
 

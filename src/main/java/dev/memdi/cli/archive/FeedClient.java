@@ -10,6 +10,7 @@ import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
+import java.util.function.Consumer;
 
 /** Asks the nodes of a cluster for what an archiver needs of one keyspace. Not thread-safe. */
 final class FeedClient {
@@ -18,13 +19,11 @@ final class FeedClient {
 
   private static final Duration MOST_PATIENCE = Duration.ofMinutes(1);
 
-  private static final long MOST_SKEW_MILLIS = 60_000;
-
   private final NodeClient node;
   private final String parameters;
   private final long reader;
+  private final ClockCheck clocks = new ClockCheck();
   private int failures; // in a row
-  private long skewMillis; // of the last point against this machine's clock
 
   FeedClient(NodeClient node, String keyspace, long reader) {
     this.node = node;
@@ -50,22 +49,18 @@ final class FeedClient {
     }
   }
 
-  /**
-   * Refuses a point whose clock has jumped, unless the next attempt agrees, which asks another
-   * node. The times of points only rise, so one from a clock that is ahead would spoil all that
-   * follow.
-   */
-  RestorePoint checked(RestorePoint point) throws IOException {
-    long before = skewMillis;
-    skewMillis = point.millis() - System.currentTimeMillis();
-    if (Math.abs(skewMillis) > MOST_SKEW_MILLIS
-        && Math.abs(skewMillis - before) > MOST_SKEW_MILLIS) {
-      throw new IOException(
+  /** Refuses a point that has just arrived, or warns of it, if its node's clock differs. */
+  RestorePoint checked(RestorePoint point, Consumer<String> warning) throws IOException {
+    long now = System.currentTimeMillis();
+    ClockCheck.Verdict verdict = clocks.judge(node.reached(), point.millis() - now);
+    if (verdict != ClockCheck.Verdict.ACCEPT) {
+      String problem =
           "the clock of %s shows %s, and this machine's %s: set both by NTP"
-              .formatted(
-                  node.reached(),
-                  ArchiverLog.time(point.millis()),
-                  ArchiverLog.time(System.currentTimeMillis())));
+              .formatted(node.reached(), ArchiverLog.time(point.millis()), ArchiverLog.time(now));
+      if (verdict == ClockCheck.Verdict.REFUSE) {
+        throw new IOException(problem);
+      }
+      warning.accept(problem);
     }
     return point;
   }

@@ -183,7 +183,8 @@ final class KeyspaceWorker {
         if (due == KeyspaceArchiver.Task.BASE) {
           openBase(feed, askedAt);
         } else {
-          opened(feed.checked(feed.point()), OptionalLong.empty(), askedAt);
+          opened(
+              feed.checked(feed.point(), context.log::warnOfClock), OptionalLong.empty(), askedAt);
         }
         context.log.succeeded(task);
       } catch (IOException | MalformedBytesException e) {
@@ -200,6 +201,11 @@ final class KeyspaceWorker {
     context.requireCluster(point.cluster());
     if (isPresent) {
       archiver.opened(point, base, askedAt);
+      if (archiver.lastMillis() > point.millis() + KeyspaceArchiver.MAX_SKEW_MILLIS) {
+        context.log.warnOfClock(
+            "%s: new points get wrong times, since the archive has one of %s. If the clocks are right now, use a new target"
+                .formatted(keyspace, ArchiverLog.time(archiver.lastMillis())));
+      }
       changed();
     }
   }
@@ -217,7 +223,7 @@ final class KeyspaceWorker {
     boolean isHandedOn = false;
     try {
       var records = new CheckedRecords.Reader(stream);
-      RestorePoint point = feed.checked(FeedCodec.readPoint(records));
+      RestorePoint point = feed.checked(FeedCodec.readPoint(records), context.log::warnOfClock);
       Optional<BaseId> base;
       synchronized (this) {
         opened(point, OptionalLong.of(new SecureRandom().nextLong()), askedAt);
