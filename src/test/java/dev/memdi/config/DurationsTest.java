@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -55,6 +56,18 @@ class DurationsTest {
       })
   void anythingElseIsNoDuration(String text) {
     assertThat(Durations.parse(text)).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "1y6mo,552 days",
+    "2w 1d,15 days",
+    "1hr,1 hour",
+    "1.5h,90 minutes",
+    "1.5s,1500 milliseconds"
+  })
+  void largerUnitsAreReadOnRequestAndPrintedInWords(String text, String words) {
+    assertThat(Durations.parse(text, ChronoUnit.YEARS).map(Durations::inWords)).contains(words);
   }
 
   @Test

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -56,6 +57,14 @@ import picocli.CommandLine.Spec;
 public final class ArchiveCommand implements Callable<Integer> {
   private static final Duration SHORTEST = Duration.ofMillis(100);
 
+  /**
+   * Some backup tools read {@code 6m} as months. From this number on, minutes are more likely, and
+   * release 0.3.0 has accepted them.
+   */
+  private static final Duration SHORTEST_BARE_MINUTES = Duration.ofMinutes(30);
+
+  private static final Duration USUAL_KEEP = Duration.ofDays(1);
+
   @Spec private CommandSpec spec;
 
   @Mixin private NodesOption at = new NodesOption();
@@ -69,7 +78,8 @@ public final class ArchiveCommand implements Callable<Integer> {
   @Option(
       names = "--keep",
       paramLabel = "DURATION",
-      description = "How long points are kept (default: 7d). The newest one always stays.")
+      description =
+          "How long points are kept, such as 12h, 2w or 6mo (default: 7d). The newest one always stays.")
   private String keep = "7d";
 
   @Option(
@@ -95,7 +105,7 @@ public final class ArchiveCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     checkOptions();
-    var policy = ArchivePolicy.of(duration("--every", every), duration("--keep", keep));
+    var policy = ArchivePolicy.of(duration("--every", every), keep());
     Optional<InetSocketAddress> address = metrics.map(this::address);
     Map<String, String> environment = CommandEnvironment.of(spec).variables();
     PrintWriter out = spec.commandLine().getOut();
@@ -137,7 +147,12 @@ public final class ArchiveCommand implements Callable<Integer> {
         address.isEmpty() ? null : ArchiveMetrics.serve(address.get(), archiver, context::now)) {
       context.log.print(
           "archiving %s to %s: a point every %s, kept for %s"
-              .formatted(context.nodes, context.store.locate(""), every, keep));
+              .formatted(
+                  context.nodes,
+                  context.store.locate(""),
+                  Durations.inWords(context.policy.every()),
+                  Durations.inWords(context.policy.keep())));
+      warning(context.policy).ifPresent(it -> context.log.print("warning: " + it));
       archiver.start();
       Throwable failure = context.failure.get();
       if (failure instanceof IOException || failure instanceof ArchiverContext.FatalException) {
@@ -163,12 +178,33 @@ public final class ArchiveCommand implements Callable<Integer> {
     }
   }
 
+  static Optional<String> warning(ArchivePolicy policy) {
+    String keep = Durations.inWords(policy.keep());
+    if (policy.every().compareTo(policy.keep()) >= 0) {
+      return Optional.of(
+          "--every is not shorter than --keep (%s). Are they swapped?".formatted(keep));
+    }
+    return policy.keep().compareTo(USUAL_KEEP) < 0
+        ? Optional.of("points that are older than %s will be deleted (--keep)".formatted(keep))
+        : Optional.empty();
+  }
+
+  private Duration keep() {
+    Duration duration = duration("--keep", keep);
+    if (keep.matches("[\\d.]+ ?m ?") && duration.compareTo(SHORTEST_BARE_MINUTES) < 0) {
+      throw wrong(
+          "--keep: '%1$s' may mean minutes or months: write %2$smin or %2$smo"
+              .formatted(keep, keep.replaceAll("[ m]", "")));
+    }
+    return duration;
+  }
+
   private Duration duration(String option, String text) {
-    return Durations.parse(text)
+    return Durations.parse(text, ChronoUnit.YEARS)
         .filter(it -> it.compareTo(SHORTEST) >= 0)
         .orElseThrow(() ->
             wrong(
-                "%s: '%s' is no duration of 100ms or more, such as 10s or 7d"
+                "%s: '%s' is no duration of 100ms or more, such as 10s, 30min, 7d, 2w, 6mo or 1y"
                     .formatted(option, text)));
   }
 
