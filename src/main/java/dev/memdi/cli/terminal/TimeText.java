@@ -4,18 +4,24 @@ import dev.memdi.config.Durations;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.Month;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -28,10 +34,24 @@ public final class TimeText {
 
   private static final DateTimeFormatter PRINTED =
       DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss.SSS", Locale.ROOT);
-  private static final Pattern AGO = Pattern.compile("-(.+)|(.+) ago");
-  private static final Pattern EPOCH = Pattern.compile("@?(\\d{10})(?:\\.?(\\d{3})\\d*)?");
+  private static final Pattern AGO = Pattern.compile("(?:now ?)?- ?(.+)|(.+) ago");
+  private static final Pattern CAPITAL_M = Pattern.compile("\\d\\h*M(?![A-Za-z])");
+
+  /** Seconds, with a fraction or as milliseconds, microseconds or nanoseconds. */
+  private static final Pattern EPOCH =
+      Pattern.compile("@?(\\d{10})(?:\\.(\\d{3})\\d*|(\\d{3})(?:\\d{3}){0,2})?");
+
+  /** As in the names of files: {@code 20270105T140300}, {@code 2027-01-05-14-03}. */
   private static final Pattern COMPACT =
-      Pattern.compile("^(\\d{4})(\\d\\d)(\\d\\d)t(\\d\\d)(\\d\\d)(\\d\\d)");
+      Pattern.compile(
+          "^(2\\d{3})-?(\\d\\d)-?(\\d\\d)[t_ -]?(\\d\\d)([:-]?)(\\d\\d)(?:\\5(\\d\\d))?(?!\\d)");
+
+  /** As in the logs of web servers: {@code [05/Jan/2027:14:03:00 +0000]}. */
+  private static final Pattern COMMON_LOG =
+      Pattern.compile("^\\[?(\\d{1,2})[/-]([a-z]{3})[/-](\\d{4}):?([^\\]]*)\\]?$");
+
+  private static final Pattern OFFSET =
+      Pattern.compile("z|utc|gmt|(utc|gmt)?[+-]\\d{1,2}(:?\\d\\d)?");
   private static final Pattern TIME =
       Pattern.compile(
           "(?<![\\d:+-])t?(\\d{1,2})(?::(\\d\\d)(?::(\\d\\d)(?:[.,](\\d{1,9}))?)?|(?= ?[ap]m\\b))(?: ?([ap])m\\b)?");
@@ -48,23 +68,7 @@ public final class TimeText {
   private static final Pattern WEEKDAY =
       Pattern.compile("^(?:mon|tue|wed|thu|fri|sat|sun)[a-z]*\\b(?!/)");
   private static final Pattern ZONE_IN_BRACKETS =
-      Pattern.compile("(?<=[+-]\\d\\d:\\d\\d|\\dz|utc) *[\\[(][^\\[(]+[\\])]$");
-
-  /** People write CET in summer too, so an abbreviation stands for its region. */
-  private static final Map<String, String> REGIONS =
-      Map.of(
-          "wes?t",
-          "Europe/Lisbon",
-          "ces?t",
-          "Europe/Berlin",
-          "ees?t",
-          "Europe/Athens",
-          "jst",
-          "Asia/Tokyo",
-          "e[sd]?t",
-          "America/New_York",
-          "p[sd]?t",
-          "America/Los_Angeles");
+      Pattern.compile("(?<=[+-]\\d\\d:?\\d\\d|\\dz|utc) *[\\[(][^\\[(]+[\\])]$");
 
   private String rest;
 
@@ -91,15 +95,22 @@ public final class TimeText {
     Matcher ago = AGO.matcher(plain);
     Matcher epoch = EPOCH.matcher(plain);
     if (ago.matches()) {
+      if (CAPITAL_M.matcher(text).find()) {
+        throw new DateTimeException("M may mean minutes or months: write min, or give a date");
+      }
       String amount =
           (ago.group(1) == null ? ago.group(2) : ago.group(1)).replaceFirst("^an? ", "1 ");
-      return now.minus(Durations.parse(amount).orElseThrow(TimeText::unreadable));
+      return now.minus(Durations.parse(amount, ChronoUnit.WEEKS).orElseThrow(TimeText::unreadable));
     } else if (epoch.matches()) {
-      long millis =
-          Long.parseLong(epoch.group(1) + (epoch.group(2) == null ? "000" : epoch.group(2)));
+      long millis = Long.parseLong(epoch.group(1)) * 1_000 + number(epoch, 2) + number(epoch, 3);
       return Instant.ofEpochMilli(millis).atZone(now.getZone());
     }
-    return new TimeText(COMPACT.matcher(plain).replaceFirst("$1-$2-$3 $4:$5:$6")).read(now);
+    plain =
+        COMPACT
+            .matcher(plain)
+            .replaceFirst(it -> "$1-$2-$3 $4:$6" + (it.group(7) == null ? "" : ":$7"));
+    plain = COMMON_LOG.matcher(plain).replaceFirst("$1 $2 $3 $4");
+    return new TimeText(plain.replaceFirst("([ap])\\.m\\.?", "$1m")).read(now);
   }
 
   private ZonedDateTime read(ZonedDateTime now) {
@@ -118,19 +129,36 @@ public final class TimeText {
         || (date.isEmpty() && daysAgo.isEmpty() && time.isEmpty())) {
       throw unreadable();
     }
-    ZoneId zone = rest.isBlank() ? now.getZone() : zone(rest.strip());
-    LocalDate day =
-        date.orElse(now.withZoneSameInstant(zone).toLocalDate().minusDays(daysAgo.orElse(0)));
-    ZonedDateTime result = ZonedDateTime.of(day, time.orElse(LocalTime.MIDNIGHT), zone);
-    if (date.isEmpty() && daysAgo.isEmpty() && result.isAfter(now.plusHours(12))) {
-      result = result.minusDays(1); // a nearer future is more likely a wrong zone
+    if (time.isEmpty() && rest.strip().startsWith("-")) {
+      throw unreadable(); // in 5.1.2027-14:03, the end is no offset
     }
-    if (zone.getRules().getValidOffsets(result.toLocalDateTime()).size() > 1) {
+    Function<ZoneId, List<ZonedDateTime>> inZone =
+        zone -> {
+          LocalDate today = now.withZoneSameInstant(zone).toLocalDate();
+          LocalDateTime local =
+              date.orElse(today.minusDays(daysAgo.orElse(0)))
+                  .atTime(time.orElse(LocalTime.MIDNIGHT));
+          if (date.isEmpty()
+              && daysAgo.isEmpty()
+              && local.atZone(zone).isAfter(now.plusHours(12))) {
+            local = local.minusDays(1); // a nearer future is more likely a wrong zone
+          }
+          return List.of(local.atZone(zone), local.atZone(zone).withLaterOffsetAtOverlap());
+        };
+    return only(readings(rest.strip(), now.getZone(), inZone));
+  }
+
+  private static ZonedDateTime only(List<ZonedDateTime> readings) {
+    Map<ZoneOffset, ZoneId> examples = new TreeMap<>();
+    readings.forEach(time -> examples.putIfAbsent(time.getOffset(), time.getZone()));
+    if (examples.size() > 1) {
       throw new DateTimeException(
-          "that time of day happened twice in %s: add its offset, such as %s"
-              .formatted(zone, result.getOffset()));
+          "that time is ambiguous: give its offset, which may be "
+              + examples.entrySet().stream()
+                  .map(it -> "%s (%s)".formatted(it.getKey(), it.getValue()))
+                  .collect(Collectors.joining(" or ")));
     }
-    return result;
+    return readings.getFirst();
   }
 
   private Optional<MatchResult> take(Pattern part) {
@@ -177,23 +205,41 @@ public final class TimeText {
     return match.group(group) == null ? 0 : Integer.parseInt(match.group(group));
   }
 
-  private static ZoneId zone(String text) {
-    String name = text.replaceFirst("^([+-]\\d{4}) [a-z]+$", "$1"); // as Go prints it
-    Optional<String> region =
-        REGIONS.keySet().stream().filter(name::matches).findAny().map(REGIONS::get);
-    if (region.isPresent()) {
-      return ZoneId.of(region.get());
-    } else if (name.matches("z|(utc|gmt)?[+-]\\d{1,2}(:?\\d\\d)?")) {
-      return ZoneId.of(name.toUpperCase(Locale.ROOT)).normalized();
+  /** Returns each time that the text may mean, with that description of its zone. */
+  private static List<ZonedDateTime> readings(
+      String text, ZoneId own, Function<ZoneId, List<ZonedDateTime>> inZone) {
+    String name =
+        text.replaceFirst("^\\((.+)\\)$", "$1")
+            .replaceFirst("^([+-]\\d{4}) ([a-z]+|[+-]\\d+)$", "$1"); // as Go prints it
+    if (name.isEmpty()) {
+      return inZone.apply(own);
+    } else if (OFFSET.matcher(name).matches()) {
+      return inZone.apply(offset(name));
+    }
+    List<ZonedDateTime> abbreviated =
+        name.matches("[a-z]{2,5}") ? ZoneAbbreviations.readings(name, own, inZone) : List.of();
+    if (!abbreviated.isEmpty()) {
+      return abbreviated;
     }
     return ZoneId.getAvailableZoneIds().stream()
         .filter(name::equalsIgnoreCase)
         .findFirst()
         .map(ZoneId::of)
+        .map(inZone)
         .orElseThrow(() ->
             new DateTimeException(
                 "'%s' is neither a date such as 2027-01-05, nor a zone such as UTC, +01:00 or Europe/Berlin"
                     .formatted(name)));
+  }
+
+  /** Accepts only the offsets that zones have, since {@code 14:03-14:10} is a range. */
+  private static ZoneOffset offset(String name) {
+    ZoneOffset offset = (ZoneOffset) ZoneId.of(name.toUpperCase(Locale.ROOT)).normalized();
+    int minutes = offset.getTotalSeconds() / 60;
+    if (minutes % 15 != 0 || minutes < -12 * 60 || minutes > 14 * 60) {
+      throw new DateTimeException("no zone has the offset " + offset);
+    }
+    return offset;
   }
 
   private static DateTimeException unreadable() {

@@ -3,11 +3,20 @@ package dev.memdi.cli.terminal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 class TimeTextTest {
@@ -50,6 +59,27 @@ class TimeTextTest {
         "January 5, 2027 at 3:03 pm",
         "Jan 05 15:03:00",
         "2027-01-05 14:03:00 +0000 UTC",
+        "2027-01-05 17:03:00 +0300 +03",
+        "2027-01-05-15:03",
+        "2027-01-05-1503",
+        "2027-01-05_15-03-00",
+        "20270105150300",
+        "202701051503",
+        "20270105-150300",
+        "20270105T0903-05",
+        "January 5, 2027, 15:03:00 (UTC+01:00)",
+        "Tue Jan 05 2027 15:03:00 GMT+0100 (Central European Standard Time)",
+        "05/Jan/2027:14:03:00 +0000",
+        "[05/Jan/2027:14:03:00 +0000]",
+        "05-Jan-2027 15:03",
+        "Tue 05 Jan 2027 03:03:00 PM CET",
+        "3:03 p.m.",
+        "9:03 EST",
+        "9:03 ET",
+        "6:03 PT",
+        "23:03 JST",
+        "now-57m",
+        "now - 57 min",
         "57m ago",
         "57 minutes ago",
         "-57m",
@@ -66,7 +96,68 @@ class TimeTextTest {
     means("2027-01-04T23:00:00Z", "2027-01-05", "today", "12am");
     means("2026-12-31T22:00:00Z", "Dec 31 23:00");
     means("2027-01-05T14:00:00Z", "an hour ago");
-    means("2026-07-01T12:00:00Z", "2026-07-01 14:00 CET", "2026-07-01 05:00 PST");
+    means("2027-01-05T13:00:00Z", "2 hrs ago");
+    means("2026-12-29T15:00:00Z", "1 week ago", "now-1w");
+    means(
+        "2026-07-01T12:00:00Z",
+        "2026-07-01 14:00 CET",
+        "2026-07-01 05:00 PDT",
+        "2026-07-01 08:00 ET");
+    means("2026-10-25T00:30:00Z", "2026-10-25 02:30 CEST");
+    means("2026-10-25T01:30:00Z", "2026-10-25 02:30 CET");
+  }
+
+  private record DateOutput(String text, String abbreviation, ZonedDateTime time) {}
+
+  private static List<DateOutput> dateInAllZones() throws IOException {
+    var format = DateTimeFormatter.ofPattern("EEE MMM ppd HH:mm:ss '%s' uuuu", Locale.US);
+    List<DateOutput> outputs = new ArrayList<>();
+    try (InputStream in = TimeTextTest.class.getResourceAsStream("zone-abbreviations.txt")) {
+      for (String line : new String(in.readAllBytes(), StandardCharsets.UTF_8).split("\n")) {
+        String[] words = line.split(" ");
+        for (int half = 1; half <= 2 && !line.startsWith("#"); half++) {
+          var time =
+              Instant.parse(half == 1 ? "2025-01-15T14:03:00Z" : "2025-07-15T14:03:00Z")
+                  .atZone(ZoneId.of(words[0]));
+          outputs.add(
+              new DateOutput(format.format(time).formatted(words[half]), words[half], time));
+        }
+      }
+    }
+    assertThat(outputs).hasSizeGreaterThan(800);
+    return outputs;
+  }
+
+  @Test
+  void readsTheOutputOfDateOnAMachineInEachZone() throws IOException {
+    for (DateOutput date : dateInAllZones()) {
+      assertThat(TimeText.parse(date.text, date.time.plusDays(1)))
+          .as("%s", date)
+          .isEqualTo(date.time);
+    }
+  }
+
+  @Test
+  void abbreviationOfAnotherZoneIsReadRightOrRefusedAsAmbiguous() throws IOException {
+    Set<String> refused = new TreeSet<>();
+    Set<String> seen = new TreeSet<>();
+    for (DateOutput date : dateInAllZones()) {
+      if (seen.add(date.text)) {
+        try {
+          assertThat(TimeText.parse(date.text, NOW.withZoneSameInstant(ZoneOffset.UTC)))
+              .as("%s", date)
+              .isEqualTo(date.time);
+        } catch (DateTimeException e) {
+          assertThat(e).hasMessageContaining(date.time.getOffset().getId());
+          refused.add(date.abbreviation + " " + date.time.getMonthValue());
+        }
+      }
+    }
+    // Several regions use the name, or only some of its regions have summer time.
+    assertThat(String.join(", ", refused))
+        .isEqualTo(
+            "ACST 1, AEST 1, AST 7, CDT 7, CET 7, CST 1, CST 7, EET 7, EST 7, HST 7, IST 1, IST 7,"
+                + " MST 7, PST 1, PST 7");
   }
 
   @Test
@@ -93,6 +184,16 @@ class TimeTextTest {
             "14:03 15:03",
             "today 2027-01-05",
             "2026-10-25 02:30",
+            "1M ago",
+            "now-1M",
+            "1 month ago",
+            "2027-01-05-14",
+            "5.1.2027-14:03",
+            "yesterday-10:00",
+            "14:03-14:10",
+            "14:03-15:00",
+            "20270105140300250",
+            "2026-07-01 05:00 PST",
             "x ago")) {
       assertThatThrownBy(() -> TimeText.parse(text, NOW), text)
           .isInstanceOf(DateTimeException.class);
