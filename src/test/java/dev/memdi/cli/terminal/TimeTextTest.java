@@ -86,6 +86,10 @@ class TimeTextTest {
         "1799157780",
         "@1799157780",
         "1799157780000");
+  }
+
+  @Test
+  void readsFractionsRelativeTimesAndSummerTime() {
     means(
         "2027-01-05T14:03:00.250Z",
         "05 Jan 2027 15:03:00.250",
