@@ -20,6 +20,7 @@ public final class Grants {
   private final List<Grant> all;
   private final CommandRights commands;
   private final boolean unlimited;
+  private final boolean areRedisRules;
 
   public Grants(List<Grant> all) {
     this(all, CommandRights.UNSTATED);
@@ -30,6 +31,8 @@ public final class Grants {
     this.all = List.copyOf(all);
     this.unlimited =
         commands.allowAll() && Stream.of(Verb.values()).allMatch(verb -> channels(verb).isAll());
+    this.areRedisRules =
+        commands.areStated() && all.stream().allMatch(grant -> grant.keyspace().isEmpty());
   }
 
   public List<Grant> list() {
@@ -43,6 +46,15 @@ public final class Grants {
   /** Whether nothing is forbidden. */
   public boolean isUnlimited() {
     return unlimited;
+  }
+
+  /**
+   * Whether rules name the commands, and no grant is limited to one keyspace. As in Redis, such a
+   * user needs no pattern for a command that names no key or channel. Its lists and counts leave
+   * out the names that it may not see.
+   */
+  public boolean areRedisRules() {
+    return areRedisRules;
   }
 
   /** Whether the verb is allowed on anything at all. */

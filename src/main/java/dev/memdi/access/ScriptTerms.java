@@ -10,13 +10,17 @@ import java.util.stream.Stream;
 /**
  * The terms of a script besides its keys, as the text {@link Step.Script.Allowed#commands}. The
  * others follow the commands, as in {@code "- keys @events 6e657773: "}. Release 0.2.0 takes these
- * words for names of commands and ignores them, so they need no feature level. Patterns come last,
- * as in {@code "read~613f "}.
+ * words for names of commands and ignores them, so they need no feature level. Patterns follow, as
+ * in {@code "read~613f "}, before {@code "@rules "}.
+ *
+ * @param areRedisRules see {@link Grants#areRedisRules}
  */
-public record ScriptTerms(CommandRights commands, Prefixes subscribe, ScriptAudit.Scope audit) {
+public record ScriptTerms(
+    CommandRights commands, Prefixes subscribe, ScriptAudit.Scope audit, boolean areRedisRules) {
   private static final String EVENTS = "@events ";
   private static final String WRITES = "@writes ";
   private static final String NOTHING = "@silent ";
+  private static final String RULES = "@rules ";
   private static final String END_OF_PREFIX = ": ";
 
   public static ScriptTerms of(Step.Script.Allowed allowed) {
@@ -26,7 +30,8 @@ public record ScriptTerms(CommandRights commands, Prefixes subscribe, ScriptAudi
       return new ScriptTerms(
           new CommandRights(text),
           allowed.isAll() ? Prefixes.ALL : Prefixes.NONE,
-          ScriptAudit.Scope.NOTHING);
+          ScriptAudit.Scope.NOTHING,
+          false);
     }
     List<Bytes> subscribe = new ArrayList<>();
     for (int at = text.indexOf(' ', mark) + 1, end;
@@ -40,7 +45,8 @@ public record ScriptTerms(CommandRights commands, Prefixes subscribe, ScriptAudi
         names(allowed, Verb.SUBSCRIBE, subscribe),
         text.startsWith(EVENTS, mark)
             ? ScriptAudit.Scope.EVENTS
-            : text.startsWith(WRITES, mark) ? ScriptAudit.Scope.WRITES : ScriptAudit.Scope.NOTHING);
+            : text.startsWith(WRITES, mark) ? ScriptAudit.Scope.WRITES : ScriptAudit.Scope.NOTHING,
+        text.endsWith(RULES));
   }
 
   /** The keys or channels on which a script may use a verb: these prefixes, and its patterns. */
@@ -80,6 +86,6 @@ public record ScriptTerms(CommandRights commands, Prefixes subscribe, ScriptAudi
             .append(' ');
       }
     }
-    return text.toString();
+    return text.append(grants.areRedisRules() && !grants.isUnlimited() ? RULES : "").toString();
   }
 }

@@ -34,8 +34,10 @@ final class ScriptChannels {
     List<ReplyValue> counts = new ArrayList<>();
     for (int at = 2; at < in.size(); at++) {
       run.lua.step(STEPS_PER_NAME);
-      counts.add(ReplyValue.bulk(in.word(at)));
-      counts.add(ReplyValue.integer(run.scripts.host.subscribers(kind, in.word(at))));
+      Bytes name = in.word(at);
+      boolean isVisible = run.request.rights().terms().subscribe().contains(name);
+      counts.add(ReplyValue.bulk(name));
+      counts.add(ReplyValue.integer(isVisible ? run.scripts.host.subscribers(kind, name) : 0));
     }
     return ReplyValue.array(counts);
   }

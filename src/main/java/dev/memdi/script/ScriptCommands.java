@@ -25,6 +25,7 @@ import dev.memdi.script.ScriptRights.Denial;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -204,11 +205,12 @@ final class ScriptCommands {
 
   private static Optional<Denial> refuse(ScriptRun run, CommandInfo row, List<Bytes> words) {
     ScriptRights rights = run.request.rights();
+    Predicate<Denial> unlessRules = _ -> !rights.terms().areRedisRules();
     if (row instanceof DataCommand command) {
       if (command.action() instanceof ScanCommands.OfKeys) {
         return command.has(DataCommand.Trait.WRITE)
             ? needsAny(Verb.WRITE, rights.changeable())
-            : needsAny(Verb.READ, rights.read().ranges(Bytes.EMPTY));
+            : needsAny(Verb.READ, rights.read().ranges(Bytes.EMPTY)).filter(unlessRules);
       }
       if (command.action() instanceof ScanCommands.OfElements) {
         return needsEach(rights, Verb.READ, command.keys().of(words).stream());
@@ -222,9 +224,10 @@ final class ScriptCommands {
       case "publish", "spublish" ->
           needsEach(rights, Verb.PUBLISH, words.stream().skip(1).limit(1));
       case "pubsub|numsub", "pubsub|shardnumsub" ->
-          needsEach(rights, Verb.SUBSCRIBE, words.stream().skip(2));
+          needsEach(rights, Verb.SUBSCRIBE, words.stream().skip(2)).filter(unlessRules);
       case "pubsub|channels", "pubsub|shardchannels" ->
-          needsAny(Verb.SUBSCRIBE, rights.terms().subscribe().ranges(Bytes.EMPTY));
+          needsAny(Verb.SUBSCRIBE, rights.terms().subscribe().ranges(Bytes.EMPTY))
+              .filter(unlessRules);
       default -> Optional.empty();
     };
   }

@@ -14,6 +14,7 @@ import dev.memdi.command.CommandException;
 import dev.memdi.command.OwnRefusals;
 import dev.memdi.command.StepPlan;
 import dev.memdi.command.Words;
+import dev.memdi.command.registry.DataCommands;
 import dev.memdi.command.scan.Cursors;
 import dev.memdi.command.scan.Glob;
 import dev.memdi.command.scan.KeyPages;
@@ -130,10 +131,13 @@ final class ScriptPages implements KeyPages {
     return count;
   }
 
+  /** The key is readable, and the filter of a scan needs no permission for {@code TYPE}. */
   @Override
   public String typeOf(Result.Entry entry) {
+    run.lua.step(50);
     List<Bytes> words = List.of(Bytes.utf8("type"), Database.name(entry.key()));
-    return ((ReplyValue.Simple) ScriptCommands.run(run, words)).line();
+    Step type = DataCommands.of(words).step(words, run.database, run.epochMillis, 0);
+    return ((ReplyValue.Simple) run.step(type).replied(0)).line();
   }
 
   @Override

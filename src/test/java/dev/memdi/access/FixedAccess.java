@@ -1,6 +1,7 @@
 package dev.memdi.access;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.edge.resp.StandardCommands;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -89,6 +90,14 @@ public final class FixedAccess implements Access {
   public FixedAccess withCommands(
       String name, String secret, CommandRights commands, String... grants) {
     User user = new User(name, List.of(), new Grants(grants(grants).list(), commands));
+    accounts.put(name, new Account(user, Bytes.utf8(secret)));
+    return this;
+  }
+
+  /** Adds a user with the rules of {@code ACL SETUSER}, separated by spaces. */
+  public FixedAccess withRules(String name, String secret, String rules) {
+    User user =
+        UserRules.of(List.of(rules.split(" "))).toUser(name, StandardCommands.table()::ruled);
     accounts.put(name, new Account(user, Bytes.utf8(secret)));
     return this;
   }

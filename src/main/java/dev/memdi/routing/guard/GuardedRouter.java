@@ -106,8 +106,12 @@ public final class GuardedRouter implements Router {
 
   /** The refusal of an operation that equals a command which the caller may not run. */
   private @Nullable Refusal forbidden(KeyRights rights, Operation operation) {
+    return checksCommands ? deniedCommand(rights, operation) : null;
+  }
+
+  private @Nullable Refusal deniedCommand(KeyRights rights, Operation operation) {
     CommandRights commands = rights.user().grants().commands();
-    if (!checksCommands || commands.allowAll()) {
+    if (commands.allowAll()) {
       return null;
     }
     String denied =
@@ -206,6 +210,13 @@ public final class GuardedRouter implements Router {
     return rights().readable().matches(Database.name(key));
   }
 
+  /** Whether a Redis command that lists or counts the keys with this prefix finds none. */
+  public boolean hidesAll(Bytes prefix) {
+    KeyRights rights = rights();
+    return rights.user().grants().areRedisRules()
+        && rights.read().within(Database.name(new Key(prefix))).isEmpty();
+  }
+
   /** The keys that the caller may both read and write. */
   public Prefixes changeable() {
     KeyRights rights = rights();
@@ -240,14 +251,17 @@ public final class GuardedRouter implements Router {
     submit((part, whenPartDone) -> router.submit(shard, part, whenPartDone), request, whenDone);
   }
 
-  /** The rights are checked before each attempt, and the audit log gets only the last one. */
+  /**
+   * The permissions are checked before each attempt, and the audit log gets only the last one. That
+   * includes the command's own name, since the user's rules may change while it waits.
+   */
   @Override
   public void block(BlockingCall call) {
     Operation operation = call.request().operation();
     Supplier<Optional<Refusal>> denial =
         () -> {
           KeyRights rights = rights();
-          Refusal forbidden = forbidden(rights, operation);
+          Refusal forbidden = deniedCommand(rights, operation);
           return forbidden != null || rights.areUnlimited()
               ? Optional.ofNullable(forbidden)
               : refusal(rights, rights.refuse(operation));
@@ -469,6 +483,24 @@ public final class GuardedRouter implements Router {
     } else {
       whenDone.accept(new ShardCopy.Opening.Refused(user.denied(Verb.OPERATE, "")));
     }
+  }
+
+  /**
+   * Opens a snapshot for a Redis command whose name the edge has checked. The command must show no
+   * values, and only the names that {@link #lists} accepts.
+   */
+  public void copyForNames(int shard, Consumer<ShardCopy.Opening> whenDone) {
+    if (checksCommands) {
+      copy(shard, whenDone);
+    } else {
+      record("copy-shard", shard, true);
+      router.copy(shard, whenDone);
+    }
+  }
+
+  /** Whether the caller may see a key's name in a snapshot. */
+  public boolean lists(Key key) {
+    return reads(key) || caller.user().grants().allows(Verb.OPERATE);
   }
 
   /** Each snapshot is audited when it is first read. Those of a restore point never are. */

@@ -136,7 +136,8 @@ record KeyRights(
       return denial != null ? denial : at(ALL, Use.READ);
     }
     boolean readsOnly = kind == ScriptCommand.Kind.RUNS_READ_ONLY;
-    Denial denial = readsOnly || write.isEmpty() ? at(ALL, Use.SCAN) : null;
+    boolean needsAnyKey = (readsOnly || write.isEmpty()) && !user.grants().areRedisRules();
+    Denial denial = needsAnyKey ? at(ALL, Use.SCAN) : null;
     for (int i = 0; denial == null && i < script.keys().size(); i++) {
       denial = at(script.keys().get(i), readsOnly ? Use.READ : Use.CHECK);
     }

@@ -27,7 +27,7 @@ public final class GuardedRespNode {
     return access;
   }
 
-  int port() {
+  public int port() {
     return port;
   }
 

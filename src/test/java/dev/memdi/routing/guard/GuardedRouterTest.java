@@ -171,7 +171,8 @@ class GuardedRouterTest {
     level = ClusterView.Node.SET_RUNS;
     assertThat(termsOf(eval)).isEqualTo(usual);
     assertThat(termsOf(numbered))
-        .isEqualTo(new ScriptTerms(usual.commands(), usual.subscribe(), ScriptAudit.Scope.NOTHING));
+        .isEqualTo(
+            new ScriptTerms(usual.commands(), usual.subscribe(), ScriptAudit.Scope.NOTHING, false));
     assertThat(ofScript.write()).containsExactly(Bytes.utf8("orders:"));
   }
 

@@ -69,7 +69,7 @@ public final class Client {
     this.anonymous = anonymous;
     this.home = home;
     this.node = anonymous.signedInByDefault();
-    this.router = node.router(home).orElseThrow().allDatabases();
+    this.router = node.router(home).orElseThrow().allDatabases().ofCheckedCommands();
     this.pushes = pushes;
     this.answers = answers;
     this.close = close;

@@ -93,11 +93,18 @@ public final class GuardedNode {
       return (met & bit(need)) != 0;
     }
 
-    /** As in Redis, a stated right to a server's command is enough. */
     boolean allows(String command, Need need) {
       CommandRights commands = user.grants().commands();
-      return (meets(need) || (commands.areStated() && need.isOfCluster()))
+      return (meets(need) || (commands.areStated() && isRuleEnough(command, need)))
           && commands.allow(command);
+    }
+
+    /**
+     * As in Redis, a rule for a command is enough, and the guards check the keys and channels that
+     * it names. But a user who may write no key does not change other users' functions either.
+     */
+    private static boolean isRuleEnough(String command, Need need) {
+      return need != Need.WRITE && !command.startsWith("memdi|"); // allowed without any rule
     }
   }
 

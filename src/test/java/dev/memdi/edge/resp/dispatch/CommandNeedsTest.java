@@ -222,6 +222,15 @@ class CommandNeedsTest {
     return requests;
   }
 
+  /** One or two requests for each command of the table. */
+  static List<List<String>> ofAllCommands() {
+    return Stream.concat(
+            requests().values().stream().map(List::of),
+            rows().flatMap(row -> SampleRequests.of(row).stream()))
+        .distinct()
+        .toList();
+  }
+
   static Stream<Command> commands() {
     Set<String> ofRows = rows().map(DataCommand::name).collect(Collectors.toSet());
     return TABLE.all().stream()

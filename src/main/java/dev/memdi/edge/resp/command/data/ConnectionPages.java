@@ -74,6 +74,10 @@ final class ConnectionPages implements KeyPages {
   public void names(
       int database, Bytes prefix, Optional<Key> after, int limit, Consumer<Result.Page> next) {
     Bytes stored = Database.prefix(database).concat(prefix);
+    if (call.client().router().hidesAll(stored)) {
+      next.accept(new Result.Page(List.of(), false));
+      return;
+    }
     hasTypes = call.has(Feature.COLLECTIONS);
     read(
         hasTypes
@@ -84,6 +88,10 @@ final class ConnectionPages implements KeyPages {
 
   @Override
   public void count(int database, LongConsumer next) {
+    if (call.client().router().hidesAll(Database.prefix(database))) {
+      next.accept(0);
+      return;
+    }
     read(
         new Operation.Count(Database.prefix(database)),
         result -> next.accept(((Result.Counted) result).keys()));

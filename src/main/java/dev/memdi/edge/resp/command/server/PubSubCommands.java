@@ -153,14 +153,16 @@ public final class PubSubCommands {
   }
 
   private static Plan subscribers(Call call, ChannelKind kind) {
-    call.words()
-        .subList(2, call.size())
-        .forEach(name -> call.client().node().checkSubscribe(kind, name));
+    GuardedNode node = call.client().node();
+    if (!node.user().grants().areRedisRules()) {
+      call.words().subList(2, call.size()).forEach(name -> node.checkSubscribe(kind, name));
+    }
     return new Plan.Now(() -> {
       List<Reply> counts = new ArrayList<>();
       for (int at = 2; at < call.size(); at++) {
-        counts.add(Reply.bulk(call.word(at)));
-        counts.add(Reply.integer(call.client().node().subscribers(kind, call.word(at))));
+        Bytes name = call.word(at);
+        counts.add(Reply.bulk(name));
+        counts.add(Reply.integer(node.mayReceive(name) ? node.subscribers(kind, name) : 0));
       }
       return Reply.array(counts);
     });

@@ -11,8 +11,8 @@ import dev.memdi.command.scan.KeyList;
 import dev.memdi.edge.resp.dispatch.Call;
 import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Reply;
-import dev.memdi.routing.Router;
 import dev.memdi.routing.ShardCopy;
+import dev.memdi.routing.guard.GuardedRouter;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -27,6 +27,7 @@ import java.util.function.Supplier;
  * @param reply creates the reply at the end of the search
  */
 record SlotKeys(
+    GuardedRouter router,
     int database,
     int slot,
     Predicate<Bytes> wantsMore,
@@ -61,16 +62,17 @@ record SlotKeys(
   private static Plan plan(
       Call call, long slot, Predicate<Bytes> wantsMore, Supplier<Reply> reply) {
     return new Plan.Later(whenDone ->
-        new SlotKeys(call.database(), (int) slot, wantsMore, reply, whenDone)
-            .begin(call.client().router()));
+        new SlotKeys(
+                call.client().router(), call.database(), (int) slot, wantsMore, reply, whenDone)
+            .begin());
   }
 
   private static boolean isSlot(long number) {
     return number >= 0 && number < HashSlot.SLOTS;
   }
 
-  private void begin(Router router) {
-    router.copy(
+  private void begin() {
+    router.copyForNames(
         HashSlot.shardOf(slot, router.shards()),
         opening -> {
           switch (opening) {
@@ -103,6 +105,7 @@ record SlotKeys(
     for (Result.Entry entry : entries) {
       if (HashSlot.of(entry.key()) == slot
           && Database.of(entry.key()) == database
+          && router.lists(entry.key())
           && !wantsMore.test(Database.name(entry.key()))) {
         return false;
       }
