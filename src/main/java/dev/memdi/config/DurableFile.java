@@ -11,6 +11,8 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Objects;
 
 /**
@@ -55,6 +57,29 @@ public final class DurableFile {
         channel.write(content);
       }
       channel.force(true);
+    }
+  }
+
+  /**
+   * Creates a missing directory that only its owner can enter, and makes it durable. Missing
+   * parents get the usual mode.
+   */
+  public static void createPrivateDirectory(Path directory) throws IOException {
+    if (directory.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+      createDirectory(
+          directory.toAbsolutePath(),
+          PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+    } else {
+      createDirectory(directory.toAbsolutePath());
+    }
+  }
+
+  private static void createDirectory(Path directory, FileAttribute<?>... mode) throws IOException {
+    Path parent = directory.getParent();
+    if (parent != null && !Files.isDirectory(directory)) {
+      createDirectory(parent);
+      Files.createDirectories(directory, mode);
+      forceNames(parent);
     }
   }
 

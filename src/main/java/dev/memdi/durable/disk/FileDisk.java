@@ -57,13 +57,13 @@ public final class FileDisk implements Disk {
   }
 
   /**
-   * Opens {@code directory}, and creates it if it does not exist.
+   * Opens {@code directory}, and creates it for its owner alone if it does not exist.
    *
    * @throws IOException if it can't be used, for example because another process has it open
    */
   public static FileDisk open(Path directory) throws IOException {
     try {
-      make(directory.toAbsolutePath());
+      DurableFile.createPrivateDirectory(directory);
       Path real = directory.toRealPath();
       synchronized (OPEN) {
         if (OPEN.contains(real)) {
@@ -135,16 +135,6 @@ public final class FileDisk implements Disk {
   private static IOException inUse(Path directory) {
     return new IOException(
         directory + " is in use by another node: each node needs a data directory of its own");
-  }
-
-  /** Creates the directory and its missing parents, and makes them durable. */
-  private static void make(Path directory) throws IOException {
-    Path parent = directory.getParent();
-    if (parent != null && !Files.isDirectory(directory)) {
-      make(parent);
-      Files.createDirectories(directory);
-      DurableFile.forceNames(parent);
-    }
   }
 
   @Override

@@ -5,6 +5,7 @@ import com.typesafe.config.ConfigValueFactory;
 import dev.memdi.CannotStartException;
 import dev.memdi.access.FirstAdmin;
 import dev.memdi.access.Secrets;
+import dev.memdi.config.DurableFile;
 import dev.memdi.config.Settings;
 import dev.memdi.durable.DataDirectory;
 import java.io.IOException;
@@ -46,7 +47,7 @@ public final class InitialAccess {
     Optional<Config> ready = preview(config, settings, environment, LOG::warn);
     Path users = Path.of(settings.access().file());
     if (ready.isEmpty()) {
-      create(users, secret(environment));
+      create(users, settings, secret(environment));
     }
     if (settings.access().createAdmin() && Files.exists(users)) {
       mark(Path.of(settings.node().storage().data()), settings);
@@ -116,15 +117,19 @@ public final class InitialAccess {
       return;
     }
     try {
-      Files.createDirectories(data);
+      DurableFile.createPrivateDirectory(data);
       Files.writeString(data.resolve(MARK), "This node does not start without its users.\n");
     } catch (IOException e) {
       LOG.debug("cannot write to {}", data, e); // PreflightChecks says what to do
     }
   }
 
-  private static void create(Path users, Optional<String> given) {
+  private static void create(Path users, Settings settings, Optional<String> given) {
     try {
+      Path data = Path.of(settings.node().storage().data()).toAbsolutePath();
+      if (users.toAbsolutePath().startsWith(data)) {
+        DurableFile.createPrivateDirectory(data); // before it is created as a plain parent
+      }
       if (given.isPresent()) {
         FirstAdmin.create(users, given.get());
         LOG.info("created the user {} with the secret in {}", FirstAdmin.NAME, SECRET);

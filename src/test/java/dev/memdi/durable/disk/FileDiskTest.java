@@ -1,10 +1,12 @@
 package dev.memdi.durable.disk;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -16,5 +18,20 @@ class FileDiskTest {
     Path file = Files.createFile(folder.resolve("file"));
 
     assertThatThrownBy(() -> FileDisk.open(file)).hasMessage(file + " is not a directory");
+  }
+
+  @Test
+  void onlyItsOwnerCanEnterANewDirectory() throws IOException {
+    Path data = folder.resolve("new").resolve("data");
+    FileDisk.open(data).close();
+    assertThat(Files.getPosixFilePermissions(data))
+        .isEqualTo(PosixFilePermissions.fromString("rwx------"));
+  }
+
+  @Test
+  void existingDirectoryKeepsItsMode() throws IOException {
+    var shared = PosixFilePermissions.fromString("rwxr-x---");
+    FileDisk.open(Files.setPosixFilePermissions(folder, shared)).close();
+    assertThat(Files.getPosixFilePermissions(folder)).isEqualTo(shared);
   }
 }

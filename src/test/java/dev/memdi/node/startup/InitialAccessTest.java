@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -179,5 +180,15 @@ class InitialAccessTest {
     assertOneAdmin(shared);
     assertThat(Files.readString(shared))
         .contains(Secrets.storedGenerated(Files.readString(FirstAdmin.secretFile(shared)).strip()));
+  }
+
+  @Test
+  void firstUserDoesNotOpenTheDataDirectoryToOthers() throws IOException {
+    directory = directory.resolve("new");
+
+    var _ = InitialAccess.prepare(config(""), Map.of());
+
+    assertThat(Files.getPosixFilePermissions(directory))
+        .isEqualTo(PosixFilePermissions.fromString("rwx------"));
   }
 }
