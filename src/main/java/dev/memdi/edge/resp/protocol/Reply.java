@@ -30,16 +30,24 @@ public interface Reply {
     }
   }
 
+  /** A script's error is its result, so it keeps its whole length. */
   static Reply of(ReplyValue value) {
-    return value instanceof ReplyValue.Failure(String line) ? error(line) : out -> out.value(value);
+    return value instanceof ReplyValue.Failure(String line)
+        ? new Failure(line)
+        : out -> out.value(value);
   }
 
   static Reply simple(String line) {
     return out -> out.simple(line);
   }
 
+  /** An error may quote an argument of any size, so a long one loses its middle. */
   static Reply error(String line) {
-    return new Failure(line);
+    int kept = 1024; // characters at each end
+    return new Failure(
+        line.length() <= 2 * kept
+            ? line
+            : line.substring(0, kept) + "..." + line.substring(line.length() - kept));
   }
 
   static Reply integer(long number) {

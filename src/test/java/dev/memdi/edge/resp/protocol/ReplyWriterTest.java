@@ -100,4 +100,15 @@ class ReplyWriterTest {
     reply.write(out);
     return out.toBuffer(UnpooledByteBufAllocator.DEFAULT).toString(StandardCharsets.UTF_8);
   }
+
+  @Test
+  void longErrorLosesItsMiddleUnlessAScriptReturnsIt() {
+    String line = "ERR no such group '" + "g".repeat(100_000) + "' for this key";
+    assertThat(written(2, Reply.error(line)))
+        .hasSizeLessThan(2100)
+        .startsWith("-ERR no such group 'ggg")
+        .contains("g...g")
+        .endsWith("ggg' for this key\r\n");
+    assertThat(written(2, Reply.of(new ReplyValue.Failure(line)))).isEqualTo("-" + line + "\r\n");
+  }
 }
