@@ -29,6 +29,9 @@ import org.jspecify.annotations.Nullable;
  * overrides the configuration file.
  */
 public final class LiveSettings implements Supplier<Settings> {
+  /** Each node keeps the cluster's settings in its heap, and rewrites their file at each change. */
+  private static final int MAX_VALUE_LENGTH = 1024;
+
   private final Optional<Config> own;
   private final UserFeed users = new UserFeed();
   private volatile InForce inForce;
@@ -273,6 +276,9 @@ public final class LiveSettings implements Supplier<Settings> {
 
   /** Why a setting can't have this value for the cluster, as far as this node can tell. */
   public Optional<String> problem(String key, String value) {
+    if (value.length() > MAX_VALUE_LENGTH) {
+      return Optional.of("the value has more than %d characters".formatted(MAX_VALUE_LENGTH));
+    }
     return own.isEmpty()
         ? Optional.of("the settings of this node can't change")
         : change(inForce.config, key, value).problem();

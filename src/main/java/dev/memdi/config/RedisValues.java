@@ -2,13 +2,21 @@ package dev.memdi.config;
 
 import dev.memdi.api.EvictionPolicy;
 import java.math.BigInteger;
+import java.util.LinkedHashMap;
 import java.util.Locale;
+import java.util.Map;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The {@linkplain SettingRow#parser parsers} of {@code CONFIG SET}. The reasons are Redis' own. */
 final class RedisValues {
+  /** Redis' default of {@code client-output-buffer-limit}. */
+  static final String BUFFER_LIMITS =
+      "normal 0 0 0 slave 268435456 67108864 60 pubsub 33554432 8388608 60";
+
   private static final Pattern INTEGER = Pattern.compile("0|-?[1-9]\\d{0,18}");
   private static final Pattern SIZE = Pattern.compile("(\\d{1,19})([kmg]?)(b?)");
 
@@ -48,10 +56,34 @@ final class RedisValues {
     return lower;
   }
 
+  /** Each class once, in Redis' order. */
   static String events(String text) {
     String reason = "Invalid event class character. Use 'Ag$lshzxeKEtmdn'.";
     expect(NodeSettings.EVENTS.matcher(text).matches(), reason);
-    return text;
+    String order = text.contains("A") ? "AnKEm" : "g$lshzxetdnKEm";
+    return Stream.of(order.split("")).filter(text::contains).collect(Collectors.joining());
+  }
+
+  /** The limits of all classes of clients. Later ones replace earlier ones, and the defaults. */
+  static String bufferLimits(String text) {
+    String[] words = (BUFFER_LIMITS + " " + text).strip().toLowerCase(Locale.ROOT).split(" ", 1024);
+    expect(words.length % 4 == 0, "Wrong number of arguments in buffer limit configuration.");
+    Map<String, String> limits = new LinkedHashMap<>();
+    for (int at = 0; at < words.length; at += 4) {
+      String kind = words[at].equals("replica") ? "slave" : words[at];
+      expect(
+          kind.matches("normal|slave|pubsub"),
+          "Invalid client class specified in buffer limit configuration.");
+      try {
+        String seconds = integer(0, Integer.MAX_VALUE).apply(words[at + 3]);
+        limits.put(
+            kind, String.join(" ", kind, bytes(words[at + 1]), bytes(words[at + 2]), seconds));
+      } catch (IllegalArgumentException e) {
+        throw new IllegalArgumentException(
+            "Error in hard, soft or soft_seconds setting in buffer limit configuration.", e);
+      }
+    }
+    return String.join(" ", limits.values());
   }
 
   private static String between(long least, long most) {

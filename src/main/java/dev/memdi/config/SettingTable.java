@@ -14,6 +14,9 @@ import java.util.stream.Stream;
 
 /** One row for each setting that can change while nodes run, or that {@code CONFIG GET} shows. */
 public final class SettingTable {
+  /** The only parameter whose value has several words, and of which a change may name a part. */
+  public static final String BUFFER_LIMIT = "client-output-buffer-limit";
+
   private static final UnaryOperator<String> COUNT = integer(0, Long.MAX_VALUE);
   private static final UnaryOperator<String> INT = integer(0, Integer.MAX_VALUE);
   private static final UnaryOperator<String> SIGNED = integer(Integer.MIN_VALUE, Integer.MAX_VALUE);
@@ -81,6 +84,8 @@ public final class SettingTable {
               .redis("port", TEXT, s -> s.node().resp().port())
               .forStatus(),
           noEffect("busy-reply-threshold lua-time-limit", COUNT, 5000),
+          noEffect(BUFFER_LIMIT, RedisValues::bufferLimits, RedisValues.BUFFER_LIMITS)
+              .needs(Feature.OPERATOR_PARAMETERS),
           noEffect("hash-max-listpack-entries hash-max-ziplist-entries", COUNT, 512),
           noEffect("hash-max-listpack-value hash-max-ziplist-value", BYTES, 64),
           noEffect("hll-sparse-max-bytes", BYTES, 3000),
@@ -94,6 +99,7 @@ public final class SettingTable {
           noEffect("set-max-intset-entries", COUNT, 512),
           noEffect("set-max-listpack-entries", COUNT, 128),
           noEffect("set-max-listpack-value", COUNT, 64),
+          noEffect("stop-writes-on-bgsave-error", SWITCH, "yes").needs(Feature.OPERATOR_PARAMETERS),
           noEffect("stream-node-max-bytes", BYTES, 4096),
           noEffect("stream-node-max-entries", COUNT, 100),
           noEffect("zset-max-listpack-entries zset-max-ziplist-entries", COUNT, 128),

@@ -1,6 +1,7 @@
 package dev.memdi.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.memdi.MachineClock;
 import dev.memdi.api.Bytes;
@@ -119,5 +120,13 @@ class UserRulesTest {
   void waitIsABlockingCommand() {
     CommandRights commands = grants("+@all -@blocking").commands();
     assertThat(List.of("wait", "waitaof")).noneMatch(commands::allow);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {">", "<", "#", "~", "%R~", "&", "+", "role=", "grant=read default/"})
+  void noRuleMayBeLong(String start) {
+    assertThatThrownBy(
+            () -> UserRules.initial("u").with(List.of(start + "x".repeat(1024)), _ -> true))
+        .hasMessage("rule 1: it has more than 1024 bytes");
   }
 }

@@ -50,6 +50,7 @@ public enum Feature {
   ARCHIVES(8, "continuous backups"),
   PARTITION_ZONES(8, "zones for leaderless keyspaces"),
   REDIS_8(8, "the commands of Redis 8", Mode.COMMANDS),
+  OPERATOR_PARAMETERS(9, "client-output-buffer-limit and stop-writes-on-bgsave-error"),
   KILL_BY_AGE(9, "CLIENT KILL MAXAGE");
 
   private enum Mode {

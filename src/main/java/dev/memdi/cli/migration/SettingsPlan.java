@@ -108,7 +108,9 @@ final class SettingsPlan {
 
   /** Whether the plan uses the value of a setting, which then must be one word. */
   static boolean reads(String name) {
-    return name.matches(COMBINED) || (!name.equals("save") && SettingTable.named(name).isPresent());
+    return name.matches(COMBINED)
+        || (!name.matches("save|" + SettingTable.BUFFER_LIMIT)
+            && SettingTable.named(name).isPresent());
   }
 
   /** The text of a configuration file; empty if there is nothing to configure. */

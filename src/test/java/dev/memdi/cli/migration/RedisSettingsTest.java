@@ -82,7 +82,7 @@ class RedisSettingsTest {
         .contains(
             "memdi keyspace quota default --bytes 1073741824",
             "memdi set memdi.node.resp.idle-timeout 30s",
-            "memdi set memdi.node.resp.notify-keyspace-events 'E$x'",
+            "memdi set memdi.node.resp.notify-keyspace-events '$xE'",
             "slowlog-max-len 99999 is left out",
             "default on ~* &* +@all (1 password)",
             "memdi.cluster.durability = sync",

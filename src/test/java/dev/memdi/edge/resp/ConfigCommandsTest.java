@@ -43,6 +43,7 @@ class ConfigCommandsTest {
     "zset-max-ziplist-value, 64, 2KB, 2048",
     "stream-node-max-bytes, 4096, 3m, 3000000",
     "lazyfree-lazy-expire, no, YES, yes",
+    "stop-writes-on-bgsave-error, yes, no, no",
     "appendonly, no, NO, no",
     "tcp-keepalive, 300, 300, 300"
   })
@@ -153,5 +154,14 @@ class ConfigCommandsTest {
         .extracting(ILoggingEvent::getFormattedMessage)
         .containsExactly(
             "CONFIG SET list-max-listpack-size is accepted, but has no effect in memdi");
+  }
+
+  @Test
+  void bufferLimitOfOneClassKeepsTheOthers() {
+    String name = "client-output-buffer-limit";
+    assertThat(client.call("CONFIG", "SET", name, "pubsub 0 0 0")).isEqualTo("+OK");
+    assertThat(client.call("CONFIG", "SET", name, "replica 1k 1kb 3")).isEqualTo("+OK");
+    assertThat(client.call("CONFIG", "GET", name))
+        .isEqualTo("[%s, normal 0 0 0 slave 1000 1024 3 pubsub 0 0 0]", name);
   }
 }

@@ -175,7 +175,8 @@ public final class ConfigCommands {
           call.backend().parameters().set(row, value, live, isStored);
           next.run();
         };
-    if (live.isCurrent() && live.ofCluster(row.key()).equals(Optional.of(value))) {
+    if (live.isCurrent()
+        && live.ofCluster(row.key()).map(row.parser()).equals(Optional.of(value))) {
       done.accept(true);
       return;
     }
@@ -197,7 +198,8 @@ public final class ConfigCommands {
       if (name.equals(MemoryParameters.LIMIT) || name.equals(MemoryParameters.POLICY)) {
         MemoryParameters.refuseTinyCache(call, all);
       }
-      String value = row.parser().apply(all.getOrDefault(name, ""));
+      String present = name.equals(SettingTable.BUFFER_LIMIT) ? value(call, row) + " " : "";
+      String value = row.parser().apply(present + all.getOrDefault(name, ""));
       boolean isLeaderless = call.client().router().keyspace().isLeaderless();
       if (name.equals(MIN_REPLICAS) && isLeaderless && !value.equals("0")) {
         throw refused(name, "it needs a keyspace with leaders; choose an ack instead");
