@@ -380,6 +380,11 @@ public final class StatusBoard implements ReplicaListener, NodeReport, NodeStati
   }
 
   @Override
+  public boolean hasFailingDisk() {
+    return count(Finding.Kind.LOG_FAILED) > 0 || memory.isDiskFullHere();
+  }
+
+  @Override
   public long usedMemory() {
     return memory.used();
   }

@@ -96,6 +96,11 @@ public final class NodeStatistics implements Extension {
       return 0;
     }
 
+    /** Whether a replica can't write its log, or the disk of an engine is full. */
+    default boolean hasFailingDisk() {
+      return false;
+    }
+
     /** The number of keys with a TTL in one database of a keyspace. */
     default long withTtl(Keyspace keyspace, int database) {
       return 0;

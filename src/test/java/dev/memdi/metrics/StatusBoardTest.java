@@ -183,9 +183,11 @@ class StatusBoardTest {
     board.suspended(1, new IOException("the disk is full"));
     lead();
     assertThat(problems()).containsExactly(Finding.Kind.LOG_FAILED);
+    assertThat(board.hasFailingDisk()).isTrue();
 
     clock.nanos += LogHealth.AFTER_FAILURE.toNanos();
     assertThat(problems()).isEmpty();
+    assertThat(board.hasFailingDisk()).isFalse();
   }
 
   @Test

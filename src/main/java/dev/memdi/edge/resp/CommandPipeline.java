@@ -382,6 +382,7 @@ final class CommandPipeline {
     own.monitor(_ -> client.database());
     unanswered = 1;
     client.stats().setBlocking(Optional.of(call));
+    client.stats().setPaused(backend.clients().publishPause().isOn());
     client.router().block(call);
     if (client.stats().connection().isInputClosed()) {
       call.cancel();
@@ -502,6 +503,7 @@ final class CommandPipeline {
       return; // giveUp() has answered it
     }
     busy = false;
+    client.stats().setPaused(false);
     heldBytes = 0;
     batches++;
     backend.clients().count(requests);

@@ -147,6 +147,22 @@ class FrozenKeyspaceTest {
   }
 
   @Test
+  void pausedClientCountsAsBlocked() {
+    for (String write : List.of("SET a 1", "INCR a", "PUBLISH news x", "BLPOP none 0.01")) {
+      try (RawRespClient paused = new RawRespClient(memdi.respPort)) {
+        String[] list = {"CLIENT", "LIST", "ID", paused.call("CLIENT", "ID").substring(1)};
+        assertThat(memdi.resp.call("CLIENT", "PAUSE", "600000", "WRITE")).isEqualTo("+OK");
+        paused.send(write.split(" "));
+        Await.that(write + " waits", () -> memdi.resp.call(list).contains("flags=b"));
+        assertThat(memdi.resp.call("INFO", "clients")).contains("blocked_clients:1\r");
+        assertThat(memdi.resp.call("CLIENT", "UNPAUSE")).isEqualTo("+OK");
+        assertThat(paused.read()).doesNotStartWith("-");
+        assertThat(memdi.resp.call(list)).contains("flags=N");
+      }
+    }
+  }
+
+  @Test
   void messagesWaitAtAllNodesUntilThePauseEnds() {
     try (RawRespClient subscriber = new RawRespClient(memdi.respPort);
         RawRespClient plain =

@@ -176,6 +176,8 @@ class IntrospectionTest {
               "\narch_bits:64\r",
               "\nloading:0\r",
               "\naof_enabled:0\r",
+              "\naof_last_bgrewrite_status:ok\r",
+              "\naof_last_write_status:ok\r",
               "\nconnected_slaves:0\r",
               "\nmaster_repl_offset:0\r",
               "\nrdb_bgsave_in_progress:0\r",

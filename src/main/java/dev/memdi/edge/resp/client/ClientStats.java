@@ -16,7 +16,7 @@ public final class ClientStats {
   /** The flags of a client, in the order of {@code CLIENT LIST}. */
   public enum ClientFlag {
     MONITOR("O"),
-    /** The client waits, as in {@code WAIT} or {@code BLPOP}. */
+    /** The client waits, as in {@code WAIT} or {@code BLPOP}, or for the end of a pause. */
     WAITS("b"),
     /** The connection closes after the pending replies. */
     ENDS("c"),
@@ -39,6 +39,7 @@ public final class ClientStats {
   private final long since;
   private final Set<ClientFlag> flags = ConcurrentHashMap.newKeySet();
   private volatile Optional<BlockingCall> blocking = Optional.empty();
+  private volatile boolean paused;
   private volatile String library = "";
   private volatile String libraryVersion = "";
   private final AtomicReference<String> command = new AtomicReference<>(NO_COMMAND);
@@ -64,7 +65,14 @@ public final class ClientStats {
   }
 
   public boolean is(ClientFlag flag) {
-    return flags.contains(flag) || (flag == ClientFlag.WAITS && waiting().isPresent());
+    return flags.contains(flag) || (flag == ClientFlag.WAITS && (paused || waiting().isPresent()));
+  }
+
+  /** Notes whether {@code CLIENT PAUSE} holds a command of the client. */
+  public void setPaused(boolean isPaused) {
+    if (paused != isPaused) { // each batch ends with this, and a store would cost a memory fence
+      paused = isPaused;
+    }
   }
 
   /** The blocking command that is being executed. */

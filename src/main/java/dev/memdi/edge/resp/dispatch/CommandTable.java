@@ -97,6 +97,11 @@ public final class CommandTable {
               .formatted(
                   WireRequest.shortened(words.get(1)), request.name().toUpperCase(Locale.ROOT)));
     }
+    if (request.name().matches("p?sync")) { // redis-cli --rdb, and replicas of Redis
+      return new CommandException(
+          "ERR unknown command '%s': for an RDB file, run: memdi export"
+              .formatted(words.getFirst().utf8()));
+    }
     StringBuilder line =
         new StringBuilder("ERR unknown command '")
             .append(WireRequest.shortened(words.getFirst()))

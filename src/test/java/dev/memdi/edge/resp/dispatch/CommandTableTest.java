@@ -2,8 +2,10 @@ package dev.memdi.edge.resp.dispatch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.api.Bytes;
 import dev.memdi.command.KeySpec;
 import dev.memdi.edge.resp.StandardCommands;
+import dev.memdi.edge.resp.protocol.WireRequest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -70,5 +72,13 @@ class CommandTableTest {
             keys.last(),
             keys.step(),
             categories);
+  }
+
+  @Test
+  void requestForAnRdbFileNamesTheExport() {
+    var sync = new WireRequest(List.of(Bytes.utf8("SYNC")));
+    assertThat(commands.unknown(sync, false).line())
+        .startsWith("ERR unknown command 'SYNC'")
+        .endsWith("memdi export");
   }
 }

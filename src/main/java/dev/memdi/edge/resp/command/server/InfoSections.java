@@ -178,6 +178,9 @@ public final class InfoSections {
     lines.put("aof_enabled", of.durability() == Durability.MEMORY ? 0 : 1);
     lines.put("aof_rewrite_in_progress", 0);
     lines.put("aof_rewrite_scheduled", 0);
+    lines.put("aof_last_bgrewrite_status", "ok");
+    boolean fails = backend.statistics().node().keys().hasFailingDisk();
+    lines.put("aof_last_write_status", fails ? "err" : "ok");
   }
 
   private long writes() {

@@ -17,12 +17,17 @@ import dev.memdi.edge.resp.dispatch.RespBackend;
 import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Reply;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * {@code SAVE}, {@code BGSAVE} and {@code LASTSAVE}. A save commits an empty write in each shard.
  * All earlier entries are then on the disks of a majority, also those with {@code ack=leader}.
  */
 public final class SaveCommand {
+  private static final Logger LOG = LoggerFactory.getLogger(SaveCommand.class);
+  private static final AtomicBoolean HAS_WARNED = new AtomicBoolean();
   private static final Operation NOTHING = new Operation.Steps(List.of(), List.of());
 
   private SaveCommand() {}
@@ -73,6 +78,9 @@ public final class SaveCommand {
       throw new CommandException(
           "ERR %s needs a keyspace with durability = sync; for a file, run: memdi backup"
               .formatted(call.option(0)));
+    }
+    if (!HAS_WARNED.getAndSet(true)) { // a script for Redis may now copy an old dump.rdb
+      LOG.warn("{} writes no file: for a file, run memdi backup or memdi export", call.option(0));
     }
     return commitFrom(0, call, reply);
   }
