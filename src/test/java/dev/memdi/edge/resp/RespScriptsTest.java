@@ -299,7 +299,8 @@ class RespScriptsTest {
       assertThat(shop.call("AUTH", "shop", "word")).isEqualTo("+OK");
       assertThat(shop.call("EVAL", ANY, "0", "PUBSUB", "NUMSUB", "news", "other"))
           .isEqualTo("[news, :1, other, :0]");
-      assertThat(shop.call("EVAL", ANY, "0", "PUBSUB", "NUMSUB", "secret")).contains("ACL failure");
+      assertThat(shop.call("EVAL", ANY, "0", "PUBSUB", "NUMSUB", "secret"))
+          .isEqualTo("[secret, :0]");
       assertThat(shop.call("EVAL", ANY, "0", "PUBSUB", "CHANNELS")).isEqualTo("[news]");
       assertThat(shop.call("EVAL", ANY, "0", "PUBSUB", "CHANNELS", "x*")).isEqualTo("[]");
       assertThat(shop.call("EVAL", ANY, "0", "PUBSUB", "SHARDCHANNELS")).isEqualTo("[news2]");
