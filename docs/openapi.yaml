@@ -948,6 +948,38 @@ paths:
         '415': {$ref: '#/components/responses/unsupportedEncoding'}
         '429': {$ref: '#/components/responses/busy'}
 
+  /strings:
+    post:
+      operationId: restoreStrings
+      tags: [many]
+      summary: Write strings from a backup
+      description: >
+        For memdi restore. Each string replaces its key, with all siblings. Programs use /mset.
+      parameters:
+        - $ref: '#/components/parameters/keyspace'
+        - $ref: '#/components/parameters/databases'
+        - $ref: '#/components/parameters/ack'
+        - $ref: '#/components/parameters/read'
+        - $ref: '#/components/parameters/timeout'
+      requestBody:
+        required: true
+        content:
+          application/octet-stream:
+            schema: {}
+      responses:
+        '204':
+          description: All strings were written
+        '400': {$ref: '#/components/responses/invalid'}
+        '408': {$ref: '#/components/responses/bodyTimeout'}
+        '409': {$ref: '#/components/responses/impossible'}
+        '413': {$ref: '#/components/responses/tooLarge'}
+        '415': {$ref: '#/components/responses/unsupportedEncoding'}
+        '422': {$ref: '#/components/responses/unprocessable'}
+        '429': {$ref: '#/components/responses/busy'}
+        '503': {$ref: '#/components/responses/unavailable'}
+        '504': {$ref: '#/components/responses/unknown'}
+        '507': {$ref: '#/components/responses/full'}
+
   /collections:
     post:
       operationId: restoreCollections

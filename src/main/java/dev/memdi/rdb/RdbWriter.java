@@ -12,8 +12,10 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.LinkedHashSet;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +28,7 @@ public final class RdbWriter implements RdbListener, Closeable {
   private final RdbOutput out;
   private final RdbOutput body;
   private final RdbOutput groups;
+  private final Set<Bytes> activeTimes = new LinkedHashSet<>(); // of the present key
   private ValueWriter value;
   private @Nullable RdbKey key;
   private long database = -1;
@@ -64,6 +67,9 @@ public final class RdbWriter implements RdbListener, Closeable {
   @Override
   public void piece(Piece piece) throws IOException {
     value.add(piece);
+    if (piece instanceof Piece.Consumer consumer && consumer.activeAt() != consumer.seenAt()) {
+      activeTimes.add(ActiveTimes.value(consumer));
+    }
   }
 
   @Override
@@ -73,6 +79,11 @@ public final class RdbWriter implements RdbListener, Closeable {
         database = key.database();
         out.put(Codes.DATABASE);
         out.number(database);
+      }
+      for (Bytes time : activeTimes) {
+        out.put(Codes.AUX);
+        out.string(Bytes.utf8(ActiveTimes.FIELD));
+        out.string(time);
       }
       if (key.expiresAt() != RdbKey.NEVER) {
         out.put(Codes.EXPIRY_MILLIS);
@@ -84,6 +95,7 @@ public final class RdbWriter implements RdbListener, Closeable {
       version = Math.max(version, value.version());
     }
     key = null;
+    activeTimes.clear();
     value = new ValueWriter(body, groups, forValkey);
   }
 

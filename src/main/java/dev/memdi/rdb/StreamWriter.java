@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes one stream as {@link StreamReader} describes it. It leaves out when consumers were last
- * active, since Redis 7.0 could not read that.
+ * active, since Redis 7.0 could not read that. A file has them as {@link ActiveTimes}.
  */
 final class StreamWriter {
   // The sizes of Redis' own nodes.

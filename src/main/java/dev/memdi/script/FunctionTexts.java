@@ -27,7 +27,7 @@ final class FunctionTexts {
 
   private static final int BYTES_OF_LIBRARY = 128 << 10;
 
-  private static final String COPIED = "copied-functions";
+  private static final String COPIED = ScriptCommand.COPIED_FUNCTIONS;
   private static final char FUNCTION = 'f'; // the SHA of its library's text
   private static final char LIBRARY = 'l'; // the SHA of its text
   private static final char TEXT = ScriptCommand.LIBRARY_TEXT;

@@ -1,5 +1,7 @@
 package dev.memdi.cli.backup;
 
+import dev.memdi.api.Database;
+import dev.memdi.api.Key;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.Revision;
 import dev.memdi.cli.client.NodeClient;
@@ -41,6 +43,7 @@ final class ClusterRestore {
       Map<String, String> names,
       boolean intoExisting,
       boolean createKeyspaces,
+      boolean keepDeadlines,
       Optional<String> engine) {}
 
   private final NodeClient node;
@@ -48,7 +51,8 @@ final class ClusterRestore {
   private final Plan plan;
   private final ProgressPrinter progress;
   private final AtomicReference<@Nullable IOException> failure = new AtomicReference<>();
-  private long written; // guarded by this
+  private long sent; // keys that are written or refused; guarded by this
+  private long refused; // guarded by this
 
   ClusterRestore(NodeClient node, CheckedBackup backup, Plan plan, ProgressPrinter progress) {
     this.node = node;
@@ -57,7 +61,7 @@ final class ClusterRestore {
     this.progress = progress;
   }
 
-  /** Returns the number of keys. The message of an exception says how many were written. */
+  /** Returns the number of keys. Throws unless all are written, and says how many were. */
   long run() throws IOException, InterruptedException {
     try {
       for (Part.Keyspace missing : check()) {
@@ -69,7 +73,6 @@ final class ClusterRestore {
       SortedMap<Integer, Part.Keyspace> there = KeyspaceList.read(node);
       raiseRevisions(there);
       write(there);
-      return written();
     } catch (UnfitException e) {
       throw e;
     } catch (IOException e) {
@@ -81,11 +84,17 @@ final class ClusterRestore {
                   node.reached(),
                   NodeUrl.reason(e),
                   written() > 0
-                      ? "%nmemdi: run it again with --into-existing to write all of them"
-                          .formatted()
+                      ? "%nmemdi: run it again with --into-existing --keyspace %s to write all of them"
+                          .formatted(String.join(",", plan.names.keySet()))
                       : ""),
           e);
     }
+    if (written() < keys()) {
+      throw new IOException(
+          "%d of %s were written to %s. The others are named above"
+              .formatted(written(), ProgressPrinter.keys(keys()), node.reached()));
+    }
+    return written();
   }
 
   /** The cluster can't take the backup. Nothing was changed. */
@@ -111,6 +120,7 @@ final class ClusterRestore {
       if (first.isEmpty()) {
         missing.add(KeyspaceList.copyOf(node, old, name));
       } else if (first.get() >= Keyspaces.FIRST_LEADERLESS
+          && !old.isLeaderless() // a reserved key of an earlier release must not stop the others
           && backup.needLeaders().contains(old.name())) {
         throw new UnfitException(
             ("the leaderless keyspace %s can't hold the backup's lists, sorted sets, streams, TTLs of"
@@ -188,23 +198,30 @@ final class ClusterRestore {
   /** Each lane reads the file for its own shards, so several leaders work at a time. */
   private void write(SortedMap<Integer, Part.Keyspace> there)
       throws IOException, InterruptedException {
-    Map<String, RestoredKeys> targets = new HashMap<>();
+    Map<Integer, RestoredKeys> targets = new HashMap<>(); // by the backup's shards
     for (Map.Entry<String, String> names : plan.names.entrySet()) {
       int first =
           firstShard(there, names.getValue())
               .orElseThrow(() -> new IOException("keyspace " + names.getValue() + " was dropped"));
-      targets.put(
-          names.getKey(),
-          new RestoredKeys(
-              node, Objects.requireNonNull(there.get(first)), first < Keyspaces.FIRST_LEADERLESS));
+      for (BackupReader.ShardSummary source : backup.shardsOf(names.getKey())) {
+        targets.put(
+            source.shard().number(),
+            new RestoredKeys(
+                node,
+                Objects.requireNonNull(there.get(first)),
+                first < Keyspaces.FIRST_LEADERLESS,
+                plan.keepDeadlines
+                    ? RestoredTtls.since(source.shard().madeAtMillis())
+                    : RestoredTtls.RESTARTED,
+                (key, reason) -> report(names.getValue(), key, reason)));
+      }
     }
     Part.Header header = backup.summary().header();
     int lanes = backup.largestPage() > LARGE_PAGE ? 1 : Math.min(LANES, header.shards());
     try (ExecutorService threads = Executors.newFixedThreadPool(lanes)) {
       for (int i = 0; i < lanes; i++) {
         int lane = i;
-        IntPredicate shards =
-            it -> it % lanes == lane && targets.containsKey(header.keyspaceOf(it));
+        IntPredicate shards = it -> it % lanes == lane && targets.containsKey(it);
         threads.execute(() -> writeShards(targets, shards));
       }
     }
@@ -217,15 +234,15 @@ final class ClusterRestore {
     }
   }
 
-  private void writeShards(Map<String, RestoredKeys> targets, IntPredicate shards) {
+  private void writeShards(Map<Integer, RestoredKeys> targets, IntPredicate shards) {
     try (RestoreBatches batches = new RestoreBatches(this::count)) {
       backup.read(
           shards,
-          (keyspace, _, page) -> {
+          (_, shard, page) -> {
             if (failure.get() != null) {
               throw new IOException("another lane has failed");
             }
-            batches.add(Objects.requireNonNull(targets.get(keyspace)), page);
+            batches.add(Objects.requireNonNull(targets.get(shard)), page);
           });
       batches.finish();
     } catch (IOException e) {
@@ -236,13 +253,21 @@ final class ClusterRestore {
   }
 
   private synchronized void count(RestoredKeys target, int more) {
-    written += more;
+    sent += more;
     progress.update(
-        "%s: %d of %s written".formatted(target.name(), written, ProgressPrinter.keys(keys())));
+        "%s: %d of %s written".formatted(target.name(), written(), ProgressPrinter.keys(keys())));
+  }
+
+  private synchronized void report(String keyspace, Key key, String reason) {
+    refused++;
+    int database = Database.of(key);
+    progress.print(
+        "memdi: key '%s' of keyspace %s%s was not restored: %s"
+            .formatted(key, keyspace, database == 0 ? "" : ", database " + database + ",", reason));
   }
 
   private synchronized long written() {
-    return written;
+    return Math.max(0, sent - refused);
   }
 
   private long keys() {

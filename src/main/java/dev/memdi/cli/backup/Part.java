@@ -65,6 +65,10 @@ public sealed interface Part {
     public Keyspace(String name, int shards) {
       this(name, shards, new TreeMap<>());
     }
+
+    public boolean isLeaderless() {
+      return "leaderless".equals(settings.get("mode"));
+    }
   }
 
   /** Starts a shard. The pages that follow have its keys at the given revision. */

@@ -33,7 +33,7 @@ final class RestoreBatches implements AutoCloseable {
   private CompletableFuture<?> sent = CompletableFuture.completedFuture(null);
 
   /**
-   * @param written gets the number of keys of each committed batch, on another thread
+   * @param written gets the number of keys of each finished batch, on another thread
    */
   RestoreBatches(ObjIntConsumer<RestoredKeys> written) {
     this.written = written;

@@ -1,5 +1,6 @@
 package dev.memdi.cli.backup;
 
+import dev.memdi.api.Keyspace;
 import dev.memdi.archive.store.ArchiveStore;
 import dev.memdi.archive.store.ArchiveStores;
 import dev.memdi.cli.client.ClusterCa;
@@ -15,15 +16,18 @@ import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.DateTimeException;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -44,8 +48,9 @@ import picocli.CommandLine.Spec;
           + " are missing.",
       "",
       "The whole backup is checked before the first key is written. Each key gets the TTL that it had"
-          + " left when the backup was made. An interrupted restore can be repeated with"
-          + " --into-existing.",
+          + " left when the backup was made, unless you add --keep-deadlines. A key that the cluster"
+          + " refuses is named, and all others are written. An interrupted restore can be repeated"
+          + " with --into-existing.",
       "",
       BackupCommand.S3_HELP,
       "",
@@ -59,13 +64,16 @@ import picocli.CommandLine.Spec;
       "Exit codes: 0 all keys were written, 1 some or all were not, 2 the command line is wrong.",
       "",
       "  memdi restore --at http://127.0.0.1:3001 monday.backup",
-      "  memdi restore s3://backups/archive --time 14:03 --into-existing",
+      "  memdi restore s3://backups/archive --time 14:03 --keyspace default --into-existing",
       "  memdi restore --check s3://backups/shop/monday.backup",
       "  memdi restore --keyspace default --as old --create-keyspaces monday.backup"
     },
     mixinStandardHelpOptions = true,
     sortOptions = false)
 public final class RestoreCommand implements Callable<Integer> {
+  /** A restore by time loses at most the writes of these last seconds: see docs/recovery.md. */
+  private static final Duration MAX_COPY_AGE = Duration.ofSeconds(15);
+
   @Spec private CommandSpec spec;
 
   @Mixin private NodesOption at = new NodesOption();
@@ -79,6 +87,13 @@ public final class RestoreCommand implements Callable<Integer> {
           "Restore even if the cluster has keys already. Keys that are in the backup are"
               + " overwritten, all others stay.")
   private boolean intoExisting;
+
+  @Option(
+      names = "--keep-deadlines",
+      description =
+          "Keys and fields expire at their original times, by this machine's clock. Those that have"
+              + " expired since stay expired, as tokens and locks must.")
+  private boolean keepDeadlines;
 
   @Option(
       names = "--create-keyspaces",
@@ -150,6 +165,9 @@ public final class RestoreCommand implements Callable<Integer> {
                 && !intoExisting
                 && !createKeyspaces),
         "--to-file writes into no cluster: leave out --at, --as, --into-existing and --create-keyspaces");
+    require(
+        toFile.isEmpty() || !keepDeadlines,
+        "the file of --to-file has the original deadlines: add --keep-deadlines when you restore it");
     Optional<Long> until = time.map(this::until);
     ProgressPrinter progress = new ProgressPrinter(spec.commandLine().getErr());
     try (ScratchFile scratch = new ScratchFile(CommandEnvironment.of(spec).variables())) {
@@ -164,6 +182,13 @@ public final class RestoreCommand implements Callable<Integer> {
       CheckedBackup backup = CheckedBackup.check(file, source, progress);
       describe(backup.summary());
       Map<String, String> names = names(backup.summary().header());
+      if (intoExisting && keyspaces.isEmpty()) {
+        long millis =
+            until
+                .map(it -> Math.min(it, System.currentTimeMillis()))
+                .orElse(backup.summary().header().madeAtMillis());
+        names.keySet().removeAll(outdatedCopies(backup, millis, progress));
+      }
       if (node.isPresent()) {
         restore(node.get(), backup, names, progress);
       }
@@ -226,14 +251,34 @@ public final class RestoreCommand implements Callable<Integer> {
       }
       names.put(name, as.orElse(name));
     }
+    names.remove(Keyspace.REFEREE); // a salvage of release 0.3 has it, and no client can write it
     return names;
+  }
+
+  /**
+   * The leaderless keyspaces that would go back further than the restore's time. An archive has
+   * only a daily copy of them, which must not overwrite a keyspace that nobody has asked for.
+   */
+  private static Set<String> outdatedCopies(
+      CheckedBackup backup, long millis, ProgressPrinter progress) {
+    Set<String> outdated = new HashSet<>();
+    for (Part.Keyspace keyspace : backup.summary().header().keyspaces()) {
+      long copied = backup.shardsOf(keyspace.name()).getFirst().shard().madeAtMillis();
+      if (keyspace.isLeaderless() && millis - copied > MAX_COPY_AGE.toMillis()) {
+        outdated.add(keyspace.name());
+        progress.print(
+            "memdi: warning: keyspace %1$s is left out: its copy of %2$s would undo later writes. --keyspace %1$s restores it"
+                .formatted(keyspace.name(), TimeText.format(copied, ZoneId.systemDefault())));
+      }
+    }
+    return outdated;
   }
 
   private void restore(
       NodeClient node, CheckedBackup backup, Map<String, String> names, ProgressPrinter progress)
       throws IOException, InterruptedException {
     node.useAllDatabases();
-    var plan = new ClusterRestore.Plan(names, intoExisting, createKeyspaces, engine);
+    var plan = new ClusterRestore.Plan(names, intoExisting, createKeyspaces, keepDeadlines, engine);
     long written = new ClusterRestore(node, backup, plan, progress).run();
     PrintWriter out = spec.commandLine().getOut();
     out.printf("%s were written to %s%n", ProgressPrinter.keys(written), node.reached());

@@ -1,66 +1,65 @@
 package dev.memdi.cli.backup;
 
-import static dev.memdi.config.RequestDefaults.LONGEST_TTL;
-
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.memdi.api.Bytes;
-import dev.memdi.api.Condition;
-import dev.memdi.api.Expiry;
-import dev.memdi.api.HashSlot;
 import dev.memdi.api.Key;
-import dev.memdi.api.Operation;
-import dev.memdi.api.Outcome;
 import dev.memdi.api.Result;
-import dev.memdi.api.Step;
-import dev.memdi.api.codec.ByteReader;
-import dev.memdi.api.codec.ByteWriter;
 import dev.memdi.api.codec.CollectionPart;
 import dev.memdi.api.codec.CopyStream;
-import dev.memdi.api.codec.MalformedBytesException;
-import dev.memdi.api.codec.OperationCodec;
-import dev.memdi.api.codec.OutcomeCodec;
 import dev.memdi.cli.client.NodeClient;
+import dev.memdi.cli.client.NodeClient.RefusedException;
 import dev.memdi.cli.client.Retry;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 
 /**
- * Writes keys of a backup into one keyspace, with retries. If a method throws, some of them may
- * have been set. Thread-safe.
+ * Writes keys of a backup into one keyspace, with retries. A key that the cluster refuses is
+ * reported, and the others are written. A method throws if the cluster takes no keys at all; some
+ * may have been written by then. One thread at a time may use it.
  */
 public final class RestoredKeys {
   private static final Retry RETRY = new Retry(Duration.ofMinutes(1));
 
   private static final Map<String, String> ABSENT = Map.of("If-None-Match", "*");
+  private static final Map<String, String> PRESENT = Map.of("If-Match", "*");
 
-  /** The keys of one {@code /mset}, which may be a transaction of several shards. */
-  private static final int MSET_KEYS = 256;
+  /** The problems that one key or the size of a batch can cause. */
+  private static final List<String> KEY_PROBLEMS =
+      List.of(
+          "condition-failed", "impossible", "internal", "needs-leader", "siblings", "wrong-type");
+
+  /** The conditions that the first piece of a collection tries before it does without. */
+  private static final int MAX_CONDITIONS = 4;
 
   private final NodeClient node;
   private final Part.Keyspace keyspace;
   private final boolean hasLeaders;
+  private final RestoredTtls ttls;
+  private final BiConsumer<Key, String> failures;
   private final String parameters;
-  private volatile boolean canImport;
+  private volatile boolean hasStringsRoute; // as far as the last request has shown
 
   /**
    * @param keyspace as the cluster has it
+   * @param failures gets each key that is not written, once, with the reason
    */
-  public RestoredKeys(NodeClient node, Part.Keyspace keyspace, boolean hasLeaders) {
+  public RestoredKeys(
+      NodeClient node,
+      Part.Keyspace keyspace,
+      boolean hasLeaders,
+      RestoredTtls ttls,
+      BiConsumer<Key, String> failures) {
     this.node = node;
     this.keyspace = keyspace;
     this.hasLeaders = hasLeaders;
+    this.ttls = ttls;
+    this.failures = failures;
     this.parameters = "?ack=quorum&timeout=15s&keyspace=" + keyspace.name();
-    this.canImport = hasLeaders;
   }
 
   String name() {
@@ -69,61 +68,37 @@ public final class RestoredKeys {
 
   /** A string has the same value in each attempt, so a late duplicate does no harm. */
   public void writeStrings(List<Result.Entry> entries) throws IOException {
-    if (canImport && tryImport(entries)) {
-      return;
-    }
-    for (int from = 0; from < entries.size(); from += MSET_KEYS) {
-      setOrHalve(entries.subList(from, Math.min(entries.size(), from + MSET_KEYS)));
+    Optional<RefusedException> refusal = refusalOf(() -> postStrings(ttls.now(entries, false)));
+    if (refusal.isPresent() && entries.size() == 1) {
+      failures.accept(entries.getFirst().key(), String.valueOf(refusal.get().getMessage()));
+    } else if (refusal.isPresent()) {
+      writeStrings(entries.subList(0, entries.size() / 2));
+      writeStrings(entries.subList(entries.size() / 2, entries.size()));
     }
   }
 
-  /**
-   * One attempt with the binary route of {@code memdi import}. After any failure, {@code /mset}
-   * takes over: all releases and keyspaces have it, and its errors say whether to repeat.
-   */
-  private boolean tryImport(List<Result.Entry> entries) {
-    Map<Integer, List<Step>> shards = new TreeMap<>();
-    for (Result.Entry entry : entries) {
-      Expiry expiry =
-          entry.ttl().<Expiry>map(it -> new Expiry.After(within(it))).orElse(Expiry.NEVER);
-      shards
-          .computeIfAbsent(
-              HashSlot.shardOf(HashSlot.of(entry.key()), keyspace.shards()), _ -> new ArrayList<>())
-          .add(
-              new Step.Make(
-                  new Operation.Set(entry.key(), entry.value(), expiry, Condition.ALWAYS)));
-    }
-    ByteWriter out = new ByteWriter();
-    shards.values().forEach(it -> OperationCodec.write(new Operation.Steps(List.of(), it), out));
-    try {
-      ByteReader in =
-          new ByteReader(Bytes.wrap(node.post("/import" + parameters, out.toBytes().array())));
-      for (int i = 0; i < shards.size(); i++) {
-        if (!(OutcomeCodec.read(in) instanceof Outcome.Done(Result.Many(List<Result> results), _))
-            || results.stream().anyMatch(Result.Failed.class::isInstance)) {
-          return false;
+  /** Asks for the route without a body first: a node may reset a connection with an unread body. */
+  private void postStrings(List<Result.Entry> entries) throws IOException {
+    String target = "/strings" + parameters + (hasLeaders ? "" : "&read=quorum");
+    if (!hasStringsRoute) {
+      try {
+        node.send("POST", target);
+      } catch (RefusedException e) {
+        if (!e.isNotFound()) {
+          throw e;
         }
+        new JsonStrings(node, keyspace, parameters).write(entries);
+        return;
       }
-      return true;
-    } catch (IOException | MalformedBytesException e) {
-      if (e instanceof NodeClient.RefusedException no && !no.isTransient() && !no.is("too-large")) {
-        canImport = false;
-      }
-      return false;
     }
-  }
-
-  private void setOrHalve(List<Result.Entry> entries) throws IOException {
-    boolean replaces = KeyspaceList.wantsContexts(keyspace);
-    if (!fits(entries, replaces ? () -> replace(entries) : () -> set(entries))) {
-      setOrHalve(entries.subList(0, entries.size() / 2));
-      setOrHalve(entries.subList(entries.size() / 2, entries.size()));
-    }
+    hasStringsRoute = false; // a retry may reach another node
+    var _ = node.post(target, CopyStream.pageBytes(entries).array());
+    hasStringsRoute = true;
   }
 
   /** Writes whole collections. A late duplicate replaces each with the same elements. */
   void writeCollections(List<Result.Entry> parts) throws IOException {
-    if (fits(parts, () -> postParts(parts, Map.of()))) {
+    if (refusalOf(() -> postParts(parts, Map.of())).isEmpty()) {
       return;
     }
     List<Integer> starts =
@@ -147,124 +122,110 @@ public final class RestoredKeys {
   /** Writes one large collection, piece by piece. */
   final class Pieces {
     private final long begunNanos = System.nanoTime();
-    private Optional<Duration> ttl = Optional.empty();
-    private boolean isGone;
+    private Optional<Duration> ttl = Optional.empty(); // when the first piece was sent
+    private boolean hasEnded; // the key has failed or expired
 
-    /**
-     * A late duplicate of the first piece would delete the later ones. So each attempt holds only
-     * for the revision that the key had before it.
-     */
     void write(List<Result.Entry> parts) throws IOException {
-      Result.Entry first = parts.getFirst();
-      boolean begins = CollectionPart.of(first.value()).first();
-      ttl = ttl.or(first::ttl);
-      Retry.Attempt attempt =
-          () -> {
-            Map<String, String> condition = unchanged(first.key());
-            isGone = !begins && condition.equals(ABSENT);
-            try {
-              if (!isGone) {
-                postParts(parts, hasLeaders ? condition : Map.of());
-              }
-            } catch (NodeClient.RefusedException e) {
-              throw e.is("condition-failed") ? new IOException(e.getMessage(), e) : e;
-            }
-          };
-      if (!isGone && !fits(parts, attempt)) {
+      if (hasEnded) {
+        return;
+      }
+      Key key = parts.getFirst().key();
+      boolean begins = CollectionPart.of(parts.getFirst().value()).first();
+      if (begins) {
+        ttl = ttls.now(parts.subList(0, 1), true).getFirst().ttl();
+      }
+      Optional<RefusedException> refusal =
+          begins ? replace(parts) : refusalOf(() -> extend(key, parts));
+      if (refusal.isEmpty()) {
+        return;
+      }
+      if (refusal.get().isSizeRelated() && parts.size() > 1) {
         write(parts.subList(0, parts.size() / 2));
         write(parts.subList(parts.size() / 2, parts.size()));
+        return;
       }
+      hasEnded = true;
       Duration age = Duration.ofNanos(System.nanoTime() - begunNanos);
-      if (isGone && ttl.filter(left -> left.compareTo(age) <= 0).isEmpty()) {
-        throw new IOException(
-            first.key()
-                + " was deleted or evicted while its parts were written. Keep clients out, and"
-                + " give the keyspace room for all keys");
+      if (!refusal.get().is("condition-failed")) {
+        String reason = refusal.get().getMessage();
+        failures.accept(key, reason + (begins ? "" : ". The cluster has only a part of it"));
+      } else if (ttl.filter(left -> left.compareTo(age) <= 0).isEmpty()) {
+        failures.accept(
+            key,
+            "it was deleted or evicted while its parts were written. Keep clients out, and give"
+                + " the keyspace room for all keys");
       }
     }
-  }
 
-  /** The condition that a key stays as it is. Earlier releases have none, or ignore it. */
-  private Map<String, String> unchanged(Key key) throws IOException {
-    String read = hasLeaders ? "linearizable" : "quorum";
-    String target = path(key) + "/type?read=" + read + "&timeout=15s&keyspace=" + name();
-    try {
-      return node.header(target, "Memdi-Revision")
-          .map(revision -> Map.of("If-Match", '"' + revision + '"'))
-          .orElse(Map.of());
-    } catch (NodeClient.RefusedException e) {
-      if (e.isTransient()) {
-        throw e;
+    /**
+     * Writes the first piece. A late duplicate of it would delete the later pieces, so it holds
+     * only for the revision that the key has. A hash whose fields expire may never keep a revision
+     * for long enough. The piece then has no condition, and its outcome must be known.
+     */
+    private Optional<RefusedException> replace(List<Result.Entry> parts) throws IOException {
+      Map<String, String> next = hasLeaders ? ABSENT : Map.of();
+      for (int i = 0; i < MAX_CONDITIONS; i++) {
+        Map<String, String> condition = next;
+        Optional<RefusedException> refusal = refusalOf(() -> postParts(parts, condition));
+        if (refusal.filter(it -> it.is("condition-failed")).isEmpty()) {
+          return refusal;
+        }
+        long revision = refusal.get().revision();
+        next = revision == 0 ? ABSENT : Map.of("If-Match", "\"" + revision + '"');
       }
-      return e.is("not-found") ? ABSENT : Map.of();
+      return refusalOf(() -> {
+        try {
+          postParts(parts, Map.of());
+        } catch (IOException e) {
+          if (e instanceof RefusedException refused && !refused.mayBeDone()) {
+            throw e;
+          }
+          String reason = "the outcome of its first part is unknown: " + e.getMessage();
+          throw new RefusedException(409, true, reason, "urn:memdi:impossible");
+        }
+      });
+    }
+
+    /** A late duplicate of a later piece writes the same elements. It must not create the key. */
+    private void extend(Key key, List<Result.Entry> parts) throws IOException {
+      if (!hasLeaders && !key.bytes().isEmpty()) { // no condition here, and no path for that key
+        try {
+          node.send("GET", path(key) + "/type?read=quorum&timeout=15s&keyspace=" + name());
+        } catch (RefusedException e) {
+          if (e.is("not-found")) {
+            throw new RefusedException(412, false, "it is gone", "urn:memdi:condition-failed");
+          } else if (e.isTransient()) {
+            throw e;
+          }
+        }
+      }
+      postParts(parts, hasLeaders ? PRESENT : Map.of());
     }
   }
 
   private void postParts(List<Result.Entry> parts, Map<String, String> headers) throws IOException {
-    node.writeKey(
-        "POST", "/collections" + parameters, headers, CopyStream.pageBytes(parts).array());
+    byte[] page = CopyStream.pageBytes(ttls.now(parts, true)).array();
+    node.writeKey("POST", "/collections" + parameters, headers, page);
   }
 
-  /** Repeats a write until it is done. Returns false if the node wants fewer entries at a time. */
-  private static boolean fits(List<Result.Entry> entries, Retry.Attempt write) throws IOException {
+  /** Retries a write until it is done, or refused because of its keys or its size. */
+  private static Optional<RefusedException> refusalOf(Retry.Attempt write) throws IOException {
     try {
       RETRY.run(write);
-      return true;
-    } catch (NodeClient.RefusedException e) {
-      if (!e.isSizeRelated() || entries.size() == 1) {
-        throw new IOException(entries.getFirst().key() + ": " + e.getMessage(), e);
+      return Optional.empty();
+    } catch (RefusedException e) {
+      if ((e.isSizeRelated() && !e.is("no-such-keyspace"))
+          || KEY_PROBLEMS.stream().anyMatch(e::is)) {
+        return Optional.of(e);
       }
-      return false;
+      throw e;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("interrupted");
     }
   }
 
-  private void set(List<Result.Entry> entries) throws IOException {
-    if (entries.size() == 1) {
-      set(entries.getFirst(), Map.of());
-      return;
-    }
-    ObjectNode body = JsonNodeFactory.instance.objectNode();
-    ArrayNode sets = body.putArray("sets");
-    for (Result.Entry entry : entries) {
-      ObjectNode set = sets.addObject();
-      set.put("keyBase64", entry.key().bytes().array());
-      set.put("valueBase64", entry.value().array());
-      entry.ttl().ifPresent(ttl -> set.put("ttl", text(ttl)));
-    }
-    node.send("POST", "/mset" + parameters, body.toString());
-  }
-
-  private void set(Result.Entry entry, Map<String, String> headers) throws IOException {
-    String ttl = entry.ttl().map(left -> "&ttl=" + text(left)).orElse("");
-    node.writeKey("PUT", path(entry.key()) + parameters + ttl, headers, entry.value().array());
-  }
-
-  /**
-   * Replaces all siblings of each key. For keyspaces in which a write without a causal context adds
-   * a sibling or is refused.
-   */
-  private void replace(List<Result.Entry> entries) throws IOException {
-    for (Result.Entry entry : entries) {
-      String context =
-          node.context(path(entry.key()) + "?read=quorum&timeout=15s&keyspace=" + name());
-      set(entry, Map.of(NodeClient.CONTEXT, context));
-    }
-  }
-
-  private static Duration within(Duration ttl) {
-    return ttl.compareTo(LONGEST_TTL) > 0
-        ? LONGEST_TTL
-        : Duration.ofMillis(Math.max(1, ttl.toMillis()));
-  }
-
-  private static String text(Duration ttl) {
-    return within(ttl).toMillis() + "ms";
-  }
-
-  private static String path(Key key) {
+  static String path(Key key) {
     return "/kv/" + HexFormat.of().withPrefix("%").withUpperCase().formatHex(key.bytes().array());
   }
 }

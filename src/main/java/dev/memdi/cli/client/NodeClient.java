@@ -3,6 +3,7 @@ package dev.memdi.cli.client;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.memdi.cli.terminal.TerminalText;
 import java.io.IOException;
@@ -71,6 +72,7 @@ public final class NodeClient {
     private final int status;
     private final boolean unknown;
     private final String type;
+    private final long revision;
 
     /**
      * @param unknown whether the request may have been done all the same
@@ -83,7 +85,13 @@ public final class NodeClient {
      * @param type of the problem, as in {@code urn:memdi:not-found}
      */
     public RefusedException(int status, boolean unknown, String message, String type) {
+      this(status, unknown, message, type, 0);
+    }
+
+    private RefusedException(
+        int status, boolean unknown, String message, String type, long revision) {
       super(message);
+      this.revision = revision;
       this.type = type;
       this.status = status;
       this.unknown = unknown;
@@ -92,6 +100,16 @@ public final class NodeClient {
     /** Whether the problem has this type, as in {@code not-found}. */
     public boolean is(String name) {
       return type.equals("urn:memdi:" + name);
+    }
+
+    /** The revision of the key whose condition has failed, or 0. */
+    public long revision() {
+      return revision;
+    }
+
+    /** Whether the key or the route does not exist. */
+    public boolean isNotFound() {
+      return status == 404;
     }
 
     public boolean mayBeDone() {
@@ -187,13 +205,6 @@ public final class NodeClient {
       throw new IOException(nodes.get(current) + " returns no context of keys");
     }
     return context;
-  }
-
-  /** Reads a route, and returns one header of its answer. */
-  public Optional<String> header(String target, String name) throws IOException {
-    HttpURLConnection connection = open("GET", target);
-    answer(connection);
-    return Optional.ofNullable(connection.getHeaderField(name));
   }
 
   /** Opens a response that is a stream, such as a watch or the snapshot of a shard. */
@@ -300,7 +311,11 @@ public final class NodeClient {
       // a proxy that has lost the node's answer returns 502 or 504, without an outcome
       boolean unknown = field(text, "outcome").map("unknown"::equals).orElse(status >= 500);
       throw new RefusedException(
-          status, unknown, reason(status, text), field(text, "type").orElse(""));
+          status,
+          unknown,
+          reason(status, text),
+          field(text, "type").orElse(""),
+          member(text, "revision").asLong());
     }
   }
 
@@ -324,10 +339,14 @@ public final class NodeClient {
 
   /** Returns a text of a problem document. */
   public static Optional<String> field(String problem, String name) {
+    return Optional.ofNullable(member(problem, name).textValue());
+  }
+
+  private static JsonNode member(String problem, String name) {
     try {
-      return Optional.ofNullable(JSON.readTree(problem).path(name).textValue());
+      return JSON.readTree(problem).path(name);
     } catch (JsonProcessingException e) {
-      return Optional.empty(); // a proxy may answer with a page of its own
+      return JSON.missingNode(); // a proxy may answer with a page of its own
     }
   }
 }

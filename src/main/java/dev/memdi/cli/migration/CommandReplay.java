@@ -11,6 +11,7 @@ import dev.memdi.command.CommandContext;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.registry.DataCommands;
 import dev.memdi.command.registry.ScriptCommand;
+import dev.memdi.rdb.ActiveTimes;
 import dev.memdi.rdb.Piece;
 import dev.memdi.rdb.PieceCommands;
 import dev.memdi.rdb.RdbKey;
@@ -42,6 +43,7 @@ final class CommandReplay implements RdbListener {
   private static final Set<String> CACHING = Set.of("PFCOUNT", "SCRIPT");
 
   private final ImportTarget target;
+  private final ActiveTimes activeTimes = new ActiveTimes();
   private final KeyScope scope;
   private @Nullable List<List<Bytes>> transaction;
   private int selected;
@@ -108,6 +110,7 @@ final class CommandReplay implements RdbListener {
   public void aux(Bytes name, Bytes value) {
     switch (name.utf8()) {
       case "lua" -> add(0, words("SCRIPT", "LOAD", value));
+      case ActiveTimes.FIELD -> activeTimes.add(value);
       case "repl-stream-db" -> selected = (int) number(value);
       default -> {}
     }
@@ -151,7 +154,7 @@ final class CommandReplay implements RdbListener {
       delete(key.database(), key.name());
       isNew = false;
     }
-    for (List<Bytes> words : PieceCommands.of(key.name(), piece)) {
+    for (List<Bytes> words : PieceCommands.of(key.name(), activeTimes.applyTo(piece))) {
       if (upper(words.getFirst()).equals("HPEXPIREAT")) {
         expireFields(key.database(), words, "PXAT");
       } else {
@@ -162,6 +165,7 @@ final class CommandReplay implements RdbListener {
 
   @Override
   public void endOfKey() {
+    activeTimes.clear();
     if (needsTtl) {
       add(key.database(), words("PEXPIREAT", key.name(), deadline(key.expiresAt())));
     }

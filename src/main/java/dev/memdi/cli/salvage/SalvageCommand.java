@@ -153,7 +153,7 @@ public final class SalvageCommand implements Callable<Integer> {
       SalvageReport report;
       String summary;
       try {
-        backup.begin(salvage.shardTime() == 0 ? now : salvage.shardTime());
+        backup.begin(salvage.shardTime() == 0 ? now : salvage.shardTime(), now);
         report = salvage.run(now, new ShardReplay.Spill(scratch, Runtime.getRuntime().maxMemory()));
         if (!acceptLoss && !report.losses().isEmpty()) {
           return refuse(survivors, report.losses(), err);

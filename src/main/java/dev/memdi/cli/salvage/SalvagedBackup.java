@@ -30,7 +30,8 @@ final class SalvagedBackup implements SalvageOutput, Closeable {
   private final ProgressPrinter progress;
   private @Nullable BackupWriter writer;
   private BackupWriter.@Nullable Mark start; // of the present shard
-  private long madeAtMillis;
+  private long shardTime;
+  private long nowMillis;
   private String shard = "";
   private long keysOfShard;
 
@@ -58,9 +59,11 @@ final class SalvagedBackup implements SalvageOutput, Closeable {
     return new Part.Keyspace(stored.name(), stored.keyspace().shards(), settings);
   }
 
-  void begin(long timeMillis) throws IOException {
-    madeAtMillis = timeMillis;
-    writer = BackupWriter.create(file, new Part.Header(keyspaces, timeMillis));
+  /** TTLs count from {@code shardTime} with leaders, and from {@code nowMillis} without. */
+  void begin(long shardTime, long nowMillis) throws IOException {
+    this.shardTime = shardTime;
+    this.nowMillis = nowMillis;
+    writer = BackupWriter.create(file, new Part.Header(keyspaces, shardTime));
   }
 
   @Override
@@ -68,7 +71,10 @@ final class SalvagedBackup implements SalvageOutput, Closeable {
     start = writer().mark();
     shard = BackupText.part(keyspaces, number);
     keysOfShard = 0;
-    writer().beginShard(new Part.Shard(number, revision, madeAtMillis));
+    String name = new Part.Header(keyspaces, shardTime).keyspaceOf(number);
+    boolean isLeaderless =
+        keyspaces.stream().anyMatch(it -> it.name().equals(name) && it.isLeaderless());
+    writer().beginShard(new Part.Shard(number, revision, isLeaderless ? nowMillis : shardTime));
   }
 
   @Override

@@ -55,6 +55,9 @@ public enum ScriptCommand {
   public static final Key LIBRARIES =
       Database.key(Database.SCRIPTS, Bytes.utf8("loaded-functions{06S}"));
 
+  /** The start of the names of the hashes in which other shards keep copies of functions. */
+  public static final String COPIED_FUNCTIONS = "copied-functions";
+
   /** The first letter of the fields of {@link #LIBRARIES} that hold a library's text. */
   public static final char LIBRARY_TEXT = 't';
 

@@ -33,7 +33,8 @@ final class SurvivingKeyspaces {
   }
 
   /**
-   * Returns them in the order of a backup: first those with leaders.
+   * Returns them in the order of a backup: first those with leaders. Like a backup, it leaves out
+   * the internal ones.
    *
    * @param nodes the one with the newest catalog first
    */
@@ -94,6 +95,7 @@ final class SurvivingKeyspaces {
     for (StoppedNode node : nodes) {
       for (CreatedKeyspaces list : List.of(node.catalog().keyspaces(), node.created())) {
         list.inOrder().stream()
+            .filter(created -> !Keyspace.isInternal(created.keyspace().name()))
             .filter(created -> !isDropped(created, list))
             .forEach(created -> byNumber.putIfAbsent(created.number(), created));
       }

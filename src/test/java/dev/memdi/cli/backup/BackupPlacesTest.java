@@ -29,6 +29,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -210,6 +211,43 @@ class BackupPlacesTest {
     }
   }
 
+  /** Each field that expires changes the revision of its hash, as this write does. */
+  @Test
+  void largeCollectionReplacesOneWhoseRevisionKeepsChanging() throws Exception {
+    restoreThrough("restless", hashOfThreePieces(Optional.empty()), changesHash("restless", 0));
+
+    for (int i = 0; i < 6; i++) {
+      assertThat(node.send("GET", "/kv/h/fields/f" + i + "?keyspace=restless")).hasSize(400_000);
+    }
+  }
+
+  @Test
+  void firstPieceWithoutAConditionIsNotSentTwice() throws Exception {
+    assertFails(
+        tryRestoreThrough(
+            "unsure", hashOfThreePieces(Optional.empty()), changesHash("unsure", 504)),
+        "key 'h' of keyspace unsure",
+        "0 of 1 key");
+  }
+
+  /** Writes to the hash before each piece, and answers a piece without a condition by itself. */
+  private static BiFunction<String, HttpRequest, Integer> changesHash(String keyspace, int status) {
+    return (path, request) -> {
+      if (!path.equals("/collections")) {
+        return 0;
+      }
+      String words = "{\"words\": [\"HINCRBY\", \"h\", \"other\", \"1\"]}";
+      try {
+        node.send("POST", "/command?keyspace=" + keyspace, words);
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+      return request.headers().map().keySet().stream().anyMatch(it -> it.startsWith("If-"))
+          ? 0
+          : status;
+    };
+  }
+
   private static Part.Page hashOfThreePieces(Optional<Duration> ttl) {
     List<Result.Entry> parts = new ArrayList<>();
     for (int i = 0; i < 6; i++) {
@@ -226,7 +264,7 @@ class BackupPlacesTest {
     for (String name : List.of("deleted", "loose")) {
       Ended ended = restoreAndDeleteAfterFirstPiece(name, Optional.of(Duration.ofHours(1)));
 
-      assertFails(ended, "h was deleted or evicted");
+      assertFails(ended, "key 'h'", "deleted or evicted");
       assertThat(node.send("GET", "/kv?keyspace=" + name)).contains("\"entries\":[]");
     }
   }
@@ -293,8 +331,8 @@ class BackupPlacesTest {
     restoreThrough(
         "earlier",
         new Part.Page(entries, false),
-        (path, _) -> paths.add(path) && path.equals("/import") ? 404 : 0);
-    assertThat(paths).containsOnlyOnce("/import");
+        (path, _) -> paths.add(path) && path.equals("/strings") ? 404 : 0);
+    assertThat(paths).contains("/strings", "/mset");
     restoreThrough(
         "today", new Part.Page(entries, false), (path, _) -> path.equals("/mset") ? 404 : 0);
 
@@ -359,10 +397,6 @@ class BackupPlacesTest {
         return;
       }
       var answer = HTTP.send(request.build(), HttpResponse.BodyHandlers.ofByteArray());
-      answer
-          .headers()
-          .firstValue("Memdi-Revision")
-          .ifPresent(value -> exchange.getResponseHeaders().add("Memdi-Revision", value));
       int length = answer.body().length;
       exchange.sendResponseHeaders(answer.statusCode(), length == 0 ? -1 : length);
       exchange.getResponseBody().write(answer.body());

@@ -15,6 +15,7 @@ import dev.memdi.cli.backup.BackupCommand;
 import dev.memdi.cli.backup.Part;
 import dev.memdi.cli.backup.RestoreCommand;
 import dev.memdi.cli.backup.RestoredKeys;
+import dev.memdi.cli.backup.RestoredTtls;
 import dev.memdi.testkit.MemdiTestKit;
 import java.io.IOException;
 import java.net.URI;
@@ -132,7 +133,13 @@ class NodeSignInTest {
         new Result.Entry(Key.utf8("k"), Bytes.utf8("v"), new Revision(1), Optional.empty());
     for (List<Result.Entry> entries : List.of(List.of(entry), List.of(entry, entry))) {
       assertThatThrownBy(() ->
-              new RestoredKeys(client, new Part.Keyspace("default", 1), true).writeStrings(entries))
+              new RestoredKeys(
+                      client,
+                      new Part.Keyspace("default", 1),
+                      true,
+                      RestoredTtls.RESTARTED,
+                      (_, _) -> {})
+                  .writeStrings(entries))
           .isInstanceOf(IOException.class)
           .hasMessageContaining("set MEMDI_USER and MEMDI_SECRET");
     }

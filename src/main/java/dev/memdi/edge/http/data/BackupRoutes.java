@@ -1,21 +1,9 @@
 package dev.memdi.edge.http.data;
 
 import dev.memdi.access.Need;
-import dev.memdi.api.Bytes;
-import dev.memdi.api.Condition;
-import dev.memdi.api.Key;
-import dev.memdi.api.Operation;
-import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
-import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
-import dev.memdi.api.Siblings;
-import dev.memdi.api.Step;
-import dev.memdi.api.codec.ByteReader;
-import dev.memdi.api.codec.CollectionPart;
 import dev.memdi.api.codec.CopyStream;
-import dev.memdi.api.codec.MalformedBytesException;
-import dev.memdi.api.feature.Feature;
 import dev.memdi.edge.http.route.GuardedServices;
 import dev.memdi.edge.http.route.ProblemType;
 import dev.memdi.edge.http.route.Rejection;
@@ -23,17 +11,12 @@ import dev.memdi.edge.http.route.RequestContext;
 import dev.memdi.edge.http.route.RequestContext.Sending;
 import dev.memdi.edge.http.route.Responses;
 import dev.memdi.edge.http.route.Route;
-import dev.memdi.routing.FeatureCheck;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.ShardCopy;
-import dev.memdi.routing.guard.SizeCheck;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
@@ -41,7 +24,7 @@ import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.stream.javadsl.Source;
 
-/** Routes for backup and restore. A restore writes plain values with {@code /import}. */
+/** Routes for backup and restore. {@link RestoreRoutes} write the keys. */
 public final class BackupRoutes {
   private static final Route RAISE =
       new Route(
@@ -69,7 +52,8 @@ public final class BackupRoutes {
             Need.OPERATE,
             Set.of("keyspace", "timeout"),
             BackupRoutes::copyAll),
-        Route.write(HttpMethods.POST, "/collections", BackupRoutes::restore),
+        RestoreRoutes.STRINGS,
+        RestoreRoutes.COLLECTIONS,
         RAISE);
   }
 
@@ -163,105 +147,6 @@ public final class BackupRoutes {
             Source.fromGraph(new SnapshotSource(copy, head)));
       }
     };
-  }
-
-  /**
-   * Writes the collections of a backup, as {@link #copy} sends them. The first part of a key
-   * replaces it; later parts add to it. The parts of a single key may have a condition.
-   */
-  private static CompletionStage<HttpResponse> restore(RequestContext context) {
-    Sending sending = context.sending();
-    Conditions conditions = Conditions.of(context);
-    return context
-        .body()
-        .read("the body", context.limits().message())
-        .thenCompose(body -> {
-          List<CompletableFuture<?>> writes = new ArrayList<>();
-          List<Operation.Steps> all = writes(context, sending, body);
-          if (sending.router().keyspace().isLeaderless()
-              || all.stream().flatMap(it -> it.keys().stream()).distinct().limit(2).count() > 1) {
-            context.refuseHeaders("If-Match", "If-None-Match");
-          }
-          for (Operation.Steps write : all) {
-            writes.add(
-                conditions
-                    .submit(sending, condition -> onlyIf(condition, write))
-                    .thenAccept(done -> check(context, done))
-                    .toCompletableFuture());
-          }
-          return CompletableFuture.allOf(writes.toArray(CompletableFuture[]::new));
-        })
-        .thenApply(_ -> Responses.empty(204));
-  }
-
-  private static Operation onlyIf(Condition condition, Operation.Steps write) {
-    return condition.equals(Condition.ALWAYS)
-        ? write
-        : new Operation.Steps(
-            List.of(new Operation.Check(write.keys().getFirst(), condition)), write.steps());
-  }
-
-  /** One write for each shard. */
-  private static List<Operation.Steps> writes(RequestContext context, Sending sending, Bytes body) {
-    if (!body.isEmpty() && !sending.router().has(Feature.COLLECTIONS)) {
-      throw new Rejection(ProblemType.IMPOSSIBLE, Feature.COLLECTIONS.refusal().message());
-    }
-    Condition replaced = replaced(sending);
-    Map<Integer, List<Step>> shards = new TreeMap<>();
-    try {
-      for (Result.Entry entry :
-          body.isEmpty() ? List.<Result.Entry>of() : CopyStream.readPage(new ByteReader(body))) {
-        Key key = RequestContext.nonEmptyKey(entry.key().bytes());
-        shards
-            .computeIfAbsent(sending.router().shardOf(key), _ -> new ArrayList<>())
-            .addAll(steps(key, entry, replaced));
-      }
-    } catch (MalformedBytesException e) {
-      throw Rejection.invalid("the body is not a page of a backup: " + e.getMessage());
-    }
-    List<Operation.Steps> writes =
-        shards.values().stream().map(steps -> new Operation.Steps(List.of(), steps)).toList();
-    // before the first write, since a refused request must have changed nothing
-    for (Operation write : writes) {
-      if (sending.router().keyspace().isLeaderless() && FeatureCheck.needsLeader(write)) {
-        context.rejectIf(Optional.of(FeatureCheck.CANNOT_MERGE));
-      }
-      context.rejectIf(SizeCheck.refuse(write, context.limits()));
-      context.rejectIf(FeatureCheck.ofCluster(sending.router(), write));
-    }
-    return writes;
-  }
-
-  /** Some keyspaces refuse a deletion that has neither a context nor a condition. */
-  private static Condition replaced(Sending sending) {
-    return sending
-        .router()
-        .leaderless()
-        .filter(keyspace -> keyspace.siblings().blind() == Siblings.Blind.REFUSE)
-        .map(_ -> Condition.PRESENT)
-        .orElse(Condition.ALWAYS);
-  }
-
-  private static List<Step> steps(Key key, Result.Entry entry, Condition replaced) {
-    CollectionPart part = CollectionPart.of(entry.value());
-    List<Step> steps = new ArrayList<>();
-    if (part.first()) {
-      steps.add(new Step.Make(new Operation.Delete(key, replaced)));
-    }
-    steps.add(new Step.Alter(key, part.type(), part.toEdit()));
-    entry.ttl().ifPresent(_ -> steps.add(new Step.Retime(key, entry.ttl(), Step.When.ALWAYS)));
-    return steps;
-  }
-
-  private static void check(RequestContext context, Outcome.Done done) {
-    if (done.result() instanceof Result.Many(List<Result> results)) {
-      for (Result result : results) {
-        if (result instanceof Result.Failed(Refusal refusal)
-            && !(refusal instanceof Refusal.ConditionFailed)) { // there was nothing to delete
-          throw new Rejection(context.node().problem(refusal));
-        }
-      }
-    }
   }
 
   /** Raises the revisions of a keyspace above those of a backup, before its keys are restored. */

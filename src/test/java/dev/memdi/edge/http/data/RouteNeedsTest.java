@@ -74,6 +74,7 @@ class RouteNeedsTest extends HttpEdgeFixture {
           Map.entry("POST /command", new Example("/command", "{\"words\":[\"LLEN\",\"l\"]}")),
           Map.entry("POST /resp", new Example("/resp", "QUIT\r\n")),
           Map.entry("POST /collections", new Example("/collections", "")),
+          Map.entry("POST /strings", new Example("/strings", "")),
           Map.entry("GET /import", new Example("/import")),
           Map.entry("POST /import", new Example("/import", "")),
           Map.entry("POST /revisions", new Example("/revisions?above=7", "")),

@@ -1,0 +1,233 @@
+package dev.memdi.edge.http.data;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Condition;
+import dev.memdi.api.Database;
+import dev.memdi.api.Expiry;
+import dev.memdi.api.Key;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Refusal;
+import dev.memdi.api.Result;
+import dev.memdi.api.Siblings;
+import dev.memdi.api.Step;
+import dev.memdi.api.codec.ByteReader;
+import dev.memdi.api.codec.CollectionPart;
+import dev.memdi.api.codec.CopyStream;
+import dev.memdi.api.codec.MalformedBytesException;
+import dev.memdi.api.feature.Feature;
+import dev.memdi.command.registry.ScriptCommand;
+import dev.memdi.edge.http.route.ProblemType;
+import dev.memdi.edge.http.route.Rejection;
+import dev.memdi.edge.http.route.RequestContext;
+import dev.memdi.edge.http.route.RequestContext.Sending;
+import dev.memdi.edge.http.route.Responses;
+import dev.memdi.edge.http.route.Route;
+import dev.memdi.routing.FeatureCheck;
+import dev.memdi.routing.guard.SizeCheck;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.apache.pekko.http.javadsl.model.HttpMethods;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+
+/**
+ * Routes that write a page of a backup, in the format of {@link CopyStream}. Keys are in the body,
+ * so they may be empty. A TTL of zero deletes its key.
+ */
+final class RestoreRoutes {
+  static final Route STRINGS =
+      Route.write(HttpMethods.POST, "/strings", RestoreRoutes::strings, "read");
+  static final Route COLLECTIONS =
+      Route.write(HttpMethods.POST, "/collections", RestoreRoutes::collections);
+
+  /** These keys are not restored: each shard copies a function again at its first call. */
+  private static final Bytes COPIED_FUNCTIONS =
+      Database.key(Database.SCRIPTS, Bytes.utf8(ScriptCommand.COPIED_FUNCTIONS)).bytes();
+
+  private RestoreRoutes() {}
+
+  /** Replaces each key with a string. */
+  private static CompletionStage<HttpResponse> strings(RequestContext context) {
+    Sending sending = context.sending();
+    context.refuseHeaders("If-Match", "If-None-Match");
+    return withPage(
+        context,
+        page -> {
+          List<Step> steps = new ArrayList<>();
+          CompletionStage<?> planned = CompletableFuture.completedFuture(null);
+          for (Result.Entry entry : page) { // in turn, since each read returns whole values
+            planned =
+                planned
+                    .thenCompose(_ -> replacement(sending, entry.key()))
+                    .thenAccept(condition -> steps.add(step(entry, condition)));
+          }
+          return planned.thenCompose(_ -> write(context, sending, steps, Conditions.of(context)));
+        });
+  }
+
+  private static Step step(Result.Entry string, Condition condition) {
+    if (string.ttl().filter(ttl -> ttl.toMillis() < 1).isPresent()) {
+      return new Step.Make(new Operation.Delete(string.key(), condition));
+    }
+    Expiry expiry = string.ttl().<Expiry>map(Expiry.After::new).orElse(Expiry.NEVER);
+    return new Step.Make(new Operation.Set(string.key(), string.value(), expiry, condition));
+  }
+
+  /** The condition with which a string replaces all siblings of its key. */
+  private static CompletionStage<Condition> replacement(Sending sending, Key key) {
+    if (blindWrites(sending) == Siblings.Blind.REPLACE) {
+      return CompletableFuture.completedFuture(Condition.ALWAYS);
+    }
+    return contextOf(sending, key)
+        .exceptionallyCompose(failure ->
+            Optional.ofNullable(failure.getCause()).orElse(failure) instanceof Rejection rejection
+                    && rejection.problem().type() == ProblemType.WRONG_TYPE
+                ? sending // a collection has no context
+                    .submit(deletion(sending, key))
+                    .thenCompose(_ -> contextOf(sending, key))
+                : CompletableFuture.failedFuture(failure));
+  }
+
+  private static CompletionStage<Condition> contextOf(Sending sending, Key key) {
+    return sending
+        .submit(new Operation.GetVersions(key))
+        .thenApply(
+            done -> new Condition.Seen(Responses.result(done, Result.Versions.class).context()));
+  }
+
+  private static Siblings.Blind blindWrites(Sending sending) {
+    return sending
+        .router()
+        .leaderless()
+        .map(keyspace -> keyspace.siblings().blind())
+        .orElse(Siblings.Blind.REPLACE);
+  }
+
+  /** Some keyspaces refuse a deletion that has neither a context nor a condition. */
+  private static Operation.Delete deletion(Sending sending, Key key) {
+    return new Operation.Delete(
+        key, blindWrites(sending) == Siblings.Blind.REFUSE ? Condition.PRESENT : Condition.ALWAYS);
+  }
+
+  /**
+   * The first part of a key replaces it; later parts add to it. The parts of a single key may have
+   * a condition.
+   */
+  private static CompletionStage<HttpResponse> collections(RequestContext context) {
+    Sending sending = context.sending();
+    Conditions conditions = Conditions.of(context);
+    return withPage(
+        context,
+        page -> {
+          if (!page.isEmpty() && !sending.router().has(Feature.COLLECTIONS)) {
+            throw new Rejection(ProblemType.IMPOSSIBLE, Feature.COLLECTIONS.refusal().message());
+          }
+          List<Key> keys = page.stream().map(Result.Entry::key).distinct().toList();
+          if (sending.router().keyspace().isLeaderless() || keys.size() > 1) {
+            context.refuseHeaders("If-Match", "If-None-Match");
+          }
+          List<Step> steps = new ArrayList<>();
+          page.stream()
+              .filter(entry -> !entry.key().bytes().startsWith(COPIED_FUNCTIONS))
+              .forEach(entry -> addSteps(sending, entry, steps));
+          CompletionStage<?> written = write(context, sending, steps, conditions);
+          return keys.contains(ScriptCommand.LIBRARIES)
+              ? written.thenCompose(_ -> deleteCopiesOfFunctions(sending))
+              : written;
+        });
+  }
+
+  private static void addSteps(Sending sending, Result.Entry entry, List<Step> steps) {
+    CollectionPart part = CollectionPart.of(entry.value());
+    if (part.first()) {
+      steps.add(new Step.Make(deletion(sending, entry.key())));
+    }
+    steps.add(new Step.Alter(entry.key(), part.type(), part.toEdit()));
+    Optional<Duration> ttl = entry.ttl();
+    ttl.ifPresent(_ -> steps.add(new Step.Retime(entry.key(), ttl, Step.When.ALWAYS)));
+  }
+
+  /**
+   * A shard trusts its copy of a function. The copies are deleted after the libraries are written,
+   * because a call in between would copy a replaced library again.
+   */
+  private static CompletionStage<?> deleteCopiesOfFunctions(Sending sending) {
+    return CompletableFuture.allOf(
+        Database.hiddenInEachShard(ScriptCommand.COPIED_FUNCTIONS, sending.router().shards())
+            .stream()
+            .map(key -> sending.submit(Operation.Delete.of(key)).toCompletableFuture())
+            .toArray(CompletableFuture[]::new));
+  }
+
+  /** An empty body is a page without keys. A restore sends one to learn if the route exists. */
+  private static CompletionStage<HttpResponse> withPage(
+      RequestContext context, Function<List<Result.Entry>, CompletionStage<?>> write) {
+    return context
+        .body()
+        .read("the body", context.limits().message())
+        .thenComposeAsync(
+            (Bytes body) -> {
+              try {
+                return write
+                    .apply(body.isEmpty() ? List.of() : CopyStream.readPage(new ByteReader(body)))
+                    .thenApply(_ -> Responses.empty(204));
+              } catch (MalformedBytesException e) {
+                throw Rejection.invalid("the body is not a page of a backup: " + e.getMessage());
+              }
+            },
+            context.backend().executor());
+  }
+
+  /** Submits one write for each shard. */
+  private static CompletionStage<?> write(
+      RequestContext context, Sending sending, List<Step> steps, Conditions conditions) {
+    Map<Integer, List<Step>> shards = new TreeMap<>();
+    for (Step step : steps) {
+      int shard = sending.router().shardOf(step.keys().getFirst());
+      shards.computeIfAbsent(shard, _ -> new ArrayList<>()).add(step);
+    }
+    List<Operation.Steps> writes =
+        shards.values().stream().map(own -> new Operation.Steps(List.of(), own)).toList();
+    // before the first write, since a refused request must have changed nothing
+    for (Operation write : writes) {
+      if (sending.router().keyspace().isLeaderless() && FeatureCheck.needsLeader(write)) {
+        context.rejectIf(Optional.of(FeatureCheck.CANNOT_MERGE));
+      }
+      context.rejectIf(SizeCheck.refuse(write, context.limits()));
+      context.rejectIf(FeatureCheck.ofCluster(sending.router(), write));
+    }
+    return CompletableFuture.allOf(
+        writes.stream()
+            .map(write ->
+                conditions
+                    .submit(sending, condition -> onlyIf(condition, write))
+                    .thenAccept(done -> check(context, done))
+                    .toCompletableFuture())
+            .toArray(CompletableFuture[]::new));
+  }
+
+  private static Operation onlyIf(Condition condition, Operation.Steps write) {
+    return condition.equals(Condition.ALWAYS)
+        ? write
+        : new Operation.Steps(
+            List.of(new Operation.Check(write.keys().getFirst(), condition)), write.steps());
+  }
+
+  private static void check(RequestContext context, Outcome.Done done) {
+    if (done.result() instanceof Result.Many(List<Result> results)) {
+      for (Result result : results) {
+        if (result instanceof Result.Failed(Refusal refusal)
+            && !(refusal instanceof Refusal.ConditionFailed)) { // there was nothing to delete
+          throw new Rejection(context.node().problem(refusal));
+        }
+      }
+    }
+  }
+}
