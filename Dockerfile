@@ -26,9 +26,9 @@ RUN mkdir /data /access && chown memdi /data /access
 VOLUME /data
 USER memdi
 
-# 3001: HTTP. 6379: the Redis protocol. 26379: Sentinel. 50051: gRPC.
+# 3001: HTTP. 6379: the Redis protocol. 6380: its replica port. 26379: Sentinel. 50051: gRPC.
 # 25521: the other nodes, never to be published.
-EXPOSE 3001 6379 26379 50051 25521
+EXPOSE 3001 6379 6380 26379 50051 25521
 
 HEALTHCHECK --interval=5s --timeout=3s --start-period=60s --retries=3 CMD ["/opt/memdi/conf/container-health"]
 

@@ -31,11 +31,17 @@ public record OpenPorts(List<String> settings) {
   }
 
   public static OpenPorts resp(NodeSettings node) {
-    OpenPorts redis = of("memdi.node.resp.host", node.resp().enabled(), node.resp().host());
-    // the Sentinel port allows less, so one warning covers both
-    return redis.settings.isEmpty()
-        ? of("memdi.node.sentinel.host", node.hasSentinelPort(), node.sentinel().host())
-        : redis;
+    // each of these ports allows less than the one before it, so one warning covers all
+    return Stream.of(
+            of("memdi.node.resp.host", node.resp().enabled(), node.resp().host()),
+            of(
+                "memdi.node.resp-replica.host",
+                node.opens(node.respReplica()),
+                node.respReplica().host()),
+            of("memdi.node.sentinel.host", node.opens(node.sentinel()), node.sentinel().host()))
+        .filter(ports -> !ports.settings.isEmpty())
+        .findFirst()
+        .orElseGet(() -> new OpenPorts(List.of()));
   }
 
   public static OpenPorts grpc(NodeSettings node) {

@@ -62,6 +62,10 @@ public final class CommandException extends RuntimeException {
     return new CommandException("ERR no such key");
   }
 
+  public static CommandException readOnly() {
+    return new CommandException("READONLY You can't write against a read only replica.");
+  }
+
   public static CommandException noReplicas() {
     return new CommandException("NOREPLICAS Not enough good replicas to write.");
   }

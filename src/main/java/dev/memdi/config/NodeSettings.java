@@ -22,6 +22,7 @@ public record NodeSettings(
     Http http,
     Resp resp,
     Sentinel sentinel,
+    RespReplica respReplica,
     Grpc grpc,
     long clientMemory,
     Duration warmUp) {
@@ -91,6 +92,7 @@ public record NodeSettings(
    * @param advertised {@code host:port} at which clients reach this node, if it differs from the
    *     address that it listens on
    * @param redirect whether to redirect clients to the leader of a key, like Redis Cluster
+   * @param clusterCommands whether {@code CLUSTER} works without redirects
    * @param orderedWrites whether the commands of a pipeline take effect in order; empty for auto
    * @param inFlightBytes the size of a connection's pending requests at which the node stops
    *     reading from it
@@ -104,6 +106,7 @@ public record NodeSettings(
       String keyspace,
       Optional<String> advertised,
       boolean redirect,
+      boolean clusterCommands,
       Optional<Boolean> orderedWrites,
       int maxClients,
       long inFlightBytes,
@@ -111,6 +114,7 @@ public record NodeSettings(
       Duration idleTimeout,
       Duration tcpKeepalive,
       String notifyKeyspaceEvents) {
+    public static final String CLUSTER_COMMANDS = "memdi.node.resp.cluster-commands";
     static final String IDLE_TIMEOUT = "memdi.node.resp.idle-timeout";
     static final String TCP_KEEPALIVE = "memdi.node.resp.tcp-keepalive";
 
@@ -158,6 +162,33 @@ public record NodeSettings(
     }
   }
 
+  /** A further port of the server of the Redis protocol. Port 0 is any free port. */
+  public sealed interface OptionalPort {
+    boolean enabled();
+
+    String host();
+
+    int port();
+
+    /** {@code host:port} at which clients reach this port. */
+    Optional<String> advertised();
+  }
+
+  private static void checkPort(Problems problems, String key, OptionalPort port) {
+    problems.expect(
+        !port.host().isBlank(), key + ".host", port.host(), "must be the address to listen on");
+    problems.expectPort(key + ".port", port.port());
+    problems.expect(
+        port.advertised().isEmpty() || port.advertised().flatMap(Address::parse).isPresent(),
+        key + ".advertise",
+        port.advertised().orElse(""),
+        "must be host:port or empty");
+  }
+
+  /** The settings of the port that answers as a Redis replica. */
+  public record RespReplica(boolean enabled, String host, int port, Optional<String> advertised)
+      implements OptionalPort {}
+
   /**
    * The settings for clients of Redis Sentinel.
    *
@@ -172,7 +203,8 @@ public record NodeSettings(
       int port,
       Optional<String> advertised,
       boolean signIn,
-      List<String> names) {
+      List<String> names)
+      implements OptionalPort {
     private static final Pattern MASTER_NAME = Pattern.compile("[A-Za-z0-9._:-]{1,255}");
 
     public Sentinel {
@@ -180,14 +212,7 @@ public record NodeSettings(
     }
 
     void check(Problems problems) {
-      problems.expect(
-          !host.isBlank(), "memdi.node.sentinel.host", host, "must be the address to listen on");
-      problems.expectPort("memdi.node.sentinel.port", port);
-      problems.expect(
-          advertised.isEmpty() || advertised.flatMap(Address::parse).isPresent(),
-          "memdi.node.sentinel.advertise",
-          advertised.orElse(""),
-          "must be host:port or empty");
+      checkPort(problems, "memdi.node.sentinel", this);
       problems.expect(
           !names.isEmpty()
               && names.stream().filter(MASTER_NAME.asMatchPredicate()).distinct().count()
@@ -198,9 +223,9 @@ public record NodeSettings(
     }
   }
 
-  /** Whether the Sentinel port is open. It is a part of the server of the Redis protocol. */
-  public boolean hasSentinelPort() {
-    return resp.enabled() && sentinel.enabled();
+  /** Whether a port is open. It needs the server of the Redis protocol. */
+  public boolean opens(OptionalPort port) {
+    return resp.enabled() && port.enabled();
   }
 
   /**
@@ -241,6 +266,7 @@ public record NodeSettings(
             reader.text("memdi.node.resp.keyspace"),
             Optional.of(reader.text("memdi.node.resp.advertise")).filter(a -> !a.isEmpty()),
             reader.flag("memdi.node.resp.redirect"),
+            reader.flag(Resp.CLUSTER_COMMANDS),
             reader.flagOrAuto("memdi.node.resp.ordered-writes"),
             reader.integer("memdi.node.resp.max-clients"),
             reader.bytes("memdi.node.resp.in-flight-bytes"),
@@ -255,6 +281,12 @@ public record NodeSettings(
             Optional.of(reader.text("memdi.node.sentinel.advertise")).filter(a -> !a.isEmpty()),
             reader.flag("memdi.node.sentinel.sign-in"),
             reader.texts("memdi.node.sentinel.names")),
+        new RespReplica(
+            reader.flag("memdi.node.resp-replica.enabled"),
+            reader.text("memdi.node.resp-replica.host"),
+            reader.integer("memdi.node.resp-replica.port"),
+            Optional.of(reader.text("memdi.node.resp-replica.advertise"))
+                .filter(a -> !a.isEmpty())),
         new Grpc(
             reader.flag("memdi.node.grpc.enabled"),
             reader.text("memdi.node.grpc.host"),
@@ -318,6 +350,7 @@ public record NodeSettings(
     http.check(problems);
     resp.check(problems, limits, cluster);
     sentinel.check(problems);
+    checkPort(problems, "memdi.node.resp-replica", respReplica);
     grpc.check(problems);
   }
 }

@@ -45,6 +45,8 @@ public final class SettingTable {
           row(Scope.CLUSTER, NodeSettings.Resp.TCP_KEEPALIVE)
               .redis("tcp-keepalive", INT, s -> s.node().resp().tcpKeepalive())
               .needs(Feature.CONNECTION_TIMES),
+          row(Scope.CLUSTER, NodeSettings.Resp.CLUSTER_COMMANDS)
+              .needs(Feature.CLUSTER_COMMANDS_SETTING),
           row(Scope.KEYSPACE, "memdi.requests.ack"),
           row(Scope.KEYSPACE, "memdi.requests.read"),
           row(Scope.KEYSPACE, KeyspaceEntries.EVICTION)

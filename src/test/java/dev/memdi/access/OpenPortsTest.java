@@ -31,6 +31,17 @@ class OpenPortsTest {
     assertThat(warnings(both, new FixedAccess())).isEmpty();
   }
 
+  @Test
+  void replicaPortIsNamedAlthoughTheRedisPortIsLocal() {
+    String config =
+        "memdi.node { resp.enabled = on, resp-replica { enabled = on, host = 0.0.0.0 } }";
+
+    assertThat(warnings(config, FixedAccess.OPEN))
+        .singleElement()
+        .asString()
+        .startsWith("memdi.node.resp-replica.host = 0.0.0.0: ");
+  }
+
   private static List<String> warnings(String config, Access access) {
     return OpenPorts.of(Settings.from(ConfigFactory.parseString(config)).node()).warnings(access);
   }

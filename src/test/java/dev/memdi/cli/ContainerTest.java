@@ -14,7 +14,7 @@ import dev.memdi.access.Secrets;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.NodeId;
 import dev.memdi.cluster.NodeRole;
-import dev.memdi.cluster.SentinelRole;
+import dev.memdi.cluster.PortRole;
 import dev.memdi.config.AccessSettings;
 import dev.memdi.config.Settings;
 import java.io.File;
@@ -153,10 +153,20 @@ class ContainerTest {
   }
 
   @Test
+  void replicaPortHasTheHostThatRedisClientsGetOrAnAddressOfItsOwn() {
+    var open = Map.of("MEMDI_RESP_REPLICA", "on", "MEMDI_RESP_ADVERTISE", "kv.shop:6379");
+    assertThat(PortRole.REPLICA.encode(settings(open)))
+        .contains("memdi-resp-replica/kv.shop%3A6380");
+    var mapped = Map.of("MEMDI_RESP_REPLICA", "on", "MEMDI_RESP_REPLICA_ADVERTISE", "nat:7000");
+    assertThat(PortRole.REPLICA.encode(settings(mapped))).contains("memdi-resp-replica/nat%3A7000");
+    assertThat(PortRole.REPLICA.encode(settings(Map.of()))).as("by default").isEmpty();
+  }
+
+  @Test
   void sentinelPortHasTheHostThatRedisClientsGet() {
     var open = Map.of("MEMDI_SENTINEL", "on", "MEMDI_RESP_ADVERTISE", "kv.shop:6379");
-    assertThat(SentinelRole.encode(settings(open))).contains("memdi-sentinel/kv.shop%3A26379");
-    assertThat(SentinelRole.encode(settings(Map.of()))).as("by default").isEmpty();
+    assertThat(PortRole.SENTINEL.encode(settings(open))).contains("memdi-sentinel/kv.shop%3A26379");
+    assertThat(PortRole.SENTINEL.encode(settings(Map.of()))).as("by default").isEmpty();
   }
 
   @Test

@@ -80,6 +80,7 @@ class SettingsTest {
                         "default",
                         Optional.empty(),
                         false,
+                        true,
                         Optional.empty(),
                         10_000,
                         1 << 20,
@@ -89,6 +90,7 @@ class SettingsTest {
                         ""),
                     new NodeSettings.Sentinel(
                         false, "127.0.0.1", 26379, Optional.empty(), false, List.of("mymaster")),
+                    new NodeSettings.RespReplica(false, "127.0.0.1", 6380, Optional.empty()),
                     new NodeSettings.Grpc(false, "127.0.0.1", 50051, 10_000, 1024),
                     (long) (Runtime.getRuntime().maxMemory() * 0.1),
                     Duration.ZERO),

@@ -51,6 +51,7 @@ public enum Feature {
   PARTITION_ZONES(8, "zones for leaderless keyspaces"),
   REDIS_8(8, "the commands of Redis 8", Mode.COMMANDS),
   OPERATOR_PARAMETERS(9, "client-output-buffer-limit and stop-writes-on-bgsave-error"),
+  CLUSTER_COMMANDS_SETTING(9, "the setting that turns CLUSTER off"),
   KILL_BY_AGE(9, "CLIENT KILL MAXAGE");
 
   private enum Mode {

@@ -200,8 +200,7 @@ final class LocalCluster {
   }
 
   private static String sentinel(LocalNode node) {
-    int option = node.options().indexOf("--sentinel");
-    return option < 0 ? "127.0.0.1:" + node.respPort() : node.options().get(option + 1);
+    return "127.0.0.1:" + node.portOf("--sentinel").orElse(node.respPort());
   }
 
   private static String nodes(int count) {

@@ -8,7 +8,10 @@ import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
@@ -71,6 +74,14 @@ public final class LocalCommand implements Callable<Integer> {
           "Gives each node a port that is only a Redis Sentinel, counting up from this one. The"
               + " Redis ports answer as Sentinels in any case.")
   private Optional<Integer> baseSentinelPort = Optional.empty();
+
+  @Option(
+      names = "--base-replica-port",
+      paramLabel = "PORT",
+      description =
+          "The first node's port that answers as a Redis replica; the others count up from it"
+              + " (Redis port + 2000, or other free ports).")
+  private Optional<Integer> chosenReplicaPort = Optional.empty();
 
   @Option(
       names = "--base-grpc-port",
@@ -169,7 +180,8 @@ public final class LocalCommand implements Callable<Integer> {
       taken.forEach(problem -> err.println("memdi: " + problem));
       err.println(
           "memdi: nothing was started. Stop the cluster that uses these ports, or choose others:"
-              + " --base-http-port, --base-resp-port, --base-grpc-port, --base-cluster-port");
+              + " --base-http-port, --base-resp-port, --base-replica-port, --base-grpc-port,"
+              + " --base-cluster-port");
       return 1;
     }
     Files.createDirectories(logs);
@@ -207,29 +219,26 @@ public final class LocalCommand implements Callable<Integer> {
               + NodeOptions.DurabilityWord.of(durability.get())
               + ": choose one");
     }
-    checkRange("--base-http-port", baseHttpPort);
-    checkRange("--base-resp-port", baseRespPort);
-    int baseGrpcPort = baseGrpcPort();
-    checkRange("--base-grpc-port", baseGrpcPort);
-    checkRange("--base-cluster-port", baseClusterPort);
-    checkApart("--base-http-port", baseHttpPort, "--base-cluster-port", baseClusterPort);
-    checkApart("--base-http-port", baseHttpPort, "--base-resp-port", baseRespPort);
-    checkApart("--base-resp-port", baseRespPort, "--base-cluster-port", baseClusterPort);
-    checkApart("--base-http-port", baseHttpPort, "--base-grpc-port", baseGrpcPort);
-    checkApart("--base-resp-port", baseRespPort, "--base-grpc-port", baseGrpcPort);
-    checkApart("--base-grpc-port", baseGrpcPort, "--base-cluster-port", baseClusterPort);
-    baseSentinelPort.ifPresent(port -> {
-      checkRange("--base-sentinel-port", port);
-      checkApart("--base-sentinel-port", port, "--base-http-port", baseHttpPort);
-      checkApart("--base-sentinel-port", port, "--base-resp-port", baseRespPort);
-      checkApart("--base-sentinel-port", port, "--base-grpc-port", baseGrpcPort);
-      checkApart("--base-sentinel-port", port, "--base-cluster-port", baseClusterPort);
-    });
+    Map<String, Integer> bases = new LinkedHashMap<>();
+    bases.put("--base-http-port", baseHttpPort);
+    bases.put("--base-resp-port", baseRespPort);
+    bases.put("--base-grpc-port", baseGrpcPort());
+    bases.put("--base-cluster-port", baseClusterPort);
+    baseSentinelPort.ifPresent(port -> bases.put("--base-sentinel-port", port));
+    Optional<Integer> replicaPort = baseReplicaPort(bases.values());
+    replicaPort.ifPresent(port -> bases.put("--base-replica-port", port));
+    bases.forEach(this::checkRange);
+    List<Map.Entry<String, Integer>> all = List.copyOf(bases.entrySet());
+    for (int i = 0; i < all.size(); i++) {
+      for (Map.Entry<String, Integer> later : all.subList(i + 1, all.size())) {
+        checkApart(all.get(i).getKey(), all.get(i).getValue(), later.getKey(), later.getValue());
+      }
+    }
     String seeds =
         IntStream.range(0, nodes)
             .mapToObj(i -> "127.0.0.1:" + (baseClusterPort + i))
             .collect(Collectors.joining(","));
-    return IntStream.range(0, nodes).mapToObj(i -> node(i, seeds)).toList();
+    return IntStream.range(0, nodes).mapToObj(i -> node(i, seeds, replicaPort)).toList();
   }
 
   /** Follows the Redis port, so that a second cluster needs no further option. */
@@ -242,6 +251,24 @@ public final class LocalCommand implements Callable<Integer> {
             .filter(port -> Math.abs(port - baseClusterPort) >= nodes)
             .findFirst()
             .orElse(baseRespPort + 1000));
+  }
+
+  /**
+   * The default avoids ports in use, since few clients need the replica ports. Empty if the user's
+   * own settings decide.
+   */
+  private Optional<Integer> baseReplicaPort(Collection<Integer> others) {
+    if (chosenReplicaPort.isPresent()
+        || settings.stream().anyMatch(set -> set.key().startsWith("memdi.node.resp-replica"))) {
+      return chosenReplicaPort;
+    }
+    return IntStream.of(2000, -2000, 3000, -3000, 4000, -4000)
+        .map(distance -> baseRespPort + distance)
+        .filter(port -> port > 0 && port + nodes - 1 <= LARGEST_PORT)
+        .filter(port -> others.stream().allMatch(other -> Math.abs(port - other) >= nodes))
+        .filter(port -> IntStream.range(port, port + nodes).noneMatch(LocalNode::isTaken))
+        .boxed()
+        .findFirst();
   }
 
   private void checkRange(String option, int first) {
@@ -262,13 +289,15 @@ public final class LocalCommand implements Callable<Integer> {
     }
   }
 
-  private LocalNode node(int index, String seeds) {
+  private LocalNode node(int index, String seeds, Optional<Integer> baseReplicaPort) {
     String name = "node-" + (index + 1);
     List<String> options = new ArrayList<>(List.of("--name", name));
     options.addAll(List.of("--http", "127.0.0.1:" + (baseHttpPort + index)));
     options.addAll(List.of("--resp", "127.0.0.1:" + (baseRespPort + index)));
     baseSentinelPort.ifPresent(
         port -> options.addAll(List.of("--sentinel", "127.0.0.1:" + (port + index))));
+    baseReplicaPort.ifPresent(
+        port -> options.addAll(List.of("--resp-replica", "127.0.0.1:" + (port + index))));
     options.addAll(List.of("--grpc", "127.0.0.1:" + (baseGrpcPort() + index)));
     options.addAll(List.of("--cluster", "127.0.0.1:" + (baseClusterPort + index)));
     options.addAll(List.of("--seeds", seeds));

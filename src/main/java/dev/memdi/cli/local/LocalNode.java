@@ -1,6 +1,7 @@
 package dev.memdi.cli.local;
 
 import dev.memdi.cli.server.ParentWatch;
+import dev.memdi.config.Address;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -15,6 +16,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -48,20 +50,32 @@ record LocalNode(
   /** Returns a line for each port of {@code nodes} that is in use, with its purpose. */
   static List<String> takenPorts(List<LocalNode> nodes) {
     return nodes.stream()
-        .flatMap(node ->
-            Stream.of(
-                    new Use(node.httpPort, "HTTP of " + node.name),
-                    new Use(node.respPort, "Redis protocol of " + node.name),
-                    new Use(node.grpcPort, "gRPC of " + node.name),
-                    new Use(node.clusterPort, "cluster port of " + node.name))
-                .filter(use -> isTaken(use.port)))
+        .flatMap(LocalNode::uses)
+        .filter(use -> isTaken(use.port))
         .map(use -> "port %d (%s) is in use".formatted(use.port, use.what))
         .toList();
   }
 
   private record Use(int port, String what) {}
 
-  private static boolean isTaken(int port) {
+  private Stream<Use> uses() {
+    return Stream.concat(
+        Stream.of(
+            new Use(httpPort, "HTTP of " + name),
+            new Use(respPort, "Redis protocol of " + name),
+            new Use(grpcPort, "gRPC of " + name),
+            new Use(clusterPort, "cluster port of " + name)),
+        portOf("--resp-replica").map(port -> new Use(port, "replica port of " + name)).stream());
+  }
+
+  /** The port in an option that takes {@code HOST:PORT}, if the node has that option. */
+  Optional<Integer> portOf(String option) {
+    return options.contains(option)
+        ? Address.parse(options.get(options.indexOf(option) + 1)).map(Address::port)
+        : Optional.empty();
+  }
+
+  static boolean isTaken(int port) {
     try (ServerSocket socket = new ServerSocket()) {
       socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
       return false;

@@ -189,7 +189,10 @@ final class RedisConfReader {
         if (values.size() > 1 && values.getFirst().equalsIgnoreCase("monitor")) {
           setup.sentinelNames.add(RedisSetup.bytes(values.get(1)).utf8());
         } else if (!values.isEmpty()) {
-          setup.set("sentinel " + RedisSetup.currentName(values.getFirst()), "yes");
+          String option = RedisSetup.currentName(values.getFirst());
+          // other values may be secrets
+          setup.set(
+              "sentinel " + option, option.startsWith("announce-") ? values.getLast() : "yes");
         }
       }
       case "save" -> { // its lines add up, until an empty one

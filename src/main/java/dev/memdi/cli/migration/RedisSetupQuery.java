@@ -78,8 +78,8 @@ final class RedisSetupQuery {
       Stream.of("maxmemory", "maxmemory_policy", "maxclients")
           .filter(info::containsKey)
           .forEach(it -> setup.set(RedisSetup.currentName(it), info.getOrDefault(it, "")));
-      if ("1".equals(info.get("cluster_enabled"))) {
-        setup.set("cluster-enabled", "yes");
+      if (info.containsKey("cluster_enabled")) {
+        setup.set("cluster-enabled", "1".equals(info.get("cluster_enabled")) ? "yes" : "no");
       }
       setup.warnings.add(
           "the server refuses CONFIG GET, or shows only a part. Look up persistence, timeout and"

@@ -1,5 +1,7 @@
 package dev.memdi.cli.migration;
 
+import static dev.memdi.config.NodeSettings.Resp.CLUSTER_COMMANDS;
+
 import com.typesafe.config.ConfigUtil;
 import dev.memdi.access.RuledCommand;
 import dev.memdi.access.UserRules;
@@ -19,6 +21,8 @@ import java.util.stream.Stream;
 final class SettingsPlan {
   /** The key of a {@link Live} setting that is the keyspace's quota of bytes. */
   static final String QUOTA = "";
+
+  private static final String KNOWN_REPLICA = "sentinel known-replica";
 
   /** A change for a running cluster, and the line of Redis that it comes from. */
   record Live(String origin, String key, String value) {}
@@ -92,6 +96,8 @@ final class SettingsPlan {
     }
     if (is("cluster-enabled", "yes")) {
       addLine("cluster-enabled yes: clients get MOVED", "memdi.node.resp.redirect = on");
+    } else if (setup.hasAllSettings || setup.settings.containsKey("cluster-enabled")) {
+      addSingleServer();
     }
     addSentinelNames();
     for (String module : setup.modules) {
@@ -120,7 +126,18 @@ final class SettingsPlan {
 
   /** Whether an import of the keys alone would change what clients notice. */
   boolean matters() {
-    return !users.isEmpty() || !live.isEmpty() || !setup.modules.isEmpty();
+    return !users.isEmpty()
+        || live.stream().anyMatch(it -> !it.key().equals(CLUSTER_COMMANDS))
+        || !setup.modules.isEmpty();
+  }
+
+  /** Some libraries try {@code CLUSTER}, and then refuse commands with keys of several slots. */
+  private void addSingleServer() {
+    String origin = "cluster-enabled no";
+    live.add(new Live(origin, CLUSTER_COMMANDS, "off"));
+    if (setup.hasAllSettings) {
+      addLine(origin, CLUSTER_COMMANDS + " = off");
+    }
   }
 
   private void addUser(String name, List<RuledCommand> table) {
@@ -298,10 +315,25 @@ final class SettingsPlan {
       addLine("the Sentinel asks for a password", "memdi.node.sentinel.sign-in = on");
       attention.add("a Sentinel's users are left out: its clients sign in as users of the cluster");
     }
+    if (setup.settings.containsKey(KNOWN_REPLICA)) {
+      attention.add(
+          KNOWN_REPLICA + ": clients that read from replicas need memdi.node.resp-replica");
+    }
     setup.settings.keySet().stream()
+        .filter(it -> !it.equals(KNOWN_REPLICA))
         .filter(it -> !it.matches("port|bind|protected-mode|requirepass|aclfile"))
         .filter(it -> !RedisDefaults.isDefault(it, value(it)))
-        .forEach(this::addNeedless);
+        .forEach(this::addSentinelSetting);
+  }
+
+  private void addSentinelSetting(String name) {
+    if (name.matches("sentinel announce-(ip|port)")) {
+      attention.add(
+          "%s %s: give each node its own memdi.node.sentinel.advertise"
+              .formatted(name, value(name)));
+    } else {
+      addNeedless(name);
+    }
   }
 
   private void addSentinelNames() {

@@ -92,6 +92,14 @@ public final class NodeCommand implements Callable<Integer> {
   private Optional<String> sentinel = Optional.empty();
 
   @Option(
+      names = "--resp-replica",
+      paramLabel = "HOST:PORT",
+      description =
+          "Listen address for a port that answers as a Redis replica, beside that of --resp"
+              + " (memdi.node.resp-replica.host, port).")
+  private Optional<String> respReplica = Optional.empty();
+
+  @Option(
       names = "--grpc",
       paramLabel = "HOST:PORT",
       description = "Listen address for gRPC (memdi.node.grpc.host, port).")
@@ -245,6 +253,11 @@ public final class NodeCommand implements Callable<Integer> {
       flags.address("memdi.node.sentinel", text, "--sentinel", spec);
       flags.with("memdi.node.sentinel.enabled", true, "--sentinel");
       flags.with("memdi.node.resp.enabled", true, "--sentinel");
+    });
+    respReplica.ifPresent(text -> {
+      flags.address("memdi.node.resp-replica", text, "--resp-replica", spec);
+      flags.with("memdi.node.resp-replica.enabled", true, "--resp-replica");
+      flags.with("memdi.node.resp.enabled", true, "--resp-replica");
     });
     grpc.ifPresent(text -> {
       flags.address("memdi.node.grpc", text, "--grpc", spec);

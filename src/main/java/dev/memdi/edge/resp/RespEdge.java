@@ -8,8 +8,9 @@ import dev.memdi.api.Clock;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.api.NodeId;
-import dev.memdi.cluster.SentinelRole;
+import dev.memdi.cluster.PortRole;
 import dev.memdi.cluster.admission.AdmissionStatus;
+import dev.memdi.command.ReservedChannels;
 import dev.memdi.config.LiveSettings;
 import dev.memdi.config.NodeSettings;
 import dev.memdi.config.OpenFiles;
@@ -23,6 +24,7 @@ import dev.memdi.edge.resp.client.UnguardedNode;
 import dev.memdi.edge.resp.cluster.MinReplicas;
 import dev.memdi.edge.resp.cluster.Outages;
 import dev.memdi.edge.resp.cluster.Redirection;
+import dev.memdi.edge.resp.cluster.ReplicaEvents;
 import dev.memdi.edge.resp.cluster.Sentinels;
 import dev.memdi.edge.resp.cluster.Topology;
 import dev.memdi.edge.resp.command.server.ClusterClients;
@@ -121,6 +123,8 @@ public final class RespEdge {
   private final UnguardedNode node;
   private final EventLoopGroup threads;
   private final ClientTls tls;
+  private final ReplicaEvents replicaEvents;
+  private final ChannelGroup listeners = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
   private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
   private volatile Optional<RespEdge> sentinelPort = Optional.empty();
   private volatile boolean stopping;
@@ -132,6 +136,7 @@ public final class RespEdge {
     this.node = node;
     this.threads = threads;
     this.tls = tls;
+    this.replicaEvents = new ReplicaEvents(backend.sentinels().names(), this::announce);
   }
 
   /**
@@ -169,7 +174,12 @@ public final class RespEdge {
             topology,
             new MinReplicas(topology::followers),
             new Redirection(resp.redirect(), self, leaders),
-            new Sentinels(settings.node().sentinel(), self, leaders, Optional.empty()),
+            new Sentinels(
+                settings.node().sentinel(),
+                self,
+                leaders,
+                id -> PortRole.REPLICA.addressOf(id, system),
+                Optional.empty()),
             new Outages(
                 administration::probe, self, leaders, routers.home(resp.keyspace()).keyspace()),
             clock,
@@ -187,7 +197,8 @@ public final class RespEdge {
             new SessionNumbers(
                 new SecureRandom(), AdmissionStatus.of(system).seals(), clock.nanos()),
             new ConcurrentHashMap<>(),
-            system.dispatchers().lookup(DispatcherSelector.blocking()));
+            system.dispatchers().lookup(DispatcherSelector.blocking()),
+            false);
     UnguardedNode node =
         new UnguardedNode(routers, administration, channels, access, backend.live()::limits);
     RespEdge edge = new RespEdge(backend, node, threads, Tls.of(system).clients());
@@ -210,17 +221,27 @@ public final class RespEdge {
   public CompletionStage<InetSocketAddress> listen(ActorSystem<?> system) {
     NodeSettings.Resp resp = backend.settings().node().resp();
     return listen(resp.host(), resp.port(), system)
+        .thenCompose(address -> addReplicaPort().thenApply(_ -> address))
         .thenCompose(address -> addSentinelPort(address.getPort(), system).thenApply(_ -> address));
   }
 
   private CompletionStage<InetSocketAddress> listen(String host, int port, ActorSystem<?> system) {
-    return bind(host, port)
+    return bind(host, port, backend)
         .thenApply(listening -> {
-          stopInOrder(listening, system);
+          stopInOrder(system);
           var _ =
-              system.getWhenTerminated().thenRun(backend.sentinels().announceTo(this::announce));
+              system
+                  .getWhenTerminated()
+                  .thenRun(backend.sentinels().announceTo(this::announceSwitch));
           return (InetSocketAddress) listening.localAddress();
         });
+  }
+
+  private CompletionStage<?> addReplicaPort() {
+    NodeSettings.RespReplica settings = backend.settings().node().respReplica();
+    return settings.enabled()
+        ? bind(settings.host(), settings.port(), backend.forReplicaPort())
+        : CompletableFuture.completedStage(Done.getInstance());
   }
 
   private CompletionStage<?> addSentinelPort(int redisPort, ActorSystem<?> system) {
@@ -230,24 +251,38 @@ public final class RespEdge {
     }
     RespBackend own =
         backend.forSentinelPort(
-            new Sentinels.OwnPort(id -> SentinelRole.addressOf(id, system), redisPort),
+            new Sentinels.OwnPort(id -> PortRole.SENTINEL.addressOf(id, system), redisPort),
             SentinelPort.table(backend.commands(), settings.signIn()));
     RespEdge edge = new RespEdge(own, node, threads, tls);
     sentinelPort = Optional.of(edge);
     return edge.listen(settings.host(), settings.port(), system);
   }
 
+  private void announceSwitch(Bytes message) {
+    announce(ReservedChannels.SWITCH_MASTER, message);
+  }
+
+  /** A node that is cut off announces nothing, and catches up when it is back. */
+  private void announceReplicas() {
+    Sentinels sentinels = backend.sentinels();
+    sentinels
+        .advertisedPrimary()
+        .filter(_ -> backend.outages().isInTouch())
+        .ifPresent(primary -> replicaEvents.update(primary, sentinels.replicas(primary)));
+    sentinelPort.ifPresent(RespEdge::announceReplicas);
+  }
+
   /** Jedis follows every Sentinel, so a node that may be wrong about the primary stays silent. */
-  private void announce(Bytes message) {
+  private void announce(Bytes channel, Bytes message) {
     if (!backend.outages().isInTouch()) {
       return;
     }
     if (backend.sentinels().isOwnPort()) {
       backend.clients().open().stream()
           .filter(Client::isSubscribed)
-          .forEach(client -> SentinelPort.announce(client, message));
+          .forEach(client -> SentinelPort.announce(client, channel, message));
     } else {
-      backend.subscriptions().announceSwitch(message);
+      backend.subscriptions().announce(channel, message);
     }
   }
 
@@ -332,6 +367,7 @@ public final class RespEdge {
 
   private void eachSecond(ActorSystem<?> system) {
     watchLeaders(system);
+    announceReplicas();
     backend.statistics().sample(backend.clients().requests(), backend.clock().nanos());
     var _ = backend.minReplicas().refresh();
     long limit = backend.settings().node().resp().idleTimeout().toSeconds();
@@ -355,7 +391,7 @@ public final class RespEdge {
     socket.setOption(ChannelOption.SO_KEEPALIVE, seconds > 0);
   }
 
-  private CompletionStage<Channel> bind(String host, int port) {
+  private CompletionStage<Channel> bind(String host, int port, RespBackend served) {
     ServerBootstrap bootstrap =
         new ServerBootstrap()
             .group(threads)
@@ -371,7 +407,7 @@ public final class RespEdge {
                   @Override
                   protected void initChannel(Channel channel) {
                     keepAlive(channel.config());
-                    tls.begin(channel, NEEDS_TLS, RespEdge.this::accept);
+                    tls.begin(channel, NEEDS_TLS, secured -> accept(secured, served));
                   }
                 });
     CompletableFuture<Channel> bound = new CompletableFuture<>();
@@ -381,6 +417,7 @@ public final class RespEdge {
             (ChannelFutureListener)
                 future -> {
                   if (future.isSuccess()) {
+                    listeners.add(future.channel());
                     bound.complete(future.channel());
                   } else {
                     bound.completeExceptionally(future.cause());
@@ -394,7 +431,7 @@ public final class RespEdge {
         || !OpenFiles.OF_PROCESS.haveRoomForClient();
   }
 
-  private void accept(Channel channel) {
+  private void accept(Channel channel, RespBackend served) {
     long limit = backend.clients().limit();
     boolean many = backend.clients().open().size() >= limit;
     if (isFull() && !backend.clients().evictUnauthenticated()) {
@@ -413,7 +450,7 @@ public final class RespEdge {
       return;
     }
     rejecting = false;
-    channel.pipeline().addLast(new Connection(backend, node));
+    channel.pipeline().addLast(new Connection(served, node));
     connections.add(channel);
     // the shutdown may have missed this connection
     if (ending) {
@@ -423,13 +460,13 @@ public final class RespEdge {
     }
   }
 
-  private void stopInOrder(Channel listening, ActorSystem<?> system) {
+  private void stopInOrder(ActorSystem<?> system) {
     CoordinatedShutdown shutdown = CoordinatedShutdown.get(system);
     // while leaderships are transferred, so that commands that wait for a new leader are answered
     shutdown.addTask(
         CoordinatedShutdown.PhaseBeforeServiceUnbind(),
         "memdi-resp-drains",
-        () -> handOver().thenCompose(switched -> drain(listening, switched)));
+        () -> handOver().thenCompose(this::drain));
     // before HTTP ends, since a load balancer cuts the connections of a node without health checks
     shutdown.addTask(CoordinatedShutdown.PhaseServiceUnbind(), "memdi-resp-ends", this::end);
   }
@@ -444,9 +481,9 @@ public final class RespEdge {
   }
 
   /** Stops listening before it ends connections, so that clients can't reconnect to this node. */
-  private CompletionStage<Done> drain(Channel listener, boolean switched) {
+  private CompletionStage<Done> drain(boolean switched) {
     CompletableFuture<Done> shut = new CompletableFuture<>();
-    listener
+    listeners
         .close()
         .addListener(closed -> {
           stopping = true;

@@ -15,7 +15,7 @@ import dev.memdi.cluster.ClusterNameCheck;
 import dev.memdi.cluster.KeyspacesCheck;
 import dev.memdi.cluster.KeyspacesRole;
 import dev.memdi.cluster.NodeRole;
-import dev.memdi.cluster.SentinelRole;
+import dev.memdi.cluster.PortRole;
 import dev.memdi.cluster.SharedSettingsRole;
 import dev.memdi.cluster.discovery.SeedHostMatcher;
 import dev.memdi.config.Address;
@@ -61,7 +61,9 @@ public final class NodeConfig {
     roles.add(NodeRole.of(id, settings).encode());
     KeyspaceLayout keyspaces = settings.cluster().keyspaces().layout();
     roles.add(KeyspacesRole.encode(keyspaces));
-    SentinelRole.encode(settings).ifPresent(roles::add);
+    for (PortRole port : PortRole.values()) {
+      port.encode(settings).ifPresent(roles::add);
+    }
     roles.add(SharedSettingsRole.encode(settings.cluster()));
     return whole
         .withValue("pekko.cluster.roles", ConfigValueFactory.fromIterable(roles))

@@ -90,8 +90,12 @@ public final class PreflightChecks {
       checkPort(resp.host(), resp.port(), "memdi.node.resp, --resp");
     }
     NodeSettings.Sentinel sentinel = settings.node().sentinel();
-    if (settings.node().hasSentinelPort()) {
+    if (settings.node().opens(sentinel)) {
       checkPort(sentinel.host(), sentinel.port(), "memdi.node.sentinel, --sentinel");
+    }
+    NodeSettings.RespReplica replica = settings.node().respReplica();
+    if (settings.node().opens(replica)) {
+      checkPort(replica.host(), replica.port(), "memdi.node.resp-replica, --resp-replica");
     }
     NodeSettings.Grpc grpc = settings.node().grpc();
     if (grpc.enabled()) {

@@ -2,6 +2,7 @@ package dev.memdi.cli.local;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.Ports;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetAddress;
@@ -26,8 +27,26 @@ class LocalCommandTest {
   }
 
   @Test
+  void replicaPortsFollowTheRedisPortAndAvoidThoseInUse() throws Exception {
+    int port = Ports.free();
+    String[] options = {"-n1", "--base-resp-port=" + (port - 2000)};
+    assertThat(plan(options).getFirst().portOf("--resp-replica")).contains(port);
+    try (ServerSocket taken = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+      assertThat(plan(options).getFirst().portOf("--resp-replica").orElseThrow())
+          .isNotEqualTo(port);
+      assertThat(LocalNode.takenPorts(plan("-n1", "--base-replica-port=" + taken.getLocalPort())))
+          .contains("port " + port + " (replica port of node-1) is in use");
+    }
+    assertThat(plan("--base-http-port=8382").getFirst().portOf("--resp-replica").orElseThrow())
+        .isNotEqualTo(8381);
+    assertThat(refuse(2, "--base-replica-port=6382")).contains("too close for 3 nodes");
+    assertThat(plan("--set=memdi.node.resp-replica.enabled=off").getFirst().options())
+        .doesNotContain("--resp-replica");
+  }
+
+  @Test
   void threeNodesAreTheDefault() {
-    List<LocalNode> nodes = plan();
+    List<LocalNode> nodes = plan("--base-replica-port=8381");
 
     assertThat(nodes).extracting(LocalNode::name).containsExactly("node-1", "node-2", "node-3");
     assertThat(nodes).extracting(LocalNode::httpPort).containsExactly(3001, 3002, 3003);
@@ -37,6 +56,7 @@ class LocalCommandTest {
     assertThat(nodes.get(1).commandLine("memdi"))
         .isEqualTo(
             "memdi node --name node-2 --http 127.0.0.1:3002 --resp 127.0.0.1:6382"
+                + " --resp-replica 127.0.0.1:8382"
                 + " --grpc 127.0.0.1:7382 --cluster 127.0.0.1:25522 --seeds"
                 + " 127.0.0.1:25521,127.0.0.1:25522,127.0.0.1:25523 --data data/node-2");
     assertThat(nodes.get(1).log()).isEqualTo(Path.of("logs", "node-2.log"));
@@ -49,6 +69,7 @@ class LocalCommandTest {
             "-n2",
             "--base-http-port=5001",
             "--base-resp-port=7001",
+            "--base-replica-port=9001",
             "--base-grpc-port=8001",
             "--base-cluster-port=6001",
             "--logs=l",
@@ -60,6 +81,7 @@ class LocalCommandTest {
     assertThat(nodes.getLast().commandLine("./memdi"))
         .isEqualTo(
             "./memdi node --name node-2 --http 127.0.0.1:5002 --resp 127.0.0.1:7002"
+                + " --resp-replica 127.0.0.1:9002"
                 + " --grpc 127.0.0.1:8002 --cluster 127.0.0.1:6002 --seeds"
                 + " 127.0.0.1:6001,127.0.0.1:6002 --set memdi.cluster.expect=2"
                 + " --data d/node-2 --config 'a b.conf' --set memdi.raft.lease=200ms");

@@ -147,7 +147,7 @@ class RedisSettingsTest {
             text.getBytes(UTF_16),
             text.getBytes(UTF_16LE))) {
       Path file = Files.write(directory.resolve("redis.conf"), bytes);
-      assertThat(plan(file).live).extracting(it -> it.value()).containsExactly("77");
+      assertThat(plan(file).live).extracting(it -> it.value()).containsExactly("77", "off");
       assertThat(plan(file).users.getFirst().rules().hashes()).containsExactly(hash("pA é\n"));
       assertThatThrownBy(() -> ConfigFile.read(file)).hasMessageContaining("import --settings");
     }
@@ -165,7 +165,7 @@ class RedisSettingsTest {
     SettingsPlan plan =
         plan("include %s/conf.d/*.conf\naclfile %s/users.acl".formatted(absent, absent));
 
-    assertThat(plan.live).extracting(it -> it.value()).containsExactly("2", "1s");
+    assertThat(plan.live).extracting(it -> it.value()).containsExactly("2", "1s", "off");
     assertThat(plan.users.getFirst().rules().hashes()).containsExactly(hash("\"quoted\""));
   }
 
@@ -243,6 +243,37 @@ class RedisSettingsTest {
         .contains("names = [\"shop\"]", "port = 26379", "sign-in = on")
         .doesNotContain("s3cret");
     assertThat(load(plan).node().resp().enabled()).isTrue();
+  }
+
+  @Test
+  void announcedAddressOfASentinelNeedsAttention() throws IOException {
+    SettingsPlan plan =
+        plan(
+            """
+            sentinel monitor shop 10.0.0.1 6379 2
+            sentinel announce-ip 203.0.113.5
+            sentinel announce-port 27000
+            sentinel known-slave shop 10.0.0.2 6379
+            """);
+
+    assertThat(plan.attention)
+        .contains(
+            "sentinel announce-ip 203.0.113.5: give each node its own memdi.node.sentinel.advertise",
+            "sentinel announce-port 27000: give each node its own memdi.node.sentinel.advertise")
+        .anyMatch(line -> line.contains("memdi.node.resp-replica"));
+    assertThat(plan.needless).isEmpty();
+  }
+
+  @Test
+  void onlyASingleRedisTurnsTheClusterCommandsOff() throws IOException {
+    SettingsPlan single = plan("port 6400");
+    assertThat(report(single)).contains("memdi set memdi.node.resp.cluster-commands off");
+    assertThat(load(single).node().resp().clusterCommands()).isFalse();
+    assertThat(single.matters()).as("for an import of keys").isFalse();
+    for (String other : List.of("cluster-enabled yes", "sentinel monitor shop 10.0.0.1 6379 2")) {
+      assertThat(report(plan(other))).doesNotContain("cluster-commands");
+    }
+    assertThat(report(plan(write("users.acl", "user a on >x")))).doesNotContain("cluster-commands");
   }
 
   @Test

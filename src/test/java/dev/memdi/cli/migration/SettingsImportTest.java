@@ -265,7 +265,7 @@ class SettingsImportTest {
       Ended partly =
           cluster.run(admin, new ImportCommand(), "--settings", url(redis, ""), "--apply");
       assertThat(partly.code()).isOne();
-      assertThat(partly.err()).contains("3 of 5 changes are done");
+      assertThat(partly.err()).contains("4 of 6 changes are done");
       assertThat(partly.out())
           .contains(
               "not done: memdi set memdi.limits.value",

@@ -16,6 +16,7 @@ import dev.memdi.testing.SharedClusters;
 import dev.memdi.testing.SharesClusters;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -79,14 +80,25 @@ class SentinelTest {
           .isEqualTo("[10.0.0.2, 6379]");
       assertThat(client.call("SENTINEL", "get-master-addr-by-name", "x")).isEqualTo("nil");
       assertThat(client.call("SENTINEL", "MASTER", "x")).startsWith("-ERR No such master");
-      String fields =
-          "ip, 10.0.0.2, port, 6379, runid, %s, flags, master, num-slaves, 0, num-other-sentinels, 2, quorum, 2"
-              .formatted(RedisNode.id("b"));
       assertThat(client.call("SENTINEL", "MASTERS"))
-          .isEqualTo("[[name, mymaster, %1$s], [name, shop, %1$s]]".formatted(fields));
+          .isEqualTo(
+              "[%s, %s]"
+                  .formatted(
+                      client.call("SENTINEL", "MASTER", "mymaster"),
+                      client.call("SENTINEL", "MASTER", "shop")));
+      assertThat(client.call("SENTINEL", "MASTER", "shop"))
+          .as("the fields of Redis 7.4")
+          .matches(
+              ("\\[name, shop, ip, 10.0.0.2, port, 6379, runid, %s, flags, master,"
+                      + " link-pending-commands, 0, link-refcount, 1, last-ping-sent, 0,"
+                      + " last-ok-ping-reply, 0, last-ping-reply, 0, down-after-milliseconds, [1-9]\\d*,"
+                      + " info-refresh, 0, role-reported, master, role-reported-time, 0,"
+                      + " config-epoch, 0, num-slaves, 0, num-other-sentinels, 2, quorum, 2,"
+                      + " failover-timeout, [1-9]\\d*, parallel-syncs, 1]")
+                  .formatted(RedisNode.id("b")));
       assertThat(client.call("SENTINEL", "SENTINELS", "shop"))
           .matches(
-              ".*10.0.0.2, port, 6379.*flags, sentinel].*::3, port, 6380.*flags, s_down,[a-z,]*]]");
+              ".*10.0.0.2, port, 6379.*flags, sentinel, .*::3, port, 6380.*flags, s_down,[a-z,]*, .*");
       assertThat(client.call("SENTINEL", "REPLICAS", "shop")).isEqualTo("[]");
       assertThat(client.call("SENTINEL", "CKQUORUM", "shop")).startsWith("+OK 2 usable");
       assertThat(client.call("SENTINEL", "RESET", "s*")).isEqualTo(":1");
@@ -137,9 +149,93 @@ class SentinelTest {
       access.withCommands("app", "word", CommandRights.of(List.of("get"), List.of("role", "info")));
       assertThat(stranger.call("AUTH", "app", "word")).isEqualTo("+OK");
       assertThat(stranger.call("ROLE")).as("a sign-in takes nothing away").startsWith("[sentinel");
-      for (String line : List.of("SET k v", "GET k", "PUBLISH c m", "EVAL x 0", "CLIENT LIST")) {
+      for (String line : List.of("SET k v", "GET k", "PUBLISH c m", "EVAL x 0", "CLIENT PAUSE 1")) {
         assertThat(admin.call(line.split(" "))).startsWith("-ERR unknown");
       }
+    }
+  }
+
+  /** Redis' list is its Sentinel's reply to {@code COMMAND LIST}, in version 7.4. */
+  @Test
+  void sentinelPortHasTheCommandsOfRedisExceptThoseThatWouldChangeTheCluster() {
+    String inRedis =
+        """
+        acl acl|cat acl|deluser acl|dryrun acl|genpass acl|getuser acl|help acl|list acl|load acl|log
+        acl|save acl|setuser acl|users acl|whoami auth client client|caching client|getname
+        client|getredir client|help client|id client|info client|kill client|list client|no-evict
+        client|pause client|reply client|setinfo client|setname client|tracking client|trackinginfo
+        client|unblock client|unpause command command|count command|docs command|getkeys
+        command|getkeysandflags command|help command|info command|list hello info ping psubscribe
+        publish punsubscribe role sentinel sentinel|ckquorum sentinel|config sentinel|debug
+        sentinel|failover sentinel|flushconfig sentinel|get-master-addr-by-name sentinel|help
+        sentinel|info-cache sentinel|is-master-down-by-addr sentinel|master sentinel|masters
+        sentinel|monitor sentinel|myid sentinel|pending-scripts sentinel|remove sentinel|replicas
+        sentinel|reset sentinel|sentinels sentinel|set sentinel|simulate-failure sentinel|slaves
+        shutdown subscribe unsubscribe
+        """;
+    String ofTheCluster =
+        "acl.(deluser|dryrun|genpass|getuser|list|load|log|save|setuser|users)|client.(un)?pause|shutdown";
+    String ofMonitoring =
+        "publish|sentinel.(config|debug|flushconfig|info-cache|is-master-down-by-addr|monitor"
+            + "|pending-scripts|remove|set|simulate-failure)";
+    Stream<String> expected =
+        Stream.of((inRedis + "quit reset").split("\\s+", -1))
+            .filter(name -> !name.matches(ofTheCluster) && !name.matches(ofMonitoring));
+    start("");
+    try (RawRespClient stranger = new RawRespClient(sentinelPort)) {
+      assertThat(stranger.call("COMMAND", "LIST").replaceAll("[\\[\\]]", "").split(", ", -1))
+          .containsExactlyInAnyOrderElementsOf(expected.toList());
+    }
+  }
+
+  @Test
+  void sentinelPortTakesTheOpeningCommandsOfLibrariesAndTracksNoKeys() {
+    start("");
+    join();
+    try (RawRespClient stranger = new RawRespClient(sentinelPort);
+        RawRespClient writer = admin(redisPort)) {
+      stranger.call("HELLO", "3");
+      for (String line :
+          List.of("TRACKING ON OPTIN", "CACHING YES", "TRACKING ON BCAST", "NO-EVICT ON")) {
+        assertThat(stranger.call(("CLIENT " + line).split(" "))).as(line).isEqualTo("+OK");
+      }
+      assertThat(stranger.call("CLIENT", "TRACKING", "MAYBE")).isEqualTo("-ERR syntax error");
+      assertThat(writer.call("SET", "private", "v")).isEqualTo("+OK");
+      assertThat(stranger.call("CLIENT", "GETREDIR")).as("no tracker").isEqualTo(":-1");
+      assertThat(stranger.call("ACL", "WHOAMI")).isEqualTo("default");
+    }
+  }
+
+  @Test
+  void sentinelPortListsItsOwnClientsAndToAStrangerOnlyItself() {
+    start("");
+    try (RawRespClient stranger = new RawRespClient(sentinelPort);
+        RawRespClient admin = admin(sentinelPort);
+        RawRespClient ofRedisPort = admin(redisPort)) {
+      stranger.call("CLIENT", "SETNAME", "stranger");
+      ofRedisPort.call("CLIENT", "SETNAME", "app");
+      assertThat(admin.call("CLIENT", "LIST"))
+          .contains("name=stranger", "user=admin")
+          .doesNotContain("name=app");
+      assertThat(stranger.call("CLIENT", "LIST")).contains("name=stranger").hasLineCount(1);
+      assertThat(stranger.call("CLIENT", "KILL", "USER", "admin")).startsWith("-NOAUTH");
+      assertThat(admin.call("CLIENT", "KILL", "TYPE", "normal")).isEqualTo(":1");
+      assertThat(ofRedisPort.call("PING")).isEqualTo("+PONG");
+    }
+  }
+
+  @Test
+  void openSentinelPortTakesAnyPasswordOfDefaultWithoutGivingRights() {
+    start("");
+    join();
+    try (RawRespClient client = admin(sentinelPort);
+        RawRespClient onRedisPort = new RawRespClient(redisPort)) {
+      assertThat(client.call("HELLO", "3", "AUTH", "default", "x")).contains("mode, sentinel");
+      assertThat(client.call("SENTINEL", "FAILOVER", "mymaster")).startsWith("-NOAUTH");
+      assertThat(client.call("AUTH", "default", "x")).isEqualTo("+OK");
+      assertThat(client.call("AUTH", "x")).contains("without any password configured");
+      assertThat(client.call("AUTH", "admin", "x")).startsWith("-WRONGPASS");
+      assertThat(onRedisPort.call("AUTH", "default", "x")).startsWith("-WRONGPASS");
     }
   }
 
@@ -162,9 +258,11 @@ class SentinelTest {
     join();
     try (RawRespClient stranger = new RawRespClient(sentinelPort);
         RawRespClient admin = admin(sentinelPort)) {
-      for (String line : List.of("SENTINEL MASTERS", "HELLO 3", "INFO", "PSUBSCRIBE *")) {
+      for (String line :
+          List.of("SENTINEL MASTERS", "HELLO 3", "INFO", "PSUBSCRIBE *", "CLIENT LIST")) {
         assertThat(stranger.call(line.split(" "))).startsWith("-NOAUTH");
       }
+      assertThat(stranger.call("HELLO", "3", "AUTH", "default", "x")).startsWith("-WRONGPASS");
       assertThat(admin.call("SENTINEL", "MASTERS")).contains("10.0.0.2");
     }
   }

@@ -10,6 +10,11 @@ public record RedisAddress(String host, int port) {
     return Address.parse(text).map(address -> new RedisAddress(address.host(), address.port()));
   }
 
+  /** As in the events of a Sentinel. */
+  String inEvent() {
+    return host + " " + port;
+  }
+
   @Override
   public String toString() {
     return host + ":" + port;

@@ -10,17 +10,20 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * The cluster as the clients of Redis Sentinel see it at one port: the primary is the master, and
  * each node is a Sentinel.
  *
+ * @param replicaPorts the port of each node that answers as a replica, as {@code host:port}
  * @param ownPort empty on the Redis port
  */
 public record Sentinels(
     NodeSettings.Sentinel settings,
     NodeId self,
     LeaderDirectory leaders,
+    Function<NodeId, Optional<String>> replicaPorts,
     Optional<OwnPort> ownPort) {
   /**
    * The port that is only a Sentinel.
@@ -30,11 +33,11 @@ public record Sentinels(
    */
   public record OwnPort(Function<NodeId, Optional<String>> addresses, int redisPort) {}
 
-  /** Another node, with the same kind of port. */
+  /** The Sentinel or the replica of a node. */
   public record Other(String name, RedisAddress address, boolean isUp) {}
 
   public Sentinels at(OwnPort port) {
-    return new Sentinels(settings, self, leaders, Optional.of(port));
+    return new Sentinels(settings, self, leaders, replicaPorts, Optional.of(port));
   }
 
   public boolean isOwnPort() {
@@ -57,6 +60,11 @@ public record Sentinels(
     return leaders.primary().node().map(node -> forClients(node).orElseGet(() -> here(local)));
   }
 
+  /** The primary, unless no node has an address for Redis clients. */
+  public Optional<RedisNode> advertisedPrimary() {
+    return leaders.primary().node().flatMap(this::forClients);
+  }
+
   /** If the primary has no address for Redis clients, all nodes choose the same stand-in. */
   private Optional<RedisNode> forClients(ClusterView.Node primary) {
     ClusterView view = leaders.view();
@@ -74,21 +82,44 @@ public record Sentinels(
         leaders.view(), self.name(), ownPort.map(port -> host + port.redisPort()).orElse(local));
   }
 
+  /** The Sentinels of the other nodes, with the same kind of port. */
   public List<Other> others() {
+    return except(
+        self.name(),
+        node -> ownPort.map(port -> port.addresses().apply(node.id())).orElse(node.resp()),
+        _ -> true);
+  }
+
+  /** The replica ports of all nodes but the primary. A stopping node has closed its port. */
+  public List<Other> replicas(RedisNode primary) {
+    return except(primary.name(), node -> replicaPorts.apply(node.id()), node -> !node.leaving());
+  }
+
+  private List<Other> except(
+      String excluded,
+      Function<ClusterView.Node, Optional<String>> port,
+      Predicate<ClusterView.Node> isOpen) {
     ClusterView view = leaders.view();
     return view.nodes().stream()
         .map(node -> node.id().name())
-        .filter(name -> !name.equals(self.name()))
+        .filter(name -> !name.equals(excluded))
         .distinct()
         .flatMap(name -> view.named(name).stream())
         .flatMap(node ->
-            ownPort
-                .map(port -> port.addresses().apply(node.id()))
-                .orElse(node.resp())
+            port
+                .apply(node)
                 .flatMap(RedisAddress::parse)
-                .map(address -> new Other(node.id().name(), address, view.reaches(node.id())))
+                .map(address ->
+                    new Other(
+                        node.id().name(), address, view.reaches(node.id()) && isOpen.test(node)))
                 .stream())
         .toList();
+  }
+
+  /** Whether this node reaches the node with that name. */
+  public boolean reaches(String name) {
+    ClusterView view = leaders.view();
+    return view.named(name).filter(node -> view.reaches(node.id())).isPresent();
   }
 
   /** A majority of the nodes that hold data. */
@@ -121,13 +152,9 @@ public record Sentinels(
           Optional<RedisAddress> to = forClients(now).map(RedisNode::address);
           Optional<RedisAddress> from = forClients(before).map(RedisNode::address);
           if (from.isPresent() && to.isPresent() && !from.equals(to)) {
-            String move = words(from.get()) + " " + words(to.get());
+            String move = from.get().inEvent() + " " + to.get().inEvent();
             names().forEach(name -> subscribers.accept(Bytes.utf8(name + " " + move)));
           }
         });
-  }
-
-  private static String words(RedisAddress address) {
-    return address.host() + " " + address.port();
   }
 }

@@ -2,6 +2,7 @@ package dev.memdi.edge.resp.command;
 
 import dev.memdi.access.Need;
 import dev.memdi.command.KeySpec;
+import dev.memdi.edge.resp.dispatch.Call;
 import dev.memdi.edge.resp.dispatch.Category;
 import dev.memdi.edge.resp.dispatch.Command;
 import dev.memdi.edge.resp.dispatch.Command.Action;
@@ -15,6 +16,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 public final class CommandRow {
   private final String name;
   private final int arity;
-  private final Action action;
+  private Action action;
   private final Set<Flag> flags = EnumSet.noneOf(Flag.class);
   private final Set<Category> categories = EnumSet.noneOf(Category.class);
   private Need needs = Need.USER;
@@ -125,6 +127,17 @@ public final class CommandRow {
 
   public CommandRow keys(KeySpec positions) {
     keys = positions;
+    return this;
+  }
+
+  /** Runs {@code check} before the action. It throws to refuse the command. */
+  public CommandRow checkedBy(Consumer<Call> check) {
+    Action checked = action;
+    action =
+        call -> {
+          check.accept(call);
+          return checked.plan(call);
+        };
     return this;
   }
 

@@ -39,7 +39,7 @@ public final class BatchRecord {
 
   /** The errors of commands that were refused before they began. */
   private static final Pattern REJECTION =
-      Pattern.compile("(NOAUTH|NOPERM|NOREPLICAS|OOM|MOVED|CROSSSLOT) ");
+      Pattern.compile("(NOAUTH|NOPERM|NOREPLICAS|READONLY|OOM|MOVED|CROSSSLOT) ");
 
   private static final WireRequest[] NO_REQUESTS = {};
 

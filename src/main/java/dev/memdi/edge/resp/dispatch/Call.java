@@ -87,6 +87,13 @@ public record Call(
     return backend.minReplicas().refusesWrites(client.router()) && command.has(Command.Flag.WRITE);
   }
 
+  /** Whether a replica refuses this command at once. The Java client sends any request in one. */
+  boolean writesOutsideScripts() {
+    return command.has(Command.Flag.WRITE)
+        || command.name().equals("memdi|hello")
+        || command.name().equals("memdi|do");
+  }
+
   /** Throws the error for a {@link #lackOfRoom}. */
   @Override
   public void requireRoom() {

@@ -51,6 +51,7 @@ public final class CommandDispatcher {
         && !backend.minReplicas().refusesWrites(client.router())
         && !backend.outages().affect(client)
         && !backend.sentinels().isOwnPort()
+        && !backend.isReplicaPort()
         && client.tracker() == null
         && client.transaction().isEmpty()
         && !client.isSubscribed()
@@ -95,6 +96,9 @@ public final class CommandDispatcher {
       // SUNSUBSCRIBE is never redirected, since the subscription is on this node
       if (backend.redirection().isOn() && !command.name().equals("sunsubscribe")) {
         backend.redirection().check(call.keys(), client, command.has(Command.Flag.READONLY));
+      }
+      if (backend.isReplicaPort() && call.writesOutsideScripts()) {
+        throw CommandException.readOnly();
       }
       if (call.lacksReplicas()) {
         throw CommandException.noReplicas();

@@ -29,6 +29,7 @@ import java.util.concurrent.Executor;
  * not among them: a command reaches those through the {@code GuardedNode} of its client.
  *
  * @param worker runs what takes too long for an event loop
+ * @param isReplicaPort whether the port answers as a Redis replica, and so refuses writes
  */
 public record RespBackend(
     NodeId self,
@@ -55,7 +56,8 @@ public record RespBackend(
     Cursors cursors,
     SessionNumbers sessions,
     ConcurrentMap<Executor, SetRuns> setRuns,
-    Executor worker) {
+    Executor worker,
+    boolean isReplicaPort) {
   public List<User> users() {
     return access.users();
   }
@@ -89,7 +91,39 @@ public record RespBackend(
         cursors,
         sessions,
         setRuns,
-        worker);
+        worker,
+        false);
+  }
+
+  /** The backend of the replica port, which shares its clients and limits with the Redis port. */
+  public RespBackend forReplicaPort() {
+    return new RespBackend(
+        self,
+        version,
+        live,
+        access,
+        denials,
+        topology,
+        minReplicas,
+        redirection,
+        sentinels,
+        outages,
+        clock,
+        commands,
+        clients,
+        memory,
+        statistics,
+        slow,
+        monitors,
+        subscriptions,
+        events,
+        tracking,
+        parameters,
+        cursors,
+        sessions,
+        setRuns,
+        worker,
+        true);
   }
 
   /** The current settings. */

@@ -95,9 +95,9 @@ public final class Subscriptions implements Channels.Listener {
         : audience(sharded, channel, _ -> true);
   }
 
-  /** Sends a message of {@code +switch-master} to this node's subscribers. */
-  public void announceSwitch(Bytes message) {
-    audience(false, ReservedChannels.SWITCH_MASTER, _ -> true).tell(message);
+  /** Sends an event of a Sentinel to this node's subscribers. */
+  public void announce(Bytes channel, Bytes message) {
+    audience(false, channel, _ -> true).tell(message);
   }
 
   /** The current subscribers of a channel that also pass a filter. */

@@ -1,8 +1,11 @@
 package dev.memdi.edge.resp.command.data;
 
 import dev.memdi.access.Need;
+import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Step;
 import dev.memdi.api.feature.Feature;
+import dev.memdi.command.CommandException;
+import dev.memdi.command.StepAnswers;
 import dev.memdi.command.registry.ScriptCommand;
 import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.dispatch.Call;
@@ -59,8 +62,36 @@ public final class ScriptCommandRows {
     }
     call.require(Feature.TRANSACTIONS);
     Step.Script script = command.step(call.words(), call);
+    if (call.backend().isReplicaPort()) {
+      return Plan.one(script.lackingReplicas(), ScriptCommandRows::replyOfReplica);
+    }
     boolean lacksReplicas = call.backend().minReplicas().refusesWrites(call.client().router());
     return Plan.one(
         lacksReplicas ? script.lackingReplicas() : script, answers -> answers.replied(0));
+  }
+
+  /**
+   * A replica refuses the same writes of a script as {@code min-replicas-to-write}, which the nodes
+   * of earlier releases enforce too. Only the error differs.
+   */
+  private static ReplyValue replyOfReplica(StepAnswers answers) {
+    try {
+      return asReplica(answers.replied(0));
+    } catch (CommandException e) { // a script that declares writes is refused before it runs
+      throw e.line().equals(CommandException.noReplicas().line()) ? CommandException.readOnly() : e;
+    }
+  }
+
+  private static ReplyValue asReplica(ReplyValue reply) {
+    return switch (reply) {
+      case ReplyValue.Failure(String line) ->
+          new ReplyValue.Failure(
+              line.replace(
+                  CommandException.noReplicas().line(), CommandException.readOnly().line()));
+      case ReplyValue.Aggregate(var shape, var items) ->
+          new ReplyValue.Aggregate(
+              shape, items.stream().map(ScriptCommandRows::asReplica).toList());
+      default -> reply;
+    };
   }
 }

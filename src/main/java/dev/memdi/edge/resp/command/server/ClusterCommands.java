@@ -8,6 +8,7 @@ import static dev.memdi.edge.resp.command.CommandRow.server;
 import dev.memdi.access.Need;
 import dev.memdi.api.HashSlot;
 import dev.memdi.api.Key;
+import dev.memdi.command.CommandException;
 import dev.memdi.config.TlsSettings;
 import dev.memdi.edge.resp.client.Client;
 import dev.memdi.edge.resp.cluster.Redirection;
@@ -26,6 +27,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** {@code CLUSTER}: slots and nodes, for clients of Redis Cluster. */
 public final class ClusterCommands {
@@ -33,22 +35,35 @@ public final class ClusterCommands {
   private ClusterCommands() {}
 
   public static List<CommandRow> rows() {
-    return List.of(
-        parent("cluster"),
-        server("cluster|slots", 2, call -> later(call, ClusterCommands::slots)).alone(),
-        server("cluster|shards", 2, call -> later(call, map -> shards(map, hasTls(call)))).alone(),
-        stale("cluster|nodes", 2, call -> later(call, ClusterCommands::nodes)).alone(),
-        stale("cluster|info", 2, call -> later(call, ClusterCommands::info)).alone(),
-        stale("cluster|myid", 2, ClusterCommands::myId),
-        stale("cluster|keyslot", 3, ClusterCommands::keySlot),
-        stale("cluster|countkeysinslot", 3, SlotKeys::count).needs(Need.OPERATE).noMulti(),
-        stale("cluster|getkeysinslot", 4, SlotKeys::list).needs(Need.OPERATE).noMulti(),
-        help("cluster"),
-        server("readonly", 1, ClusterCommands::readOnly).fast().alone().also(Category.CONNECTION),
-        server("readwrite", 1, ClusterCommands::readWrite)
-            .fast()
-            .alone()
-            .also(Category.CONNECTION));
+    return Stream.of(
+            parent("cluster"),
+            server("cluster|slots", 2, call -> later(call, ClusterCommands::slots)).alone(),
+            server("cluster|shards", 2, call -> later(call, map -> shards(map, hasTls(call))))
+                .alone(),
+            stale("cluster|nodes", 2, call -> later(call, ClusterCommands::nodes)).alone(),
+            stale("cluster|info", 2, call -> later(call, ClusterCommands::info)).alone(),
+            stale("cluster|myid", 2, ClusterCommands::myId),
+            stale("cluster|keyslot", 3, ClusterCommands::keySlot),
+            stale("cluster|countkeysinslot", 3, SlotKeys::count).needs(Need.OPERATE).noMulti(),
+            stale("cluster|getkeysinslot", 4, SlotKeys::list).needs(Need.OPERATE).noMulti(),
+            help("cluster"),
+            server("readonly", 1, ClusterCommands::readOnly)
+                .fast()
+                .alone()
+                .also(Category.CONNECTION),
+            server("readwrite", 1, ClusterCommands::readWrite)
+                .fast()
+                .alone()
+                .also(Category.CONNECTION))
+        .map(row -> row.checkedBy(ClusterCommands::requireSupport))
+        .toList();
+  }
+
+  /** Redirects need these commands, whatever the setting says. */
+  private static void requireSupport(Call call) {
+    if (!call.redirects() && !call.backend().settings().node().resp().clusterCommands()) {
+      throw new CommandException("ERR This instance has cluster support disabled");
+    }
   }
 
   private static CommandRow stale(String name, int arity, Command.Action action) {

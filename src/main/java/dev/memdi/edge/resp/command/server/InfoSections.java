@@ -83,7 +83,7 @@ public final class InfoSections {
     add("Persistence", wants, lines -> lines.put("loading", loading ? 1 : 0));
     add("Persistence", details, lines -> keyspace.ifPresent(of -> persistence(of, lines)));
     add("Stats", details, this::stats);
-    add("Replication", wants, InfoSections::replication);
+    add("Replication", wants, lines -> ReplicationRole.info(backend, lines));
     add("CPU", details, ProcessFigures::cpu);
     add("Modules", wants, _ -> {});
     add("Commandstats", details, this::commands);
@@ -112,7 +112,9 @@ public final class InfoSections {
     lines.put("memdi_node", backend.self().name());
     lines.put("memdi_incarnation", Long.toHexString(backend.self().incarnation()));
     var resp = backend.settings().node().resp();
-    lines.put("tcp_port", resp.enabled() ? resp.port() : 0);
+    int port =
+        backend.isReplicaPort() ? backend.settings().node().respReplica().port() : resp.port();
+    lines.put("tcp_port", resp.enabled() ? port : 0);
     lines.put("server_time_usec", backend.clock().epochMicros());
     Duration uptime = backend.statistics().node().uptime();
     lines.put("uptime_in_seconds", uptime.toSeconds());
@@ -215,15 +217,6 @@ public final class InfoSections {
     lines.put("total_error_replies", clients.errors().total());
     lines.put("memdi_clients_cut_off", clients.cutOff());
     backend.tracking().describe(new LinkedHashMap<>(), lines);
-  }
-
-  /** Agrees with {@code ROLE}: no node is a replica in the sense of Redis. */
-  private static void replication(Map<String, Object> lines) {
-    lines.put("role", "master");
-    lines.put("connected_slaves", 0);
-    lines.put("master_failover_state", "no-failover");
-    lines.put("master_repl_offset", 0);
-    lines.put("repl_backlog_active", 0);
   }
 
   private void commands(Map<String, Object> lines) {

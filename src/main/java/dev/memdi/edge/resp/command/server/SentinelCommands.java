@@ -87,22 +87,50 @@ public final class SentinelCommands {
     Sentinels sentinels = call.backend().sentinels();
     RedisNode primary = primary(call);
     Map<String, Reply> fields = fields(name, primary.address(), primary.id(), "master");
-    fields.put("num-slaves", number(0));
+    addLink(call, sentinels.reaches(primary.name()), fields);
+    addRole("master", fields);
+    fields.put("config-epoch", number(0));
+    fields.put("num-slaves", number(sentinels.replicas(primary).size()));
     fields.put("num-other-sentinels", number(sentinels.others().size()));
     fields.put("quorum", number(sentinels.quorum()));
+    fields.put(
+        "failover-timeout", number(call.backend().settings().requests().timeout().toMillis()));
+    fields.put("parallel-syncs", number(1));
     return Reply.map(fields);
   }
 
   private static Reply others(Call call) {
     var _ = name(call);
     return Reply.array(
-        call.backend().sentinels().others().stream().map(SentinelCommands::other).toList());
+        call.backend().sentinels().others().stream().map(node -> other(call, node)).toList());
   }
 
-  private static Reply other(Sentinels.Other node) {
+  private static Reply other(Call call, Sentinels.Other node) {
     String id = RedisNode.id(node.name());
-    String flags = node.isUp() ? "sentinel" : "s_down,sentinel,disconnected";
-    return Reply.map(fields(id, node.address(), id, flags));
+    Map<String, Reply> fields = fields(id, node.address(), id, flags("sentinel", node));
+    addLink(call, node.isUp(), fields);
+    return Reply.map(fields);
+  }
+
+  private static String flags(String role, Sentinels.Other node) {
+    return node.isUp() ? role : "s_down," + role + ",disconnected";
+  }
+
+  /** Nodes know only whether another one answers. If not, it has been silent at least so long. */
+  private static void addLink(Call call, boolean isUp, Map<String, Reply> fields) {
+    long downAfter = call.backend().settings().raft().suspectAfter().max().toMillis();
+    fields.put("link-pending-commands", number(0));
+    fields.put("link-refcount", number(1));
+    for (String since : List.of("last-ping-sent", "last-ok-ping-reply", "last-ping-reply")) {
+      fields.put(since, number(isUp ? 0 : downAfter));
+    }
+    fields.put("down-after-milliseconds", number(downAfter));
+  }
+
+  private static void addRole(String role, Map<String, Reply> fields) {
+    fields.put("info-refresh", number(0));
+    fields.put("role-reported", Reply.bulk(role));
+    fields.put("role-reported-time", number(0));
   }
 
   private static Map<String, Reply> fields(
@@ -116,14 +144,33 @@ public final class SentinelCommands {
     return fields;
   }
 
-  private static Reply number(int value) {
-    return Reply.bulk(Integer.toString(value));
+  private static Reply number(long value) {
+    return Reply.bulk(Long.toString(value));
   }
 
-  /** Every node takes writes, so none has the role that clients expect of a replica. */
   private static Reply replicas(Call call) {
     var _ = name(call);
-    return Reply.array();
+    RedisNode primary = primary(call);
+    return Reply.array(
+        call.backend().sentinels().replicas(primary).stream()
+            .map(node -> replica(call, node, primary.address()))
+            .toList());
+  }
+
+  private static Reply replica(Call call, Sentinels.Other node, RedisAddress master) {
+    RedisAddress address = node.address();
+    Map<String, Reply> fields =
+        fields(address.toString(), address, RedisNode.id(node.name()), flags("slave", node));
+    addLink(call, node.isUp(), fields);
+    addRole("slave", fields);
+    fields.put("master-link-down-time", number(0));
+    fields.put("master-link-status", Reply.bulk(node.isUp() ? "ok" : "err"));
+    fields.put("master-host", Reply.bulk(master.host()));
+    fields.put("master-port", number(master.port()));
+    fields.put("slave-priority", number(ReplicationRole.PRIORITY));
+    fields.put("slave-repl-offset", number(0));
+    fields.put("replica-announced", number(1));
+    return Reply.map(fields);
   }
 
   private static Reply checkQuorum(Call call) {

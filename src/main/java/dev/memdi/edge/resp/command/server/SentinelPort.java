@@ -1,7 +1,5 @@
 package dev.memdi.edge.resp.command.server;
 
-import static dev.memdi.command.ReservedChannels.SWITCH_MASTER;
-
 import dev.memdi.access.Need;
 import dev.memdi.api.Bytes;
 import dev.memdi.command.CommandException;
@@ -25,15 +23,18 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The commands of the port that is only a Sentinel. It has no keys, and no messages but those of
- * {@code +switch-master}. So a subscription needs no right to a channel.
+ * The commands of the port that is only a Sentinel. It has no keys, and no messages but the events
+ * of a Sentinel. So a subscription needs no right to a channel.
  */
 public final class SentinelPort {
   private static final Set<String> AS_ON_THE_REDIS_PORT =
       Set.of(
           ("auth hello ping quit reset unsubscribe punsubscribe client client|id client|getname"
-                  + " client|setname client|setinfo client|help command command|count command|docs"
-                  + " command|info")
+                  + " client|setname client|setinfo client|help client|info client|kill"
+                  + " client|unblock client|reply client|no-evict client|getredir"
+                  + " client|trackinginfo command command|count command|docs command|info"
+                  + " command|list command|getkeys command|getkeysandflags command|help"
+                  + " acl acl|whoami acl|cat acl|help")
               .split(" "));
 
   private static final Map<String, Command.Action> OWN =
@@ -42,6 +43,12 @@ public final class SentinelPort {
           SentinelPort::info,
           "role",
           SentinelPort::role,
+          "client|list",
+          SentinelPort::listClients,
+          "client|tracking",
+          call -> acceptOneOf(call, "ON", "OFF"),
+          "client|caching",
+          call -> acceptOneOf(call, "YES", "NO"),
           "subscribe",
           call -> subscribe(call, ChannelKind.CHANNEL),
           "psubscribe",
@@ -95,6 +102,19 @@ public final class SentinelPort {
             SentinelCommands.knownPrimary(call).isPresent() ? usual.plan(call) : Plan.now(refusal);
   }
 
+  /** Without the right {@code status}, a client learns nothing about the others. */
+  private static Plan listClients(Call call) {
+    return call.client().node().meets(Need.STATUS) ? ClientList.list(call) : ClientList.info(call);
+  }
+
+  /** Libraries turn tracking on for all their connections. This port has no keys to track. */
+  private static Plan acceptOneOf(Call call, String... words) {
+    if (!List.of(words).contains(call.option(2))) {
+      throw CommandException.syntax();
+    }
+    return Plan.now(Reply.OK);
+  }
+
   private static Plan role(Call call) {
     List<Reply> names = call.backend().sentinels().names().stream().map(Reply::bulk).toList();
     return Plan.now(Reply.array(Reply.bulk("sentinel"), Reply.array(names)));
@@ -111,13 +131,20 @@ public final class SentinelPort {
     Map<String, Object> masters = new LinkedHashMap<>();
     masters.put("sentinel_masters", sentinels.names().size());
     masters.put("sentinel_tilt", 0);
+    masters.put("sentinel_running_scripts", 0);
+    masters.put("sentinel_scripts_queue_length", 0);
+    masters.put("sentinel_simulate_failure_flags", 0);
     SentinelCommands.knownPrimary(call)
         .ifPresent(primary -> {
           for (String name : sentinels.names()) {
             masters.put(
                 "master" + sentinels.names().indexOf(name),
-                "name=%s,status=ok,address=%s,slaves=0,sentinels=%d"
-                    .formatted(name, primary.address(), sentinels.others().size() + 1));
+                "name=%s,status=ok,address=%s,slaves=%d,sentinels=%d"
+                    .formatted(
+                        name,
+                        primary.address(),
+                        sentinels.replicas(primary).size(),
+                        sentinels.others().size() + 1));
           }
         });
     Map<String, Map<String, Object>> sections = new LinkedHashMap<>();
@@ -146,15 +173,15 @@ public final class SentinelPort {
     return Plan.now(new Reply.Pushed(replies));
   }
 
-  /** Sends a message of {@code +switch-master} for each matching subscription. Thread-safe. */
-  public static void announce(Client client, Bytes message) {
+  /** Sends an event for each matching subscription. Thread-safe. */
+  public static void announce(Client client, Bytes channel, Bytes message) {
     client.push(out -> {
-      if (client.channels().names(ChannelKind.CHANNEL).contains(SWITCH_MASTER)) {
-        push(out, Reply.bulk(message), ChannelKind.CHANNEL.message(), SWITCH_MASTER);
+      if (client.channels().names(ChannelKind.CHANNEL).contains(channel)) {
+        push(out, Reply.bulk(message), ChannelKind.CHANNEL.message(), channel);
       }
       for (Bytes pattern : client.channels().names(ChannelKind.PATTERN)) {
-        if (Glob.of(pattern).matches(SWITCH_MASTER)) {
-          push(out, Reply.bulk(message), ChannelKind.PATTERN.message(), pattern, SWITCH_MASTER);
+        if (Glob.of(pattern).matches(channel)) {
+          push(out, Reply.bulk(message), ChannelKind.PATTERN.message(), pattern, channel);
         }
       }
     });

@@ -67,7 +67,7 @@ public final class ServerCommands {
   }
 
   private static Plan role(Call call) {
-    return Plan.now(Reply.array(Reply.bulk("master"), Reply.integer(0), Reply.array()));
+    return Plan.now(ReplicationRole.role(call.backend()));
   }
 
   private static Plan memoryStats(Call call) {

@@ -63,11 +63,7 @@ public final class SignInCommands {
     if (user.equals(DEFAULT)
         && !access.expectsSignIn()
         && !(hasUsers && Secrets.isGenerated(secret))) {
-      if (call.size() == 2) {
-        throw new CommandException(
-            "ERR AUTH <password> called without any password configured for the default user."
-                + " Are you sure your configuration is correct?");
-      }
+      requireUserName(call);
       return new Plan.Now(() -> {
         client.signIn(access.signInByDefault(access.anonymous(client.node().caller().origin())));
         return then.reply().get();
@@ -81,9 +77,26 @@ public final class SignInCommands {
         checkSecret(access, client.node().caller(), user, secret)
             .thenApply(answer ->
                 () -> {
-                  client.signIn(accepted(answer));
+                  // as in Redis, default has no password at a Sentinel that needs none
+                  if (user.equals(DEFAULT)
+                      && call.backend().sentinels().isOpen()
+                      && !(answer instanceof SignIn.Accepted)) {
+                    requireUserName(call);
+                    client.signIn(access.anonymous(client.node().caller().origin()));
+                  } else {
+                    client.signIn(accepted(answer));
+                  }
                   return then;
                 }));
+  }
+
+  /** Redis takes any password for a user without one, but only together with the user's name. */
+  private static void requireUserName(Call call) {
+    if (call.size() == 2) {
+      throw new CommandException(
+          "ERR AUTH <password> called without any password configured for the default user."
+              + " Are you sure your configuration is correct?");
+    }
   }
 
   /**
@@ -164,7 +177,7 @@ public final class SignInCommands {
     about.put("id", Reply.integer(call.client().id()));
     boolean isSentinel = call.backend().sentinels().isOwnPort();
     about.put("mode", Reply.bulk(isSentinel ? "sentinel" : call.backend().redirection().mode()));
-    about.put("role", Reply.bulk(isSentinel ? "sentinel" : "master"));
+    about.put("role", Reply.bulk(ReplicationRole.inHello(call.backend())));
     about.put("modules", Reply.array());
     String zone = call.backend().settings().node().zone();
     if (!zone.isEmpty()) {
