@@ -69,7 +69,6 @@ spec:
               memory: 1536Mi
             requests:
               cpu: 250m
-              memory: 1536Mi
           volumeMounts:
             - name: tmp
               mountPath: /tmp

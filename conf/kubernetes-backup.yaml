@@ -10,6 +10,8 @@ metadata:
   name: memdi-backups
   annotations:
     helm.sh/resource-policy: keep
+    # Argo CD ignores the line above when it prunes.
+    argocd.argoproj.io/sync-options: Prune=false
 spec:
   accessModes: ["ReadWriteOnce"]
   resources:

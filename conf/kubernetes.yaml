@@ -36,6 +36,7 @@ spec:
         - port: 3001
         - port: 6379
         - port: 26379
+        - port: 6380
         - port: 50051
 ---
 # Any two nodes may hold the majority of a shard, so only one may be away.
@@ -81,6 +82,8 @@ spec:
       port: 6379
     - name: sentinel
       port: 26379
+    - name: redis-replica
+      port: 6380
     - name: grpc
       port: 50051
 ---
@@ -159,6 +162,8 @@ spec:
               value: $(MEMDI_NODE_NAME).memdi.$(MEMDI_NAMESPACE).svc:6379
             - name: MEMDI_SENTINEL
               value: "on"
+            - name: MEMDI_RESP_REPLICA
+              value: "on"
             - name: MEMDI_SEED_1
               value: memdi-0.memdi:25521
             - name: MEMDI_SEED_2
@@ -187,6 +192,8 @@ spec:
               containerPort: 6379
             - name: sentinel
               containerPort: 26379
+            - name: redis-replica
+              containerPort: 6380
             - name: grpc
               containerPort: 50051
             - name: cluster
@@ -227,7 +234,6 @@ spec:
               memory: 2Gi
             requests:
               cpu: "1"
-              memory: 2Gi
           volumeMounts:
             - name: data
               mountPath: /data
@@ -291,6 +297,7 @@ metadata:
   annotations:
     # Once no binding needs the budgets, an API server stops watching them until it restarts.
     helm.sh/resource-policy: keep
+    argocd.argoproj.io/sync-options: Prune=false
 spec:
   paramKind:
     apiVersion: policy/v1
@@ -385,6 +392,7 @@ metadata:
   annotations:
     # Once no binding needs the budgets, an API server stops watching them until it restarts.
     helm.sh/resource-policy: keep
+    argocd.argoproj.io/sync-options: Prune=false
 spec:
   policyName: memdi-budget
   validationActions: ["Deny"]

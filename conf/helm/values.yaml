@@ -1,4 +1,9 @@
-# The values of the chart. docs/kubernetes.md says how to install, update and scale.
+# The values of the chart. docs/kubernetes.md says how to install, update and scale. A key without a value has its
+# default.
+
+# The name of all objects, and the pods' label "app". Empty: that of the release, called RELEASE below. Set it where
+# this chart is a dependency. A change makes a new cluster, with new volumes.
+fullnameOverride: ""
 
 # Built from the Dockerfile, such as registry.example.com/memdi:0.4.0.
 image: memdi
@@ -8,11 +13,10 @@ imagePullSecrets: []
 replicas: 3
 
 # The heap takes 70 % of the limit. The JVM needs about 200 MB more, and network buffers take the rest.
-# With RocksDB, set 3Gi.
+# With RocksDB, set 3Gi. Kubernetes reserves the whole limit, unless you add a request for memory.
 resources:
   requests:
     cpu: "1"
-    memory: 2Gi
   limits:
     memory: 2Gi
 
@@ -26,6 +30,13 @@ config: ""
 # Further variables of the nodes, such as JDK_JAVA_OPTIONS, as in a container's "env".
 env: []
 
+# These four are only for the nodes. The archive and the backups have their own.
+podAnnotations: {}
+affinity: {}
+extraVolumes: []
+extraVolumeMounts: []
+
+# These three are for all pods.
 nodeSelector: {}
 tolerations: []
 priorityClassName: ""
@@ -45,6 +56,11 @@ networkPolicy:
   enabled: true
 
 sentinel:
+  enabled: true
+
+replicaPort:
+  # Port 6380 answers as a Redis replica, and Sentinels list it: see docs/failover.md. All their clients must reach it.
+  # So if config or env advertises other addresses, it stays closed until they set one for resp-replica too.
   enabled: true
 
 tls:
@@ -67,34 +83,52 @@ archive:
   enabled: false
   # Such as s3://backups/shop.
   target: ""
+  # How long points are kept, such as 30d or 12h. Empty: 7d. Minutes are "min", and there are no months.
+  keep: ""
+  # The time between two points, such as 1min. Empty: 10s.
+  every: ""
   # A Secret with AWS_REGION, AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. Empty: RELEASE-archive.
   envSecretName: ""
   # A service account with a role for the bucket, as in EKS. The Secret then needs only AWS_REGION.
   serviceAccountName: ""
+  # A Secret with the key "ca.crt", if a private CA has issued the certificate of your S3.
+  s3CaSecretName: ""
   # A user with the role operator is enough. Its Secret has the key "secret". Empty: that of admin.
   user: admin
   secretName: ""
   resources:
     requests:
       cpu: 250m
-      memory: 1536Mi
     limits:
       memory: 1536Mi
+  podAnnotations: {}
+  affinity: {}
+  extraVolumes: []
+  extraVolumeMounts: []
 
-# Backups to a volume: see docs/backup.md.
+# Backups to a volume or to S3: see docs/backup.md.
 backup:
   enabled: false
   schedule: "0 3 * * *"
+  # Such as s3://backups/daily, in place of the volume. Give the bucket a lifecycle rule: keepDays does not apply.
+  target: ""
   keepDays: 14
   storage:
     size: 50Gi
     className: ""
-  # As for the archive.
+  # As for the archive. An empty envSecretName is RELEASE-backup, and is used only with a target.
+  envSecretName: ""
+  serviceAccountName: ""
+  s3CaSecretName: ""
   user: admin
   secretName: ""
   resources:
     limits:
       memory: 512Mi
+  podAnnotations: {}
+  affinity: {}
+  extraVolumes: []
+  extraVolumeMounts: []
 
 # PodMonitors and the alerts, for the Prometheus Operator.
 monitoring:

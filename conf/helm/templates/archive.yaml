@@ -1,5 +1,6 @@
+{{- include "memdi.defaults" . }}
 {{- if .Values.archive.enabled }}
-{{- $name := print .Release.Name "-archive" }}
+{{- $name := print (include "memdi.name" .) "-archive" }}
 {{- $archive := .Values.archive -}}
 apiVersion: apps/v1
 kind: Deployment
@@ -17,15 +18,25 @@ spec:
     metadata:
       labels:
         app: {{ $name }}
+      {{- with $archive.podAnnotations }}
+      annotations:
+        {{- toYaml . | nindent 8 }}
+      {{- end }}
     spec:
       {{- include "memdi.pod" . | nindent 6 }}
+      {{- with $archive.affinity }}
+      affinity:
+        {{- toYaml . | nindent 8 }}
+      {{- end }}
       {{- with $archive.serviceAccountName }}
       serviceAccountName: {{ quote . }}
       {{- end }}
       containers:
         - name: archive
           {{- include "memdi.container" . | nindent 10 }}
-          command: ["conf/container-start", "archive", {{ quote $archive.target }}, "--metrics", "0.0.0.0:9381"]
+          command: ["conf/container-start", "archive", {{ quote $archive.target }}, "--metrics", "0.0.0.0:9381"
+            {{- with $archive.keep }}, "--keep", {{ quote . }}{{ end }}
+            {{- with $archive.every }}, "--every", {{ quote . }}{{ end }}]
           ports:
             # Scrape it as the job memdi-archive.
             - name: metrics
@@ -34,15 +45,14 @@ spec:
             - secretRef:
                 name: {{ $archive.envSecretName | default $name | quote }}
           env:
-            # A user with the role operator is enough.
-            {{- include "memdi.signIn" (list . (print .Release.Name "-client") $archive.user $archive.secretName) | nindent 12 }}
+            {{- include "memdi.clientEnv" (list . $archive) | nindent 12 }}
             # Holds up to 1 GiB for each keyspace while the bucket is down, and the copy of a leaderless keyspace.
             - name: TMPDIR
               value: /tmp
           resources:
             {{- toYaml $archive.resources | nindent 12 }}
           volumeMounts:
-            {{- include "memdi.mounts" . | nindent 12 }}
+            {{- include "memdi.clientMounts" (list . $archive) | nindent 12 }}
       volumes:
-        {{- include "memdi.clientVolumes" . | nindent 8 }}
+        {{- include "memdi.clientVolumes" (list . $archive) | nindent 8 }}
 {{- end }}

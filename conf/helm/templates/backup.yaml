@@ -1,15 +1,20 @@
+{{- include "memdi.defaults" . }}
 {{- if .Values.backup.enabled }}
-{{- $name := .Release.Name }}
-{{- $backup := .Values.backup -}}
+{{- $name := include "memdi.name" . }}
+{{- $backup := .Values.backup }}
+{{- if not $backup.target -}}
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:
   name: {{ $name }}-backups
   annotations:
     helm.sh/resource-policy: keep
+    # Argo CD ignores the line above when it prunes.
+    argocd.argoproj.io/sync-options: Prune=false
 spec:
   {{- include "memdi.claim" $backup.storage | nindent 2 }}
 ---
+{{ end -}}
 apiVersion: batch/v1
 kind: CronJob
 metadata:
@@ -21,31 +26,54 @@ spec:
     spec:
       backoffLimit: 3
       template:
+        {{- with $backup.podAnnotations }}
+        metadata:
+          annotations:
+            {{- toYaml . | nindent 12 }}
+        {{- end }}
         spec:
           restartPolicy: Never
           {{- include "memdi.pod" . | nindent 10 }}
+          {{- with $backup.affinity }}
+          affinity:
+            {{- toYaml . | nindent 12 }}
+          {{- end }}
+          {{- with $backup.serviceAccountName }}
+          serviceAccountName: {{ quote . }}
+          {{- end }}
           containers:
             - name: backup
               {{- include "memdi.container" . | nindent 14 }}
               command:
                 - sh
                 - -ec
+                {{- if $backup.target }}
+                - conf/container-start backup "$0/`date -u +%Y%m%dT%H%M%SZ`.backup"
+                - {{ trimSuffix "/" $backup.target | quote }}
+              envFrom:
+                - secretRef:
+                    name: {{ $backup.envSecretName | default (print $name "-backup") | quote }}
+                {{- else }}
                 # Old files are deleted only after a complete backup.
                 - |
                   conf/container-start backup "/backups/`date -u +%Y%m%dT%H%M%SZ`.backup"
                   find /backups -maxdepth 1 \( -name '*.backup' -o -name '*.partial' \) -mtime +{{ sub $backup.keepDays 1 }} -delete
+                {{- end }}
               env:
-                # A user with the role operator is enough.
-                {{- include "memdi.signIn" (list . (print $name "-client") $backup.user $backup.secretName) | nindent 16 }}
+                {{- include "memdi.clientEnv" (list . $backup) | nindent 16 }}
               resources:
                 {{- toYaml $backup.resources | nindent 16 }}
               volumeMounts:
+                {{- if not $backup.target }}
                 - name: backups
                   mountPath: /backups
-                {{- include "memdi.mounts" . | nindent 16 }}
+                {{- end }}
+                {{- include "memdi.clientMounts" (list . $backup) | nindent 16 }}
           volumes:
+            {{- if not $backup.target }}
             - name: backups
               persistentVolumeClaim:
                 claimName: {{ $name }}-backups
-            {{- include "memdi.clientVolumes" . | nindent 12 }}
+            {{- end }}
+            {{- include "memdi.clientVolumes" (list . $backup) | nindent 12 }}
 {{- end }}

@@ -6,13 +6,14 @@ docs/decisions/0053-kubernetes.md. A policy with a selector for its parameter is
 {{- define "memdi.guard.head" }}
 {{- $root := index . 0 -}}
 metadata:
-  name: {{ $root.Release.Name }}-{{ index . 1 }}{{ include "memdi.guard.suffix" $root }}
+  name: {{ include "memdi.name" $root }}-{{ index . 1 }}{{ include "memdi.guard.suffix" $root }}
   labels:
-    memdi.dev/guard: {{ $root.Release.Name }}
+    memdi.dev/guard: {{ include "memdi.name" $root }}
   {{- if eq (index . 1) "budget" }}
   annotations:
     # Once no binding needs the budgets, an API server stops watching them until it restarts.
     helm.sh/resource-policy: keep
+    argocd.argoproj.io/sync-options: Prune=false
   {{- end }}
 {{- end }}
 
@@ -22,7 +23,7 @@ metadata:
 matchConstraints:
   objectSelector:
     matchLabels:
-      app: {{ .Release.Name }}
+      app: {{ include "memdi.name" . }}
   resourceRules:
     - apiGroups: [""]
       apiVersions: ["v1"]
@@ -37,8 +38,9 @@ matchConditions:
     expression: oldObject.status.?containerStatuses.orValue([]).exists(c, c.name == 'memdi' && has(c.state.running))
 {{- end }}
 
+{{- include "memdi.defaults" . }}
 {{- if .Values.guard.enabled }}
-{{- $name := .Release.Name -}}
+{{- $name := include "memdi.name" . -}}
 # An update stops a pod only while all others are ready.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy

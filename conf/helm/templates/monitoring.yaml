@@ -1,5 +1,6 @@
+{{- include "memdi.defaults" . }}
 {{- if .Values.monitoring.enabled }}
-{{- $name := .Release.Name }}
+{{- $name := include "memdi.name" . }}
 {{- $labels := toJson .Values.monitoring.labels -}}
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
@@ -59,5 +60,40 @@ metadata:
   labels: {{ $labels }}
 spec:
   {{- .Files.Get "prometheus-alerts.yml" | nindent 2 }}
+{{- if or .Values.archive.enabled .Values.backup.enabled }}
+{{- $namespace := printf "namespace=%q" .Release.Namespace }}
+---
+# These alerts hold only where the archiver or the backup job is meant to run.
+apiVersion: monitoring.coreos.com/v1
+kind: PrometheusRule
+metadata:
+  name: {{ $name }}-backups
+  labels: {{ $labels }}
+spec:
+  groups:
+    - name: memdi-backups
+      rules:
+        {{- if .Values.archive.enabled }}
+        # A pod without an address is no target, so MemdiArchiverDown has no series.
+        - alert: MemdiArchiverMissing
+          expr: absent(up{job="memdi-archive", {{ $namespace }}, pod=~"{{ $name }}-archive-.+"})
+          for: 5m
+          labels: { severity: critical }
+          annotations:
+            summary: "{{ $name }}-archive has no running pod; new writes have no backup"
+        {{- end }}
+        {{- if .Values.backup.enabled }}
+        {{- $job := printf "{%s, cronjob=\"%s-backup\"}" $namespace $name }}
+        # Needs kube-state-metrics. It also fires for a job whose pod never starts, and before the first success.
+        - alert: MemdiBackupFailed
+          expr: >-
+            kube_cronjob_status_last_schedule_time{{ $job }} < time() - 3600
+            unless kube_cronjob_status_last_successful_time{{ $job }} >= kube_cronjob_status_last_schedule_time
+          for: 5m
+          labels: { severity: critical }
+          annotations:
+            summary: "The last job of {{ $name }}-backup has not succeeded within an hour; read its log"
+        {{- end }}
+{{- end }}
 {{- end }}
 {{- end }}

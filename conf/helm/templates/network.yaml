@@ -1,4 +1,5 @@
-{{- $name := .Release.Name -}}
+{{- include "memdi.defaults" . }}
+{{- $name := include "memdi.name" . -}}
 # Gives each pod a host name ({{ $name }}-0.{{ $name }} and so on), so that the nodes find each other.
 apiVersion: v1
 kind: Service
@@ -31,6 +32,10 @@ spec:
     - name: sentinel
       port: 26379
     {{- end }}
+    {{- if include "memdi.replicaPort" . }}
+    - name: redis-replica
+      port: 6380
+    {{- end }}
     - name: grpc
       port: 50051
 {{- if .Values.networkPolicy.enabled }}
@@ -56,6 +61,9 @@ spec:
         - port: 6379
         {{- if .Values.sentinel.enabled }}
         - port: 26379
+        {{- end }}
+        {{- if include "memdi.replicaPort" . }}
+        - port: 6380
         {{- end }}
         - port: 50051
 {{- end }}

@@ -1,10 +1,11 @@
-{{- $name := .Release.Name }}
+{{- include "memdi.defaults" . }}
+{{- $name := include "memdi.name" . }}
 {{- $config := include "memdi.config" . }}
 {{- if not (regexMatch "^[a-z]([-a-z0-9]{0,43}[a-z0-9])?$" $name) }}
-{{- fail "the release names Services and pods: use at most 45 letters, digits and hyphens, and begin with a letter" }}
+{{- fail "the release or fullnameOverride names Services and pods: use at most 45 letters, digits and hyphens, and begin with a letter" }}
 {{- end }}
 {{- if not (kindIs "string" (fromYaml (print "name: " $name)).name) }}
-{{- fail (printf "YAML does not read %s as text: choose another name for the release" $name) }}
+{{- fail (printf "YAML does not read %s as text: choose another name for the release, or set fullnameOverride" $name) }}
 {{- end -}}
 # Any two nodes may hold the majority of a shard, so only one may be away.
 apiVersion: policy/v1
@@ -38,8 +39,13 @@ spec:
     metadata:
       labels:
         app: {{ $name }}
-      {{- if $config }}
+      {{- if or $config .Values.podAnnotations }}
       annotations:
+      {{- end }}
+      {{- with .Values.podAnnotations }}
+        {{- toYaml . | nindent 8 }}
+      {{- end }}
+      {{- if $config }}
         # Not a ConfigMap, whose change would reach all pods at once. A wrong setting stops only the first.
         memdi.dev/config: |
           include required(file("conf/container.conf"))
@@ -49,6 +55,10 @@ spec:
       # Time to transfer the node's leaderships.
       terminationGracePeriodSeconds: 45
       {{- include "memdi.pod" . | nindent 6 }}
+      {{- with .Values.affinity }}
+      affinity:
+        {{- toYaml . | nindent 8 }}
+      {{- end }}
       topologySpreadConstraints:
         - maxSkew: 1
           topologyKey: topology.kubernetes.io/zone
@@ -97,6 +107,8 @@ spec:
               value: $(MEMDI_NODE_NAME).{{ $name }}.$(MEMDI_NAMESPACE).svc:6379
             - name: MEMDI_SENTINEL
               value: {{ ternary "on" "off" .Values.sentinel.enabled | quote }}
+            - name: MEMDI_RESP_REPLICA
+              value: {{ include "memdi.replicaPort" . | default "off" | quote }}
             {{- range until 3 }}
             - name: MEMDI_SEED_{{ add1 . }}
               value: {{ $name }}-{{ . }}.{{ $name }}:25521
@@ -119,6 +131,10 @@ spec:
             {{- if .Values.sentinel.enabled }}
             - name: sentinel
               containerPort: 26379
+            {{- end }}
+            {{- if include "memdi.replicaPort" . }}
+            - name: redis-replica
+              containerPort: 6380
             {{- end }}
             - name: grpc
               containerPort: 50051
@@ -169,6 +185,9 @@ spec:
             - name: users
               mountPath: /etc/memdi/users
             {{- end }}
+            {{- with .Values.extraVolumeMounts }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
       volumes:
         - name: tmp
           emptyDir: {}
@@ -189,6 +208,9 @@ spec:
         - name: users
           secret:
             secretName: {{ quote . }}
+        {{- end }}
+        {{- with .Values.extraVolumes }}
+        {{- toYaml . | nindent 8 }}
         {{- end }}
   volumeClaimTemplates:
     - metadata:

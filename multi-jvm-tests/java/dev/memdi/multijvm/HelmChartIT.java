@@ -170,6 +170,8 @@ class HelmChartIT {
         cluster.run(TEMPLATE + JOBS + " --set-string tls.secretName=1,users.fileSecretName=no"));
 
     cluster.run(apply + all);
+    Files.writeString(all, cluster.run(TEMPLATE + JOBS + " -f " + HelmValuesIT.ALL_OPTIONS));
+    cluster.run(apply + all);
     assertThat(cluster.refusal(apply + RELEASED.formatted("0.2.0"))).contains("PodSecurity");
   }
 
@@ -177,8 +179,12 @@ class HelmChartIT {
   void manifestsAreRenderedFromTheChart(@TempDir Path rendered) {
     cluster.run("src/packaging/render-manifests " + rendered);
 
-    for (String name : List.of("", "-archive", "-backup")) {
-      String file = "kubernetes" + name + ".yaml";
+    for (String file :
+        List.of(
+            "kubernetes.yaml",
+            "kubernetes-archive.yaml",
+            "kubernetes-backup.yaml",
+            "helm/defaults.yaml")) {
       assertThat(Path.of("conf", file))
           .as("run src/packaging/render-manifests")
           .hasSameTextualContentAs(rendered.resolve(file), UTF_8);

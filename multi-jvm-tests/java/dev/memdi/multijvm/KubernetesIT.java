@@ -139,6 +139,7 @@ class KubernetesIT {
     process.command().addAll(List.of("--http", "127.0.0.1:" + http));
     process.command().addAll(List.of("--resp", "127.0.0.1:" + Ports.free()));
     process.command().addAll(List.of("--sentinel", "127.0.0.1:" + Ports.free()));
+    process.command().addAll(List.of("--resp-replica", "127.0.0.1:" + Ports.free()));
     process.command().addAll(List.of("--grpc", "127.0.0.1:" + Ports.free()));
     process.command().addAll(List.of("--set", "memdi.cluster.port=" + port));
     Map<String, String> environment = process.environment();
