@@ -87,7 +87,7 @@ public final class RandomState {
   private void run(List<List<String>> commands) {
     int database = random.nextInt(Database.COUNT);
     boolean hasLeaders = client.call("SELECT", "1").equals("+OK");
-    client.call("SELECT", Integer.toString(database));
+    client.call("SELECT", Integer.toString(hasLeaders ? database : 0));
     Collections.shuffle(names, random);
     Map<String, String> renamed = new HashMap<>();
     String suffix = Integer.toString(random.nextInt(1 << 20));
@@ -130,6 +130,7 @@ public final class RandomState {
     int types = CollectionType.values().length + 1;
     for (int database = 0; database < types; database++) {
       if (!client.call("SELECT", Integer.toString(database)).equals("+OK")) {
+        client.call("SELECT", "0"); // a refused SELECT stops all commands
         return;
       }
       List<List<String>> requests = new ArrayList<>();

@@ -81,8 +81,9 @@ class DatabaseBackupTest {
       assertThat(client.call("CLIENT", "KEYSPACE", "free")).contains("only database 0");
       assertThat(client.call("SELECT", "0")).isEqualTo("+OK");
       assertThat(client.call("CLIENT", "KEYSPACE", "free")).isEqualTo("+OK");
-      assertThat(client.call("SELECT", "1")).startsWith("-NEEDLEADER");
       assertThat(client.call("MOVE", "k", "1")).startsWith("-NEEDLEADER");
+      assertThat(client.call("SELECT", "1")).startsWith("-NEEDLEADER");
+      assertThat(client.call("SET", "k", "1")).contains("SELECT has failed");
     }
   }
 

@@ -89,9 +89,11 @@ class RightsTest {
   void watchNeedsToReadTheKey() {
     try (RawRespClient shop = node.user("shop", "read,write default/a:")) {
       assertThat(shop.call("WATCH", "a:1")).isEqualTo("+OK");
-      assertThat(shop.call("WATCH", "b:1")).startsWith("-NOPERM");
       shop.write("MULTI\r\nSET a:1 x\r\nEXEC\r\n");
       assertAnswers(shop, "+OK", "+QUEUED", "[+OK]");
+      assertThat(shop.call("WATCH", "b:1")).startsWith("-NOPERM");
+      shop.write("MULTI\r\nSET a:1 y\r\nEXEC\r\n");
+      assertAnswers(shop, "+OK", "+QUEUED", "nil");
     }
   }
 

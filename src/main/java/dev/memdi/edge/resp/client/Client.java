@@ -26,6 +26,7 @@ public final class Client {
   private final GuardedNode anonymous;
   private final String home;
 
+  private final StateChanges stateChanges = new StateChanges(this);
   private WatchedKeys watched = new WatchedKeys();
   private final Runnable close;
   private final Consumer<Reply> pushes;
@@ -90,6 +91,7 @@ public final class Client {
     skipped = 0;
     unwatch();
     endTransaction();
+    stateChanges.reset();
   }
 
   public long id() {
@@ -265,6 +267,10 @@ public final class Client {
 
   public void endTransaction() {
     transaction = Optional.empty();
+  }
+
+  public StateChanges stateChanges() {
+    return stateChanges;
   }
 
   public WatchedKeys watched() {

@@ -41,6 +41,7 @@ public final class WatchedKeys {
   private final Map<Key, Revision> revisions = new LinkedHashMap<>();
   private final List<Operation.UnchangedSince> absent = new ArrayList<>();
   private long weight;
+  private boolean hasFailed;
 
   public int size() {
     return revisions.size();
@@ -72,6 +73,11 @@ public final class WatchedKeys {
           found.keySet().removeAll(revisions.keySet());
           return noteAbsent(absentByShard(found, client).iterator(), found, client);
         });
+  }
+
+  /** Makes the next {@code EXEC} return nil, since a refused {@code WATCH} protects no key. */
+  void fail() {
+    hasFailed = true;
   }
 
   private static long weightOf(Stream<Key> keys) {
@@ -128,15 +134,18 @@ public final class WatchedKeys {
         });
   }
 
-  /** Continues with {@code rest}, unless an absent key has existed since it was watched. */
-  public Plan ifStillAbsent(Client client, Supplier<Plan> rest) {
+  /**
+   * Continues with {@code rest}, unless a {@code WATCH} has failed, or an absent key has existed
+   * since it was watched.
+   */
+  public Plan ifIntact(Client client, Supplier<Plan> rest) {
+    if (hasFailed) {
+      return Plan.now(Reply.NULL_ARRAY);
+    }
     return absent.isEmpty()
         ? rest.get()
         : readHistory(
-            absent.removeLast(),
-            Consistency.LINEARIZABLE,
-            client,
-            _ -> ifStillAbsent(client, rest));
+            absent.removeLast(), Consistency.LINEARIZABLE, client, _ -> ifIntact(client, rest));
   }
 
   private static Plan readHistory(

@@ -54,6 +54,7 @@ public final class CommandDispatcher {
         && !backend.isReplicaPort()
         && client.tracker() == null
         && client.transaction().isEmpty()
+        && !client.stateChanges().haveFailed()
         && !client.isSubscribed()
         && !backend.redirection().isOn();
   }
@@ -75,11 +76,16 @@ public final class CommandDispatcher {
     try {
       Command command =
           found.orElseThrow(() -> backend.commands().unknown(request, !backend.users().isEmpty()));
+      boolean queued = isQueued(command, client);
+      if (queued) {
+        client.stateChanges().queued(command.name(), request.words());
+      }
       if (!command.takes(request.words().size())) {
         throw CommandException.arity(command.name());
       }
       Call call = new Call(command, request.words(), client, backend);
       call.checkRights();
+      client.stateChanges().check(command.name());
       if (client.isSubscribed()
           && client.version() == 2
           && !WHILE_SUBSCRIBED.contains(command.name())) {
@@ -103,17 +109,45 @@ public final class CommandDispatcher {
       if (call.lacksReplicas()) {
         throw CommandException.noReplicas();
       }
-      boolean queued =
-          client.transaction().isPresent() && command.mode() != Command.Mode.NEVER_QUEUED;
-      return queued ? queue(call) : command.action().plan(call);
+      return queued ? queue(call) : followed(call, command.action().plan(call));
     } catch (CommandException e) {
-      client.transaction().ifPresent(Transaction::abort);
-      return Plan.now(Reply.error(e.line()));
+      return refuse(found, request, client, e, e.line());
     } catch (RuntimeException e) {
       LOG.error("the command {} failed with an internal error", request.name(), e);
-      client.transaction().ifPresent(Transaction::abort);
-      return Plan.now(Reply.error(Errors.INTERNAL));
+      return refuse(found, request, client, e, Errors.INTERNAL);
     }
+  }
+
+  private static boolean isQueued(Command command, Client client) {
+    return client.transaction().isPresent() && command.mode() != Command.Mode.NEVER_QUEUED;
+  }
+
+  /** A command that changes how later commands run is never batched with them. */
+  static Plan followed(Call call, Plan plan) {
+    return call.command().mode() == Command.Mode.BATCHED
+        ? plan
+        : call.client().stateChanges().follow(call.command().name(), call.words(), plan);
+  }
+
+  private static Plan refuse(
+      Optional<Command> found,
+      WireRequest request,
+      Client client,
+      RuntimeException e,
+      String line) {
+    Transaction open = client.transaction().orElse(null);
+    if (open != null) {
+      open.abort();
+      client.stateChanges().aborted(e);
+    }
+    String name = found.filter(command -> !isQueued(command, client)).map(Command::name).orElse("");
+    client.stateChanges().failed(name, request.words(), e);
+    if (open != null && name.equals("exec")) { // else all later commands would be queued
+      client.endTransaction();
+      client.unwatch();
+      return Plan.now(Reply.error(Errors.ABORTED + line.replaceFirst("^ERR ", "")));
+    }
+    return Plan.now(Reply.error(line));
   }
 
   /**

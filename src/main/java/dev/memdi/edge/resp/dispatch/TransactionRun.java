@@ -101,8 +101,8 @@ public final class TransactionRun {
   private static Plan plan(Call call) {
     try {
       call.checkRights(); // the user may have changed since
-      return CommandDispatcher.tracked(
-          CommandDispatcher.planIfAllowed(call), Optional.of(call.command()), call.client());
+      Plan plan = CommandDispatcher.followed(call, CommandDispatcher.planIfAllowed(call));
+      return CommandDispatcher.tracked(plan, Optional.of(call.command()), call.client());
     } catch (CommandException e) {
       if (OwnRefusals.contains(e.refusal())) {
         throw Errors.aborted(e.refusal());
@@ -118,7 +118,7 @@ public final class TransactionRun {
         return await(read, later, () -> afterRead(read));
       }
     }
-    return watched.ifStillAbsent(client, this::write);
+    return watched.ifIntact(client, this::write);
   }
 
   private Plan afterRead(int read) {

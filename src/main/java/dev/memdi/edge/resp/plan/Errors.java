@@ -14,6 +14,9 @@ import org.slf4j.LoggerFactory;
 public final class Errors {
   public static final String INTERNAL = "ERR internal error; see the log of the node for details";
 
+  /** The start of the error for a transaction of which nothing was executed. */
+  public static final String ABORTED = "EXECABORT Transaction discarded because of: ";
+
   private static final Logger LOG = LoggerFactory.getLogger(Errors.class);
 
   private Errors() {}
@@ -37,7 +40,6 @@ public final class Errors {
 
   /** For a transaction of which nothing was executed. */
   public static CommandException aborted(Refusal refusal) {
-    return new CommandException(
-        "EXECABORT Transaction discarded because of: " + CommandException.line(refusal));
+    return new CommandException(ABORTED + CommandException.line(refusal));
   }
 }
