@@ -354,7 +354,7 @@ final class CoreDriver {
   private void compactOnDisk(LogWriter writer, RaftSettings.Snapshot limits) {
     if (writer.rewritesOld(limits)) {
       writeNext(writer);
-    } else if (writer.wantsSnapshot(limits)) {
+    } else if (writer.wantsSnapshot(limits, passedToStore)) {
       execute(new Effect.TakeSnapshot());
     }
   }

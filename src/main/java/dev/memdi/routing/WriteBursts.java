@@ -35,6 +35,9 @@ final class WriteBursts {
 
   private static final int LARGE = 32 << 20;
 
+  /** A larger write is not encoded into a growing array, which takes up to four times its size. */
+  private static final int COPIED_ONCE = 1 << 20;
+
   private record Group(
       long session, boolean ackLeader, List<Map.Entry<Long, PendingOperation>> writes) {}
 
@@ -113,15 +116,14 @@ final class WriteBursts {
         floor = pending.request.number().map(WriteNumber::loggedFloor).orElse(floor);
       }
       Operation.Write operation = (Operation.Write) pending.request.operation();
-      if (pending.bytes > LARGE && encoder.count() == 0) {
+      if (pending.bytes > COPIED_ONCE && encoder.count() == 0) {
         Supplier<Burst> later =
             encoder.buildLater(write.getKey(), operation, pending.allowance(allowance), floor);
+        List<Long> ackLeader = group.ackLeader() ? List.of(write.getKey()) : List.of();
         bursts.add(
-            new WriteBurst(
-                number,
-                later,
-                pending.bytes,
-                group.ackLeader() ? List.of(write.getKey()) : List.of()));
+            pending.bytes > LARGE
+                ? new WriteBurst(number, later, pending.bytes, ackLeader)
+                : encoded(number, later.get(), ackLeader));
       } else {
         encoder.add(write.getKey(), operation, pending.allowance(allowance));
         sequences.add(write.getKey());
@@ -134,12 +136,11 @@ final class WriteBursts {
   }
 
   private WriteBurst finish(long number, List<Long> sequences, long floor, boolean ackLeader) {
-    Burst burst = encoder.build(floor);
-    return new WriteBurst(
-        number,
-        () -> burst,
-        burst.bytes().length(),
-        ackLeader ? List.copyOf(sequences) : List.of());
+    return encoded(number, encoder.build(floor), ackLeader ? List.copyOf(sequences) : List.of());
+  }
+
+  private static WriteBurst encoded(long number, Burst burst, List<Long> ackLeader) {
+    return new WriteBurst(number, () -> burst, burst.bytes().length(), ackLeader);
   }
 
   /**

@@ -100,8 +100,8 @@ final class FragmentReceiver {
   }
 
   /**
-   * Small and large messages each have an eighth of the heap, so that neither kind holds up the
-   * other. Within a kind, they take turns.
+   * Small and large messages each have a part of the heap, so that neither kind holds up the other.
+   * Within a kind, they take turns. Large ones get less, since each causes further large copies.
    */
   private boolean hasRoom(Arrival arrival) {
     long held = 0;
@@ -112,7 +112,7 @@ final class FragmentReceiver {
         held += isEarlier || other.message != null ? other.length : 0;
       }
     }
-    return held == 0 || held + arrival.length <= heap / 8;
+    return held == 0 || held + arrival.length <= heap / (isSmall(arrival) ? 8 : 16);
   }
 
   private boolean isSmall(Arrival arrival) {

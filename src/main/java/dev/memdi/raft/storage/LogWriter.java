@@ -33,6 +33,11 @@ public final class LogWriter {
   /** The snapshots of a node with more data would not end within its stop. */
   private static final long MOST_SAVED_AT_STOP = 512 << 20;
 
+  /** See {@link #copiesLargeEntries}. */
+  private static final long LARGE_TAIL = 4 << 20;
+
+  private static final int MAX_TAILS = 8;
+
   private record Chunks(ShardSnapshot snapshot) implements Chunked.Chunks {
     @Override
     public int count() {
@@ -189,19 +194,35 @@ public final class LogWriter {
    * Whether the log needs a snapshot of the applied state. If so, the log then waits for it. That
    * is the case if the log is large, or if it {@linkplain #rewritesOld is old} and can't be written
    * again.
+   *
+   * @param applied the index that the snapshot would have
    */
-  public boolean wantsSnapshot(RaftSettings.Snapshot limits) {
+  public boolean wantsSnapshot(RaftSettings.Snapshot limits, long applied) {
     long most = flusher.isPresent() ? Flusher.limit(limits) : limits.logBytes();
     boolean anySize = isOld(limits) || (flusher.isPresent() && flusher.get().isDue(limits));
     boolean wants =
         !capturing
             && writeAhead.isSnapshotDue(anySize ? -1 : most, limits.logEntries())
+            && !copiesLargeEntries(core.log(), applied)
             && (flusher.isEmpty() || !(isSaving() || flusher.get().isBusy(clock.nanos())));
     if (wants) {
       capturing = true;
       retainedSegments.settled();
     }
     return wants;
+  }
+
+  /**
+   * A snapshot's head repeats the entries after its index, and saving it copies them three times.
+   * So the snapshot waits until large entries are applied, unless the log has grown far beyond
+   * them. A flush of a storage engine and the snapshot at a stop can't wait.
+   */
+  private boolean copiesLargeEntries(Log entries, long index) {
+    long tail = entries.bytesAfter(Math.clamp(index, entries.baseIndex(), entries.lastIndex()));
+    return flusher.isEmpty()
+        && !stopping
+        && tail > LARGE_TAIL
+        && !writeAhead.isSnapshotDue(MAX_TAILS * tail, Long.MAX_VALUE);
   }
 
   private boolean isOld(RaftSettings.Snapshot limits) {
@@ -244,7 +265,9 @@ public final class LogWriter {
       return;
     }
     capturing = false;
-    if (snapshot.index() >= core.log().baseIndex() && snapshot.index() > 0) {
+    if (snapshot.index() >= core.log().baseIndex()
+        && snapshot.index() > 0
+        && !copiesLargeEntries(core.log(), snapshot.index())) {
       writeAhead.add(snapshot(core, snapshot), core);
     }
   }
