@@ -25,6 +25,7 @@ import dev.memdi.node.embedded.PendingWatchPolls;
 import dev.memdi.node.engine.DiskGuard;
 import dev.memdi.node.engine.NodeEngines;
 import dev.memdi.node.partition.LeaderlessMeters;
+import dev.memdi.node.parts.HeapWatch;
 import dev.memdi.node.parts.SystemClock;
 import dev.memdi.node.readiness.ReadinessMonitor;
 import dev.memdi.node.readiness.ReadinessWait;
@@ -111,7 +112,9 @@ public final class Memdi implements Extension {
         new StatusBoard(id, version(), settings.cluster(), memory, new SystemClock(), meters);
     NodeStatistics.of(system).countKeysBy(board);
     NodeMeters.register(NodeStatistics.of(system), meters);
-    NodeMeters.register(ClientMemory.of(system, settings), meters);
+    ClientMemory clientMemory = ClientMemory.of(system, settings);
+    NodeMeters.register(clientMemory, meters);
+    HeapWatch.start(system, clientMemory.guard(), new SystemClock());
     StoredKeyspaces stored = DataClaim.make(system, settings);
     NodeEngines engines = NodeEngines.start(system, settings, stored);
     DiskGuard.start(system, live, board, engines, meters);

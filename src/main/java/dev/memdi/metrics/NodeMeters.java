@@ -1,6 +1,8 @@
 package dev.memdi.metrics;
 
 import dev.memdi.routing.ClientMemory;
+import dev.memdi.routing.memory.HeapGuard;
+import dev.memdi.routing.memory.StateBudget;
 import dev.memdi.statistics.NodeStatistics;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
@@ -54,6 +56,15 @@ public final class NodeMeters {
         .register(meters);
     FunctionCounter.builder("memdi.client.memory.disconnects", memory, ClientMemory::closedClients)
         .description("Slow clients that were disconnected to free memory")
+        .register(meters);
+    Gauge.builder("memdi.client.memory.state.bytes", memory.state(), StateBudget::held)
+        .description("What connections retain: names, subscriptions, watched keys and prefixes")
+        .register(meters);
+    FunctionCounter.builder("memdi.heap.guard.refusals", memory.guard(), HeapGuard::refusals)
+        .description("Large requests that were refused because the heap was nearly full")
+        .register(meters);
+    FunctionCounter.builder("memdi.heap.guard.disconnects", memory.guard(), HeapGuard::disconnects)
+        .description("Connections that were closed because the heap was nearly full")
         .register(meters);
   }
 

@@ -2,6 +2,10 @@ package dev.memdi.routing;
 
 import dev.memdi.api.Refusal;
 import dev.memdi.config.Settings;
+import dev.memdi.routing.memory.HeapGuard;
+import dev.memdi.routing.memory.InputBudget;
+import dev.memdi.routing.memory.StateBudget;
+import dev.memdi.routing.memory.WriteBudget;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Collections;
@@ -25,7 +29,7 @@ import org.apache.pekko.actor.typed.ExtensionId;
  * A node's budget for the replies, messages and open transactions of all its clients, like Redis'
  * {@code maxmemory-clients}. Above it, large answers wait and the largest slow clients are closed.
  * Thread-safe. Small requests never take its lock. Callbacks run under the lock, so they may only
- * schedule their work.
+ * schedule their work. It also holds the node's budgets for requests.
  */
 public final class ClientMemory implements Extension {
   /** A client that holds less is not counted, and a smaller answer never waits. */
@@ -56,10 +60,18 @@ public final class ClientMemory implements Extension {
   @SuppressWarnings("ArrayAsKeyOfSetOrMap") // by identity
   private final Map<byte[], Integer> references = new HashMap<>();
 
+  private final WriteBudget writes = new WriteBudget(this::roomForRequests);
+  private final InputBudget input =
+      new InputBudget(Runtime.getRuntime().maxMemory() / 4, SMALL, writes);
+  private final InputBudget anonymousInput =
+      new InputBudget(Runtime.getRuntime().maxMemory() / 64, 1 << 10, writes);
+  private final StateBudget state = new StateBudget(this::limit);
+  private final HeapGuard guard = new HeapGuard();
   private final Executor later;
   private volatile long limit;
   private volatile LongSupplier freeForData = () -> 0;
   private volatile boolean tight;
+  private volatile long commandMemory = Runtime.getRuntime().maxMemory();
   private long used;
   private long reserved;
   private long queued; // a part of used, which may need a grant to become free
@@ -76,6 +88,7 @@ public final class ClientMemory implements Extension {
   public static ClientMemory of(ActorSystem<?> system, Settings settings) {
     ClientMemory memory = ID.apply(system);
     memory.limit = settings.node().clientMemory();
+    memory.commandMemory = settings.limits().commandMemory();
     return memory;
   }
 
@@ -91,6 +104,39 @@ public final class ClientMemory implements Extension {
   /** The unused memory for data, which the copies of a large request may take for a moment. */
   long freeForData() {
     return freeForData.getAsLong();
+  }
+
+  /** The heap for requests and their copies. A lowered limit for commands does not shrink it. */
+  public long roomForRequests() {
+    return Math.max(commandMemory, Runtime.getRuntime().maxMemory() / 4) + freeForData();
+  }
+
+  /** The requests of all clients, on all ports. */
+  public InputBudget input() {
+    return input;
+  }
+
+  /** The incomplete requests of those that have not authenticated. */
+  public InputBudget anonymousInput() {
+    return anonymousInput;
+  }
+
+  /** Counts a request that is arriving, and returns whether it may grow to that size. */
+  public boolean admits(InputBudget.Part request, long bytes) {
+    request.holds(bytes);
+    return !request.isTooMuch() && !guard.refuses(bytes);
+  }
+
+  WriteBudget writes() {
+    return writes;
+  }
+
+  public StateBudget state() {
+    return state;
+  }
+
+  public HeapGuard guard() {
+    return guard;
   }
 
   public long limit() {
@@ -248,6 +294,13 @@ public final class ClientMemory implements Extension {
 
     private long size() {
       return own + shared;
+    }
+
+    /** The bytes that it holds. */
+    public long held() {
+      synchronized (ClientMemory.this) {
+        return size();
+      }
     }
 
     private long output() {

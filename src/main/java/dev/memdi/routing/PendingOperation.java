@@ -31,6 +31,8 @@ final class PendingOperation {
   boolean whole; // its burst needs version 2
   boolean paced; // it has an allowance
   boolean oversized; // it is larger than the queue of its session
+  boolean large; // few writes of its size may be in flight at once
+  int budgeted; // its part of the node's WriteBudget
   int attempts;
   int unresolved; // attempts that a leader may have accepted
   long burst;
@@ -114,7 +116,7 @@ final class PendingOperation {
 
   /** Whether it reserves its own size first, so that few such writes are in the heap at once. */
   boolean takesTurn() {
-    return oversized
+    return large
         && session == OWN
         && request.operation() instanceof Operation.Write
         && whenDone instanceof PacedCallback;

@@ -19,6 +19,8 @@ import dev.memdi.api.codec.MessageCopies;
 import dev.memdi.api.feature.Feature;
 import dev.memdi.command.Popped;
 import dev.memdi.config.Limits;
+import dev.memdi.routing.memory.HeapGuard;
+import dev.memdi.routing.memory.WriteBudget;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -57,6 +59,9 @@ final class PendingRequests {
 
   /** With more bytes pending, repetitions would slow down a leader that holds writes back. */
   private static final long MANY_BYTES = 32 << 10;
+
+  /** No smaller write takes turns, however small the heap is. */
+  private static final int LARGE = 4 << 20;
 
   /** The timeout of a write whose outcome must be known, since it may hold an element. */
   static final Duration FOREVER = Duration.ofDays(36_500);
@@ -177,14 +182,13 @@ final class PendingRequests {
         new PendingOperation(request, whenDone, now + request.timeout().toNanos(), size);
     if (isOfCoordinator(request)) {
       coordinatorBytes += size;
-    } else if (size > limit) {
-      pending.oversized = true;
-      Optional<Refusal> refusal = refuseOversized(pending);
+    } else {
+      pending.oversized = size > limit;
+      pending.large = pending.oversized || size > Math.max(LARGE, limits.commandMemory() / 16);
+      Optional<Refusal> refusal = refuseForSize(pending);
       if (refusal.isPresent()) {
         return refusal;
       }
-    } else if (clientBytes() - paused.bytesPassedBy(request) + size > limit) {
-      return Optional.of(queueIsFull());
     }
     Optional<Refusal> unreadable = fitToLevel(pending);
     if (unreadable.isPresent()) {
@@ -206,7 +210,34 @@ final class PendingRequests {
     }
     bytes += size;
     oversizedBytes += pending.oversized ? size : 0;
+    if (same == null && isBudgeted(pending)) {
+      pending.budgeted = size;
+      memory.writes().add(size);
+    }
     return Optional.empty();
+  }
+
+  private Optional<Refusal> refuseForSize(PendingOperation pending) {
+    if (!pending.oversized
+        && clientBytes() - paused.bytesPassedBy(pending.request) + pending.bytes > limit) {
+      return Optional.of(queueIsFull());
+    }
+    Optional<Refusal> refusal =
+        pending.oversized ? refuseOversized(pending) : refuseCopies(pending);
+    if (refusal.isPresent() || !isBudgeted(pending)) {
+      return refusal;
+    } else if (memory.guard().refuses(pending.bytes)) {
+      return Optional.of(HeapGuard.FULL);
+    }
+    return memory.writes().fits(pending.bytes) ? Optional.empty() : Optional.of(WriteBudget.FULL);
+  }
+
+  /** The writes of Redis clients count as input instead, and wait for their turn. */
+  private static boolean isBudgeted(PendingOperation pending) {
+    return pending.bytes > WriteBudget.SMALL
+        && pending.request.operation() instanceof Operation.Write
+        && !pending.request.patient()
+        && !isOfCoordinator(pending.request);
   }
 
   private Optional<Refusal> refuseOversized(PendingOperation pending) {
@@ -222,8 +253,12 @@ final class PendingRequests {
   }
 
   private Optional<Refusal> refuseCopies(PendingOperation pending) {
-    return pending.oversized && pending.request.operation() instanceof Operation.Write
-        ? MessageCopies.refusal(limits.bounds(level), pending.bytes, memory.freeForData())
+    return pending.large && pending.request.operation() instanceof Operation.Write write
+        ? MessageCopies.refusal(
+            limits.bounds(level),
+            pending.bytes,
+            memory.freeForData(),
+            MessageCopies.of(write, pending.bytes, pending.oversized))
         : Optional.empty();
   }
 
@@ -365,6 +400,14 @@ final class PendingRequests {
   /** The session has stopped. */
   void releaseRoom() {
     all().forEach(PendingOperation::releaseRoom);
+    all().forEach(this::releaseBudget);
+  }
+
+  private void releaseBudget(PendingOperation pending) {
+    if (pending.budgeted > 0) {
+      memory.writes().add(-pending.budgeted);
+      pending.budgeted = 0;
+    }
   }
 
   /** With an empty list, a leader or its coordinator reports that its queue moves. */
@@ -516,6 +559,7 @@ final class PendingRequests {
     coordinatorBytes -= isOfCoordinator(pending.request) ? pending.bytes : 0;
     Popped.withTickets(pending.steps, outcome).forEach(whenTicketed);
     paused.ended(pending);
+    releaseBudget(pending);
     pending.end(outcome);
   }
 

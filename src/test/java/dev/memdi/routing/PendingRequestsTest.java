@@ -28,6 +28,7 @@ import dev.memdi.api.feature.Feature;
 import dev.memdi.command.RandomCalls;
 import dev.memdi.config.Settings;
 import dev.memdi.edge.http.data.ManualClock;
+import dev.memdi.routing.memory.HeapGuard;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -403,6 +404,16 @@ class PendingRequestsTest {
     answer(1, new Outcome.Unknown("any outcome"));
     assertThat(backlog.admit()).isTrue();
     assertThat(pending.writeBursts(0)).hasSize(1);
+  }
+
+  @Test
+  void nearlyFullHeapRefusesOnlyLargeWritesThatCannotWait() {
+    memory.guard().collected(95, 100, false);
+    Request large = pop().of(setOf(100_000).operation());
+
+    assertThat(pending.add(large, 0, _ -> {})).contains(HeapGuard.FULL);
+    assertThat(pending.add(large.of(setOf(1000).operation()), 0, _ -> {})).isEmpty();
+    assertThat(pending.add(setOf(100_000), 0, _ -> {})).as("its edge has checked").isEmpty();
   }
 
   private static Request setOf(int bytes) {

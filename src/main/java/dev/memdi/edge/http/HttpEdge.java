@@ -168,6 +168,7 @@ public final class HttpEdge {
             live,
             node.access(),
             new UploadBudget(uploads(settings)),
+            ClientMemory.of(system, settings),
             ending,
             new NodeRegistry(() -> ClusterNodes.of(system)),
             () -> ports.warnings(node.access()));

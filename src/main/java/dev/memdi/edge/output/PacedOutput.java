@@ -1,6 +1,7 @@
 package dev.memdi.edge.output;
 
 import dev.memdi.routing.ClientMemory;
+import dev.memdi.routing.memory.HeapGuard;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -14,6 +15,7 @@ import java.util.Deque;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * <p>It takes a {@link ByteBuf}, a {@code byte[]} that other connections may share, or a {@link
  * Source}. Runs on the channel's thread.
  */
-public final class PacedOutput extends ChannelDuplexHandler {
+public final class PacedOutput extends ChannelDuplexHandler implements HeapGuard.Connection {
   private static final Logger LOG = LoggerFactory.getLogger(PacedOutput.class);
 
   private static final int SLICE = 64 << 10;
@@ -74,6 +76,8 @@ public final class PacedOutput extends ChannelDuplexHandler {
   private long turnBegin; // a value of moved
   private long fromSource; // by the first in the queue, up to its estimate
   private BooleanSupplier isBusy = () -> false;
+  private volatile LongSupplier otherBytes = () -> 0;
+  private volatile BooleanSupplier isAnonymous = () -> false;
   private boolean sending;
   private boolean checking;
   private boolean probing;
@@ -87,7 +91,13 @@ public final class PacedOutput extends ChannelDuplexHandler {
   /** Creates the handler of a channel. It belongs between TLS and the handlers of the protocol. */
   public static PacedOutput of(Channel channel, String protocol, ClientMemory memory) {
     PacedOutput output = new PacedOutput(channel, protocol, memory);
-    channel.closeFuture().addListener(_ -> output.discard());
+    memory.guard().add(output);
+    channel
+        .closeFuture()
+        .addListener(_ -> {
+          memory.guard().remove(output);
+          output.discard();
+        });
     return output;
   }
 
@@ -109,6 +119,27 @@ public final class PacedOutput extends ChannelDuplexHandler {
   /** A client that waits for the node, as in {@code EXEC}, is not slow. */
   public void excuseWhile(BooleanSupplier isBusy) {
     this.isBusy = isBusy;
+  }
+
+  /** Tells the {@link HeapGuard} what the connection holds beside its output. */
+  public void describe(LongSupplier otherBytes, BooleanSupplier isAnonymous) {
+    this.otherBytes = otherBytes;
+    this.isAnonymous = isAnonymous;
+  }
+
+  @Override
+  public long heapBytes() {
+    return account.held() + otherBytes.getAsLong();
+  }
+
+  @Override
+  public boolean isAnonymous() {
+    return isAnonymous.getAsBoolean();
+  }
+
+  @Override
+  public void closeSoon() {
+    onThread(this::closeNow);
   }
 
   /** See {@link ClientMemory.Account#getsMessages}. */
@@ -300,14 +331,17 @@ public final class PacedOutput extends ChannelDuplexHandler {
   }
 
   private void disconnectSoon(long held) {
+    onThread(() -> disconnect(held));
+  }
+
+  private void onThread(Runnable task) {
     try {
-      channel.eventLoop().execute(() -> disconnect(held));
+      channel.eventLoop().execute(task);
     } catch (RejectedExecutionException e) {
       LOG.debug("the server has stopped, and has closed its connections", e);
     }
   }
 
-  /** Closes past the handlers of TLS and gRPC, which would wait for the client. */
   private void disconnect(long held) {
     LOG.warn(
         "disconnected the slow {} client at {}: it held {} bytes, and the memory for all clients"
@@ -315,6 +349,11 @@ public final class PacedOutput extends ChannelDuplexHandler {
         protocol,
         channel.remoteAddress(),
         held);
+    closeNow();
+  }
+
+  /** Closes past the handlers of TLS and gRPC, which would wait for the client. */
+  private void closeNow() {
     ChannelHandlerContext first = channel.pipeline().firstContext();
     var _ = first == null ? channel.close() : first.close();
   }

@@ -7,6 +7,7 @@ import dev.memdi.access.Origin;
 import dev.memdi.edge.output.PacedOutput;
 import dev.memdi.edge.resp.client.Client;
 import dev.memdi.edge.resp.client.ClientStats;
+import dev.memdi.edge.resp.client.ConnectionMemory;
 import dev.memdi.edge.resp.client.GuardedNode;
 import dev.memdi.edge.resp.client.PublishPause;
 import dev.memdi.edge.resp.client.PushedAnswers;
@@ -53,6 +54,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
   /** The time in which a new client can choose local reads or another keyspace, or check health. */
   private static final Duration OUTAGE_GRACE = Duration.ofSeconds(2);
 
+  /** The heap of an idle connection. */
+  private static final int IDLE_BYTES = 4 << 10;
+
   private final RespBackend backend;
   private final Function<Channel, GuardedNode> node;
   private final String keyspace;
@@ -91,7 +95,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
             backend.settings(),
             backend.live()::limits,
             backend.clients().unparsed(),
-            backend.clients().input(),
+            backend.memory().input(),
+            backend.memory().anonymousInput(),
+            backend.memory().guard(),
             this::isUnauthenticated);
   }
 
@@ -117,7 +123,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
             new PushedAnswers(
                 backend.settings().limits().sessionPendingBytes(),
                 () -> onThread(context, () -> pushAnswers(context))),
-            () -> close(context));
+            () -> close(context),
+            new ConnectionMemory(backend.memory().state(), this::stateBytes, this::isAnonymous));
     opened.selectDatabase(database);
     client = opened;
     held = new HeldOutput(context, backend.clients().peers(), () -> advance(context));
@@ -133,6 +140,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
             () -> afterBatch(context));
     pipeline = commands;
     output.excuseWhile(commands::isBusy);
+    output.describe(this::bytesBesideOutput, this::isUnauthenticated);
     gracefulClose = new GracefulClose(context, inbox, commands, opened);
     backend.clients().add(opened);
     context.fireChannelActive();
@@ -151,6 +159,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     backend.subscriptions().unsubscribeAll(client());
     backend.tracking().close(client());
     backend.clients().remove(client());
+    client().memory().close();
     super.channelInactive(context);
   }
 
@@ -195,6 +204,20 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
   private boolean isUnauthenticated() {
     return !client().node().meets(Need.USER);
+  }
+
+  private boolean isAnonymous() {
+    return backend.sentinels().isOwnPort() || isUnauthenticated();
+  }
+
+  private long stateBytes() {
+    return client().stateBytes(client().isSubscribed() ? backend.clients().nodes() : 1);
+  }
+
+  /** Only anonymous clients are closed for the mere existence of their connections. */
+  private long bytesBesideOutput() {
+    long own = isUnauthenticated() ? IDLE_BYTES : 0;
+    return own + inbox.parsed() + inbox.unparsed() + client().memory().bytes();
   }
 
   private Client client() {
@@ -447,6 +470,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
   /** Called after each batch. */
   private void afterBatch(ChannelHandlerContext context) {
     countMemory();
+    if (client().transaction().isEmpty()) { // queued commands have not run yet
+      client().memory().settle();
+    }
     Tracker tracker = client().tracker();
     Reply invalidations = tracker == null ? null : tracker.afterBatch();
     if (invalidations != null) {

@@ -36,7 +36,6 @@ import dev.memdi.edge.resp.dispatch.Monitors;
 import dev.memdi.edge.resp.dispatch.NodeParameters;
 import dev.memdi.edge.resp.dispatch.RespBackend;
 import dev.memdi.edge.resp.dispatch.SlowCommands;
-import dev.memdi.edge.resp.protocol.InputBudget;
 import dev.memdi.edge.resp.protocol.ReplyWriter;
 import dev.memdi.edge.resp.pubsub.KeyspaceEvents;
 import dev.memdi.edge.resp.pubsub.Subscriptions;
@@ -46,6 +45,7 @@ import dev.memdi.routing.ClientMemory;
 import dev.memdi.routing.LeaderDirectory;
 import dev.memdi.routing.Routers;
 import dev.memdi.routing.command.NodeCursors;
+import dev.memdi.routing.memory.InputBudget;
 import dev.memdi.statistics.NodeStatistics;
 import dev.memdi.tls.ClientTls;
 import dev.memdi.tls.Tls;
@@ -331,8 +331,8 @@ public final class RespEdge {
     Gauge.builder("memdi.resp.connections", connections, ChannelGroup::size)
         .description("Open connections of Redis and Java clients")
         .register(meters);
-    Gauge.builder("memdi.resp.input.bytes", backend.clients().input(), InputBudget::held)
-        .description("Memory of the queued requests of Redis and Java clients")
+    Gauge.builder("memdi.resp.input.bytes", backend.memory().input(), InputBudget::held)
+        .description("Memory of the queued requests of clients, and of uploads")
         .register(meters);
     backend.statistics().node().countScriptsIn(backend.statistics());
     backend.statistics().node().answerInfoBy(this::infoForScript);

@@ -116,26 +116,50 @@ public final class RespNode implements AutoCloseable {
       Access access,
       LeaderDirectory leaders,
       Administration administration) {
-    return RespEdge.start(
-            system,
-            LoopExecutor.ownThreads(system),
-            LiveSettings.of(
-                ConfigFactory.parseString(settings)
-                    .withFallback(
-                        ConfigFactory.parseString("memdi.node.resp { enabled = on, port = 0 }"))),
-            node.id(),
-            "test",
-            routers,
-            administration,
-            access,
-            new ClusterChannels(Peers.none(), (_, _, _) -> {}, false),
-            leaders,
-            new MachineClock(),
-            new SimpleMeterRegistry())
+    return edge(system, node, settings, routers, access, leaders, administration)
         .listen(system)
         .toCompletableFuture()
         .join()
         .getPort();
+  }
+
+  /** A further server of a node, which does not listen yet. */
+  static RespEdge edgeOf(Memdi node, String settings) {
+    LeaderDirectory leaders = new LeaderDirectory(node.routers().keyspaces().shards());
+    return edge(
+        node.system(),
+        node,
+        settings,
+        node.routers(),
+        FixedAccess.OPEN,
+        leaders,
+        node.administration());
+  }
+
+  private static RespEdge edge(
+      ActorSystem<?> system,
+      Memdi node,
+      String settings,
+      Routers routers,
+      Access access,
+      LeaderDirectory leaders,
+      Administration administration) {
+    return RespEdge.start(
+        system,
+        LoopExecutor.ownThreads(system),
+        LiveSettings.of(
+            ConfigFactory.parseString(settings)
+                .withFallback(
+                    ConfigFactory.parseString("memdi.node.resp { enabled = on, port = 0 }"))),
+        node.id(),
+        "test",
+        routers,
+        administration,
+        access,
+        new ClusterChannels(Peers.none(), (_, _, _) -> {}, false),
+        leaders,
+        new MachineClock(),
+        new SimpleMeterRegistry());
   }
 
   public static RespNode start(int nodes) {

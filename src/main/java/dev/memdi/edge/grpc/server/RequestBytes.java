@@ -2,6 +2,7 @@ package dev.memdi.edge.grpc.server;
 
 import dev.memdi.api.Refusal;
 import dev.memdi.edge.grpc.call.CallFailure;
+import dev.memdi.routing.memory.InputBudget;
 import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.ServerStreamTracer;
@@ -27,6 +28,7 @@ final class RequestBytes extends ServerStreamTracer {
   private final GrpcBackend backend;
   private final AtomicLong ofAllCalls;
   private final AtomicLong ofEndedCalls;
+  private final InputBudget.Part input;
   private Consumer<CallFailure> refuse = _ -> {};
   private long bytes;
   private long lateBytes;
@@ -36,6 +38,7 @@ final class RequestBytes extends ServerStreamTracer {
 
   private RequestBytes(GrpcBackend backend, AtomicLong ofAllCalls, AtomicLong ofEndedCalls) {
     this.backend = backend;
+    this.input = backend.memory().input().part();
     this.ofAllCalls = ofAllCalls;
     this.ofEndedCalls = ofEndedCalls;
   }
@@ -96,7 +99,7 @@ final class RequestBytes extends ServerStreamTracer {
               Status.Code.RESOURCE_EXHAUSTED,
               "the request is over the limit of %d bytes (memdi.limits.message)"
                   .formatted(backend.largestMessage())));
-    } else if (over > 0) {
+    } else if (over > 0 || !backend.memory().admits(input, bytes)) {
       refuse.accept(CallFailure.of(new Refusal.Busy("the memory for requests")));
     }
     if (over > OVERDRAFT) {
@@ -111,6 +114,7 @@ final class RequestBytes extends ServerStreamTracer {
   void release() {
     if (!released) {
       released = true;
+      input.holds(0);
       ofAllCalls.addAndGet(isProbe ? 0 : -bytes);
       if (lateBytes > 0) {
         ofEndedCalls.addAndGet(-lateBytes);

@@ -3,6 +3,7 @@ package dev.memdi.edge.http.route;
 import dev.memdi.access.Access;
 import dev.memdi.cluster.discovery.NodeRegistry;
 import dev.memdi.config.LiveSettings;
+import dev.memdi.routing.ClientMemory;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
@@ -18,6 +19,7 @@ public record HttpBackend(
     LiveSettings settings,
     Access access,
     UploadBudget uploads,
+    ClientMemory memory,
     ShutdownSignal ending,
     NodeRegistry registry,
     Supplier<List<String>> warnings) {

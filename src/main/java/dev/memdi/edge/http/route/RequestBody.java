@@ -3,6 +3,7 @@ package dev.memdi.edge.http.route;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Refusal;
 import dev.memdi.config.RequestDefaults;
+import dev.memdi.routing.memory.InputBudget;
 import java.io.ByteArrayOutputStream;
 import java.time.Duration;
 import java.util.Optional;
@@ -34,12 +35,14 @@ public final class RequestBody {
   private final RequestEntity entity;
   private final HttpBackend backend;
   private final AtomicLong held = new AtomicLong();
+  private final InputBudget.Part input;
   private boolean consumed;
 
   public RequestBody(HttpRequest request, HttpBackend backend) {
     this.request = request;
     this.entity = request.entity();
     this.backend = backend;
+    this.input = backend.memory().input().part();
   }
 
   /**
@@ -65,12 +68,12 @@ public final class RequestBody {
     if (!backend.uploads().take(bytes)) {
       return false;
     }
-    held.addAndGet(bytes);
-    return true;
+    return backend.memory().admits(input, held.addAndGet(bytes));
   }
 
   private void giveBack() {
     backend.uploads().giveBack(held.getAndSet(0));
+    input.holds(0);
   }
 
   /** The body as received; it may be {@code more} bytes longer than the limit. */

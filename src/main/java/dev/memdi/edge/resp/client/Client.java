@@ -29,6 +29,7 @@ public final class Client {
   private final StateChanges stateChanges = new StateChanges(this);
   private WatchedKeys watched = new WatchedKeys();
   private final Runnable close;
+  private final ConnectionMemory memory;
   private final Consumer<Reply> pushes;
   private final PushedAnswers answers;
   private final ClientChannels channels = new ClientChannels();
@@ -61,7 +62,8 @@ public final class Client {
       LiveSettings settings,
       Consumer<Reply> pushes,
       PushedAnswers answers,
-      Runnable close) {
+      Runnable close,
+      ConnectionMemory memory) {
     this.id = id;
     this.address = address;
     this.local = local;
@@ -74,6 +76,7 @@ public final class Client {
     this.pushes = pushes;
     this.answers = answers;
     this.close = close;
+    this.memory = memory;
   }
 
   /** Resets the state to that of a new connection, except for its subscriptions. */
@@ -92,6 +95,21 @@ public final class Client {
     unwatch();
     endTransaction();
     stateChanges.reset();
+  }
+
+  public ConnectionMemory memory() {
+    return memory;
+  }
+
+  /** The heap of the state that its commands have left, in a cluster of that many nodes. */
+  public long stateBytes(int nodes) {
+    Tracker tracking = tracker;
+    return (long) name.length()
+        + stats.library().length()
+        + stats.libraryVersion().length()
+        + channels.bytes(nodes)
+        + watched.weight()
+        + (tracking == null ? 0 : tracking.prefixBytes());
   }
 
   public long id() {

@@ -3,6 +3,7 @@ package dev.memdi.edge.resp.client;
 import dev.memdi.api.Bytes;
 import java.util.Collections;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 
 /**
@@ -10,11 +11,18 @@ import java.util.Set;
  * them; any thread may count them.
  */
 public final class ClientChannels {
+  /** The memory of a subscription at its own node, beside the name. */
+  private static final int OWN_BYTES = 300;
+
+  /** Every node has the name, and counts its subscribers. */
+  private static final int BYTES_AT_EACH_NODE = 100;
+
   private final Set<Bytes> channels = namesInOrder();
   private final Set<Bytes> patterns = namesInOrder();
   private final Set<Bytes> shardChannels = namesInOrder();
   private volatile int total; // counted, since each command checks it
 
+  private long nameBytes;
   private boolean closed;
 
   ClientChannels() {}
@@ -31,6 +39,7 @@ public final class ClientChannels {
   /** Returns whether the name is new. */
   public boolean add(ChannelKind kind, Bytes name) {
     boolean isNew = !closed && names(kind).add(name);
+    nameBytes += isNew ? name.length() : 0;
     recount();
     return isNew;
   }
@@ -38,12 +47,27 @@ public final class ClientChannels {
   /** Returns whether the name was there. */
   public boolean remove(ChannelKind kind, Bytes name) {
     boolean wasThere = names(kind).remove(name);
+    nameBytes -= wasThere ? name.length() : 0;
     recount();
     return wasThere;
   }
 
   private void recount() {
     total = channels.size() + patterns.size() + shardChannels.size();
+  }
+
+  /** The memory that these subscriptions would take in a cluster of that many nodes. */
+  public static long bytesOf(List<Bytes> names, int nodes) {
+    return bytes(names.size(), names.stream().mapToLong(Bytes::length).sum(), nodes);
+  }
+
+  long bytes(int nodes) {
+    return bytes(total, nameBytes, nodes);
+  }
+
+  /** Charging a node for the copies at the others bounds what it holds for their clients. */
+  private static long bytes(long count, long nameBytes, int nodes) {
+    return count * OWN_BYTES + nodes * (count * BYTES_AT_EACH_NODE + nameBytes);
   }
 
   boolean isEmpty() {

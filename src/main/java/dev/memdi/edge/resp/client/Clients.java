@@ -5,7 +5,6 @@ import dev.memdi.cluster.peer.PeerNote;
 import dev.memdi.cluster.peer.Peers;
 import dev.memdi.cluster.peer.SharedQuestions;
 import dev.memdi.edge.resp.protocol.ErrorCounts;
-import dev.memdi.edge.resp.protocol.InputBudget;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentNavigableMap;
@@ -27,7 +26,6 @@ public final class Clients {
   private final AtomicLong errorLoggedAt = new AtomicLong(); // time of the last log line about one
   private final AtomicLong unparsed = new AtomicLong();
   private final PublishPause publishPause = new PublishPause();
-  private final InputBudget input = InputBudget.ofHeap();
   private volatile long limit;
   private volatile long receivedBefore; // at the last reset of the statistics
   private final Peers peers;
@@ -44,6 +42,11 @@ public final class Clients {
   /** The nodes that have the other clients. */
   public Peers peers() {
     return peers;
+  }
+
+  /** The number of these nodes, with this one. */
+  public int nodes() {
+    return 1 + peers.nodes().size();
   }
 
   public SharedQuestions questions() {
@@ -88,10 +91,6 @@ public final class Clients {
   /** The received bytes of all clients that are not parsed yet. */
   public AtomicLong unparsed() {
     return unparsed;
-  }
-
-  public InputBudget input() {
-    return input;
   }
 
   public long nextId(long epochMillis) {

@@ -44,6 +44,9 @@ public final class Tracker {
   /** Unsent names beyond this are replaced by one invalidation of all keys. */
   private static final int MOST_BROADCAST_BYTES = 4 << 20;
 
+  /** The memory of a prefix beside its bytes. */
+  private static final int PREFIX_BYTES = 128;
+
   final TrackingTable table;
   final Map<Bytes, Long> keys = new HashMap<>(); // with the revision that the first read saw
 
@@ -52,6 +55,7 @@ public final class Tracker {
   private final OwnWrites own = new OwnWrites();
   private final NavigableSet<Bytes> prefixes = new TreeSet<>();
   private Map<Bytes, Write> unsent = new LinkedHashMap<>();
+  private long prefixBytes;
   private long unsentBytes;
   private boolean sendsAll; // the null that invalidates all keys is unsent
   private int unsentTicks;
@@ -78,7 +82,9 @@ public final class Tracker {
       redirect = target;
       broken = false;
       if (has(Option.BCAST)) {
-        prefixes.addAll(more.isEmpty() ? List.of(Bytes.EMPTY) : more);
+        for (Bytes prefix : more.isEmpty() ? List.of(Bytes.EMPTY) : more) {
+          prefixBytes += prefixes.add(prefix) ? PREFIX_BYTES + prefix.length() : 0;
+        }
         table.broadcasts.add(this);
       }
     }
@@ -107,6 +113,10 @@ public final class Tracker {
 
   public boolean isBroken() {
     return broken;
+  }
+
+  long prefixBytes() {
+    return prefixBytes;
   }
 
   public NavigableSet<Bytes> prefixes() {

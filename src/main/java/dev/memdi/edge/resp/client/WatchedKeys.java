@@ -43,6 +43,11 @@ public final class WatchedKeys {
   private long weight;
   private boolean hasFailed;
 
+  /** The approximate memory of the keys. */
+  long weight() {
+    return weight;
+  }
+
   public int size() {
     return revisions.size();
   }

@@ -109,6 +109,7 @@ public final class CommandDispatcher {
       if (call.lacksReplicas()) {
         throw CommandException.noReplicas();
       }
+      Retention.charge(call, request);
       return queued ? queue(call) : followed(call, command.action().plan(call));
     } catch (CommandException e) {
       return refuse(found, request, client, e, e.line());

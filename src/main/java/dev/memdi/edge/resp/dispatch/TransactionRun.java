@@ -44,12 +44,19 @@ public final class TransactionRun {
   /** Without an element they reply as {@code LMOVE} does here, and not as after a timeout. */
   private static final Set<String> BLOCKING_MOVES = Set.of("blmove", "brpoplpush");
 
+  private static final Plan UNPLANNED = Plan.now(Reply.NULL);
+  private static final int MAX_PLANNED_REPORTS = 64;
+  private static final long MAX_REPORTED = 4 << 20;
+  private static final String TOO_MANY_REPORTS =
+      "ERR not executed: earlier server commands of this transaction have replied with over 4 MiB";
+
   private final List<Call> calls;
   private final WatchedKeys watched;
   private final Client client;
   private final RespBackend backend;
   private final List<Plan> plans = new ArrayList<>(); // by command; each becomes its reply
   private final BatchRecord record;
+  private long reported; // bytes in the replies to reports
   private long listed; // bytes in the replies to reads of all keys
 
   private TransactionRun(List<Call> calls, Client client, RespBackend backend) {
@@ -58,7 +65,10 @@ public final class TransactionRun {
     this.client = client;
     this.backend = backend;
     this.record = new BatchRecord(backend, client, calls.size());
-    calls.forEach(call -> plans.add(plan(call)));
+    int reports = 0;
+    for (Call call : calls) {
+      plans.add(isReport(call) && ++reports > MAX_PLANNED_REPORTS ? UNPLANNED : plan(call));
+    }
   }
 
   /** Plans {@code EXEC}, which executes the commands if no watched key has changed. */
@@ -108,6 +118,27 @@ public final class TransactionRun {
         throw Errors.aborted(e.refusal());
       }
       return Plan.now(Reply.error(e.line()));
+    }
+  }
+
+  /**
+   * Whether a command without data may have a long reply, as {@code INFO} does. Planning builds
+   * that reply, so all but the first few wait until the replies before them are measured.
+   */
+  private static boolean isReport(Call call) {
+    Command command = call.command();
+    return command.has(Command.Flag.LOADING)
+        && !command.has(Command.Flag.FAST)
+        && !command.writes()
+        && !command.readsAllKeys()
+        && !command.name().equals("client|caching");
+  }
+
+  private Plan planReport(Call call) {
+    try {
+      return reported > MAX_REPORTED ? Plan.now(Reply.error(TOO_MANY_REPORTS)) : plan(call);
+    } catch (CommandException e) { // too late to discard the transaction
+      return Plan.now(Reply.error(e.line().replace(Errors.ABORTED, "")));
     }
   }
 
@@ -251,8 +282,14 @@ public final class TransactionRun {
   /** Runs the commands that have no reply in {@code replies} yet. */
   private Plan finish(List<Reply> replies) {
     for (int i = replies.size(); i < plans.size(); i++) {
+      if (plans.get(i).equals(UNPLANNED)) {
+        plans.set(i, planReport(calls.get(i)));
+      }
       switch (plans.get(i)) {
-        case Plan.Now(var reply) -> replies.add(Errors.replyOrError(reply));
+        case Plan.Now(var reply) -> {
+          replies.add(Errors.replyOrError(reply));
+          reported += isReport(calls.get(i)) ? size(replies.getLast()) : 0;
+        }
         case Plan.Later later -> {
           return await(i, later, () -> finish(replies));
         }

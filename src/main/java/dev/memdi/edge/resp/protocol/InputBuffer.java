@@ -13,6 +13,8 @@ final class InputBuffer {
   /** The longest array that every JVM supports. */
   private static final int LONGEST = Integer.MAX_VALUE - 8;
 
+  private static final int SLACK = 1024;
+
   byte[] array = NONE;
   int from;
   int to;
@@ -68,6 +70,18 @@ final class InputBuffer {
   void lend(int end) {
     from = end;
     lent = true;
+  }
+
+  /** Frees the array if it is empty, or far larger than the bytes that wait in it. */
+  void trim() {
+    if (isEmpty()) {
+      clear();
+    } else if (array.length - SLACK > 4L * length()) {
+      array = Arrays.copyOfRange(array, from, to);
+      lent = false;
+      from = 0;
+      to = array.length;
+    }
   }
 
   void clear() {

@@ -35,6 +35,7 @@ final class RequestParser {
   private static final int USUAL_WORDS = 8;
   private static final int USUAL_DIGITS = 5;
   private static final int NONE = -1;
+  private static final int MAX_SHARED_NAME = 64;
 
   /** The most words of a request, and the longest one, before the client has signed in. */
   private static final int UNAUTHENTICATED_WORDS = 10;
@@ -131,10 +132,11 @@ final class RequestParser {
     for (int i = 0; same && i < length; i++) {
       same = array[from + i] == lastName.at(i);
     }
-    if (!same) {
-      lastName = Bytes.copyOf(array, from, from + length);
+    Bytes name = same ? lastName : Bytes.copyOf(array, from, from + length);
+    if (!same && length <= MAX_SHARED_NAME) {
+      lastName = name;
     }
-    return lastName;
+    return name;
   }
 
   /** Whether no part of the next request has been parsed. */
@@ -171,9 +173,15 @@ final class RequestParser {
     }
   }
 
-  /** The bytes of the words of an incomplete request. */
+  /** The memory of the words of an incomplete request. */
   long parsed() {
-    return error != null ? 0 : bulk == NONE ? weight : weight - bulk + gathered;
+    long arrived = bulk == NONE ? weight : weight - bulk + gathered;
+    return error != null ? 0 : arrived + (long) WORD_BYTES * words.size();
+  }
+
+  /** Like {@link #parsed}, with the whole announced length of the current word. */
+  long announced() {
+    return error != null ? 0 : weight + (long) WORD_BYTES * words.size();
   }
 
   /** Reads the start of a request; false if it needs more input. */

@@ -1,8 +1,11 @@
 package dev.memdi.edge.resp.protocol;
 
+import dev.memdi.command.CommandException;
 import dev.memdi.config.Limits;
 import dev.memdi.config.Settings;
 import dev.memdi.routing.guard.PlainSets;
+import dev.memdi.routing.memory.HeapGuard;
+import dev.memdi.routing.memory.InputBudget;
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -21,7 +24,7 @@ public final class RequestQueue {
   private static final int PART_OF_MEMORY = 4;
 
   private static final String TOO_MUCH =
-      "ERR the requests of all clients take too much memory (a quarter of the heap): try again later";
+      "ERR the requests of all clients take too much memory: try again later";
 
   private final RequestParser parser;
   private final long maxWaiting;
@@ -32,6 +35,9 @@ public final class RequestQueue {
 
   /** A request that waits for its shard keeps its words, so it counts until it is answered. */
   private final InputBudget.Part budgetOfTaken;
+
+  private final InputBudget.Part budgetOfAnonymous;
+  private final HeapGuard guard;
 
   private long taken; // the size of the requests that are being executed
   private Deque<WireRequest> queue = new ArrayDeque<>();
@@ -60,8 +66,11 @@ public final class RequestQueue {
       Supplier<Limits> inForce,
       AtomicLong unparsedOfAll,
       InputBudget budget,
+      InputBudget ofAnonymous,
+      HeapGuard guard,
       BooleanSupplier isUnauthenticated) {
-
+    this.budgetOfAnonymous = ofAnonymous.part();
+    this.guard = guard;
     this.isUnauthenticated = isUnauthenticated;
     this.budget = budget.part();
     this.budgetOfTaken = budget.part();
@@ -92,7 +101,11 @@ public final class RequestQueue {
       parser.skip(TOO_MUCH); // to close would reset a client that still sends
       parse();
     }
-    if (budget.isTooMuch()) {
+    if (!behind && parser.isInArray() && guard.refuses(parser.announced())) {
+      parser.skip(CommandException.line(HeapGuard.FULL));
+      parse();
+    }
+    if (budget.isTooMuch() || budgetOfAnonymous.isTooMuch()) {
       protocolError = TOO_MUCH;
       unread.clear();
       behind = false;
@@ -157,9 +170,7 @@ public final class RequestQueue {
       unread.clear();
       protocolError = "ERR Protocol error: " + e.getMessage();
     }
-    if (unread.isEmpty()) {
-      unread.clear();
-    }
+    unread.trim();
     behind = isFull() && !unread.isEmpty();
     countUnparsed();
   }
@@ -177,7 +188,11 @@ public final class RequestQueue {
   }
 
   private void countAll() {
-    budget.holds(closed ? 0 : waiting.getPlain() + begun.getPlain() + unparsed.getPlain());
+    long incomplete = closed ? 0 : begun.getPlain() + unparsed.getPlain();
+    budget.holds(closed ? 0 : waiting.getPlain() + incomplete);
+    // Input behind a request that may authenticate the client is not anonymous yet.
+    boolean anonymous = incomplete > 0 && !pausing && isUnauthenticated.getAsBoolean();
+    budgetOfAnonymous.holds(anonymous ? incomplete : 0);
   }
 
   private void addWaiting(long bytes) {

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.config.Settings;
+import dev.memdi.routing.memory.HeapGuard;
+import dev.memdi.routing.memory.InputBudget;
+import dev.memdi.routing.memory.WriteBudget;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.util.concurrent.atomic.AtomicLong;
@@ -18,11 +21,13 @@ class RequestQueueTest {
               .withFallback(ConfigFactory.load()));
 
   private final AtomicLong ofAll = new AtomicLong();
-  private final InputBudget budget = new InputBudget(50_000);
+  private final InputBudget budget =
+      new InputBudget(50_000, 16 << 10, new WriteBudget(() -> 1L << 30));
+  private final HeapGuard guard = new HeapGuard();
   private final RequestQueue inbox = connection();
 
   private RequestQueue connection() {
-    return new RequestQueue(SETTINGS, SETTINGS::limits, ofAll, budget, () -> false);
+    return new RequestQueue(SETTINGS, SETTINGS::limits, ofAll, budget, budget, guard, () -> false);
   }
 
   /** A connection in the middle of a request with a large value. */
@@ -31,6 +36,43 @@ class RequestQueueTest {
     String begun = "*3\r\n$3\r\nSET\r\n$1\r\nk\r\n$100000\r\n" + "v".repeat(60_000);
     connection.append(Unpooled.copiedBuffer(begun, US_ASCII));
     return connection;
+  }
+
+  @Test
+  void nearlyFullHeapSkipsALargeRequestBeforeItsBytesArrive() {
+    guard.collected(95, 100, false);
+
+    inbox.append(Unpooled.copiedBuffer("*2\r\n$4\r\nECHO\r\n$100000\r\n", US_ASCII));
+    inbox.append(Unpooled.copiedBuffer("v".repeat(100_000) + "\r\nPING\r\n", US_ASCII));
+
+    assertThat(inbox.first().error()).isEqualTo("BUSY this node's heap is full: try again later");
+    inbox.removeFirst();
+    assertThat(inbox.first().name()).isEqualTo("ping");
+    assertThat(guard.refusals()).isEqualTo(1);
+  }
+
+  @Test
+  void incompleteRequestsOfAnonymousClientsHaveASmallBudget() {
+    InputBudget small = new InputBudget(5000, 1024, new WriteBudget(() -> 1L << 30));
+    RequestQueue[] strangers = new RequestQueue[2];
+    for (int i = 0; i < strangers.length; i++) {
+      strangers[i] =
+          new RequestQueue(SETTINGS, SETTINGS::limits, ofAll, budget, small, guard, () -> true);
+      strangers[i].append(Unpooled.copiedBuffer("AUTH " + "x".repeat(6000), US_ASCII));
+    }
+
+    assertThat(strangers[0].protocolError()).isEmpty();
+    assertThat(strangers[1].protocolError()).isPresent();
+    assertThat(budget.held()).isZero();
+    strangers[0].close();
+    assertThat(small.held()).isZero();
+  }
+
+  @Test
+  void emptyArgumentsCountWhileTheyArrive() {
+    inbox.append(Unpooled.copiedBuffer("*2000\r\n" + "$0\r\n\r\n".repeat(1000), US_ASCII));
+
+    assertThat(budget.held()).isGreaterThan(40_000);
   }
 
   @Test

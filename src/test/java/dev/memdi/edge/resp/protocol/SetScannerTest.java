@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.config.Settings;
+import dev.memdi.routing.ClientMemory;
 import dev.memdi.routing.guard.PlainSets;
 import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
@@ -91,7 +92,14 @@ class SetScannerTest {
   }
 
   private static RequestQueue queue() {
+    ClientMemory memory = new ClientMemory(1 << 20, Runnable::run);
     return new RequestQueue(
-        SETTINGS, SETTINGS::limits, new AtomicLong(), InputBudget.ofHeap(), () -> false);
+        SETTINGS,
+        SETTINGS::limits,
+        new AtomicLong(),
+        memory.input(),
+        memory.anonymousInput(),
+        memory.guard(),
+        () -> false);
   }
 }

@@ -19,6 +19,7 @@ import dev.memdi.command.CommandException;
 import dev.memdi.command.Words;
 import dev.memdi.edge.resp.client.Client;
 import dev.memdi.edge.resp.client.ClientStats;
+import dev.memdi.edge.resp.client.ConnectionMemory;
 import dev.memdi.edge.resp.client.PushedAnswers;
 import dev.memdi.edge.resp.command.CommandRow;
 import dev.memdi.edge.resp.dispatch.Call;
@@ -340,7 +341,8 @@ public final class AclCommands {
             asked.backend().live(),
             _ -> {},
             new PushedAnswers(0, () -> {}),
-            () -> {});
+            () -> {},
+            new ConnectionMemory(asked.backend().memory().state(), () -> 0, () -> false));
     Call call = new Call(command, words, tried, asked.backend());
     try {
       call.checkRights();

@@ -37,6 +37,8 @@ import java.util.function.Consumer;
  * nodes.
  */
 public final class ClientCommands {
+  private static final int MAX_NAME = 16 << 10;
+  private static final int MAX_ANONYMOUS_NAME = 256;
 
   private ClientCommands() {}
 
@@ -144,11 +146,23 @@ public final class ClientCommands {
   }
 
   private static Plan setName(Call call) {
-    String name = checkedName(call.word(2));
+    String name = checkedName(call, 2);
     return Plan.ok(() -> call.client().setName(name));
   }
 
-  static String checkedName(Bytes word) {
+  /** {@code CLIENT LIST} and the slow log repeat names, so these are short. */
+  private static void checkLength(String what, Bytes name, Client client) {
+    int limit = client.memory().isAnonymous() ? MAX_ANONYMOUS_NAME : MAX_NAME;
+    if (name.length() > limit) {
+      throw new CommandException(
+          "ERR %s of %d bytes is over the limit of %d: choose a shorter one"
+              .formatted(what, name.length(), limit));
+    }
+  }
+
+  static String checkedName(Call call, int at) {
+    Bytes word = call.word(at);
+    checkLength("the client's name", word, call.client());
     if (!isPlain(word)) {
       throw new CommandException(
           "ERR Client names cannot contain spaces, newlines or special characters.");
@@ -173,6 +187,7 @@ public final class ClientCommands {
           case "LIB-VER" -> call.client().stats()::setLibraryVersion;
           default -> throw new CommandException("ERR Unrecognized option '" + call.text(2) + "'");
         };
+    checkLength(option.toLowerCase(Locale.ROOT), call.word(3), call.client());
     if (!isPlain(call.word(3))) {
       throw new CommandException(
           "ERR %s cannot contain spaces, newlines or special characters."

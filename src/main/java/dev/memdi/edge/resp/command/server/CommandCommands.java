@@ -26,6 +26,8 @@ import java.util.function.Predicate;
 
 /** {@code COMMAND}: details of all commands, from the {@link CommandTable}. */
 public final class CommandCommands {
+  /** Several times the whole table. A short name can stand for a long description. */
+  private static final int MAX_DESCRIBED = 4096;
 
   private CommandCommands() {}
 
@@ -77,12 +79,16 @@ public final class CommandCommands {
       return everything(call);
     }
     List<Reply> found = new ArrayList<>();
+    int described = 0;
     for (int at = 2; at < call.size(); at++) {
-      found.add(
-          commands
-              .named(Words.lower(call.word(at)))
-              .map(command -> describe(command, commands))
-              .orElse(Reply.NULL));
+      Optional<Command> named = commands.named(Words.lower(call.word(at)));
+      described += named.map(command -> 1 + commands.subcommands(command).size()).orElse(0);
+      if (described > MAX_DESCRIBED) {
+        throw new CommandException(
+            "ERR the reply would describe over %d commands: name each only once"
+                .formatted(MAX_DESCRIBED));
+      }
+      found.add(named.map(command -> describe(command, commands)).orElse(Reply.NULL));
     }
     return Plan.now(Reply.array(found));
   }
@@ -96,7 +102,7 @@ public final class CommandCommands {
     for (int at = 2; at < call.size(); at++) {
       commands
           .named(Words.lower(call.word(at)))
-          .ifPresent(command -> docs.put(command.name(), doc(command, commands)));
+          .ifPresent(command -> docs.computeIfAbsent(command.name(), _ -> doc(command, commands)));
     }
     return Plan.now(Reply.map(docs));
   }

@@ -136,7 +136,7 @@ public final class SignInCommands {
         secret = at + 2;
         at += 3;
       } else if (option.equals("SETNAME") && at + 1 < call.size()) {
-        name = ClientCommands.checkedName(call.word(at + 1));
+        name = ClientCommands.checkedName(call, at + 1);
         at += 2;
       } else {
         // a word after AUTH may be a part of a secret with a space in it

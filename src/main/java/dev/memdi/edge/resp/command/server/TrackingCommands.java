@@ -24,11 +24,9 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 
 /** The subcommands of {@code CLIENT} for client-side caches. */
 public final class TrackingCommands {
-  private static final long BYTES_OF_PREFIX = 128;
   private static final String NO_TARGET = "The client ID you want redirect to does not exist";
   private static final String SWITCH =
       "You can't switch %s before disabling tracking for this client, and then re-enabling it with"
@@ -115,15 +113,6 @@ public final class TrackingCommands {
         old != null && ((in && old.has(Option.OPTOUT)) || (out && old.has(Option.OPTIN))),
         SWITCH.formatted("OPTIN/OPTOUT mode"));
     NavigableSet<Bytes> existing = old == null ? new TreeSet<>() : old.prefixes();
-    long limit = call.backend().live().limits().message();
-    long bytes =
-        Stream.concat(existing.stream(), prefixes.stream())
-            .mapToLong(prefix -> BYTES_OF_PREFIX + prefix.length())
-            .sum();
-    refuseIf(
-        bytes > limit,
-        "the client's prefixes of %d bytes are over the limit of %d (memdi.limits.message)"
-            .formatted(bytes, limit));
     NavigableSet<Bytes> later = new TreeSet<>();
     for (Bytes prefix : prefixes.reversed()) {
       checkOverlap(prefix, existing, "an existing");

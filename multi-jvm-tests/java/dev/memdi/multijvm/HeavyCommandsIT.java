@@ -1,0 +1,19 @@
+package dev.memdi.multijvm;
+
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/** No command ends a node with a small heap: see {@link HeavyCommands}. */
+@Tag("long")
+class HeavyCommandsIT {
+  @Test
+  void noCommandEndsANode(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder) throws Exception {
+    try (SmallHeaps cluster = new SmallHeaps(1, Map.of(), folder)) {
+      new HeavyCommands(cluster).run(1);
+    }
+  }
+}

@@ -1,0 +1,185 @@
+package dev.memdi.multijvm;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.memdi.MemdiClient;
+import dev.memdi.Ports;
+import dev.memdi.RefusedException;
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Key;
+import dev.memdi.edge.resp.RawRespClient;
+import dev.memdi.testing.Await;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.function.BiConsumer;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+/** Many connections, or heavy ones, do not end a node with a small heap. */
+@Tag("long")
+@Execution(ExecutionMode.SAME_THREAD)
+class HeavyConnectionsIT {
+  private final int sentinelPort = Ports.free();
+  private final List<RawRespClient> clients = new ArrayList<>();
+  private SmallHeaps cluster;
+  private Node node;
+
+  @BeforeEach
+  void start(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder) throws Exception {
+    Map<String, String> sentinel =
+        Map.of("memdi.node.sentinel.enabled", "on", "memdi.node.sentinel.port", "" + sentinelPort);
+    cluster = new SmallHeaps(1, sentinel, folder);
+    node = cluster.nodes.getFirst();
+  }
+
+  @AfterEach
+  void stop() throws IOException {
+    clients.forEach(RawRespClient::close);
+    cluster.close();
+  }
+
+  /** Opens connections that stay open, unless the node closes them. */
+  private void connect(int count, int port, BiConsumer<Integer, RawRespClient> each) {
+    for (int i = 0; i < count && node.isAlive(); i++) {
+      clients.add(new RawRespClient(port));
+      try {
+        each.accept(i, clients.getLast());
+      } catch (UncheckedIOException closed) {
+        clients.removeLast().close();
+      }
+    }
+  }
+
+  private void disconnect(String after) throws IOException {
+    cluster.assertAlive(after);
+    clients.forEach(RawRespClient::close);
+    clients.clear();
+  }
+
+  @Test
+  void anonymousClientsGetLittleMemory() throws Exception {
+    cluster.fill(SmallHeaps.Fill.FULL);
+    String text = "x".repeat(16_000);
+    try (RawRespClient user = cluster.client(0)) {
+      assertThat(user.call("CONFIG", "SET", "requirepass", "secret")).isEqualTo("+OK");
+      assertThat(user.call("AUTH", "secret")).isEqualTo("+OK");
+
+      connect(
+          4500,
+          sentinelPort,
+          (_, client) -> {
+            assertThat(client.call("CLIENT", "SETNAME", text)).startsWith("-");
+            client.call("CLIENT", "SETINFO", "LIB-NAME", text);
+            IntStream.range(0, 64).forEach(i -> client.send("SUBSCRIBE", i + "c".repeat(250)));
+          });
+      disconnect("names and subscriptions");
+      for (int port : List.of(sentinelPort, node.respPort())) {
+        connect(4500, port, (_, client) -> client.write("*2\r\n$4\r\nAUTH\r\n$16001\r\n" + text));
+      }
+
+      assertThat(user.call("ECHO", text.repeat(64))).hasSize(64 * text.length());
+      disconnect("incomplete requests");
+    }
+  }
+
+  @Test
+  void stateOfConnectionsIsBounded() throws Exception {
+    cluster.fill(SmallHeaps.Fill.FULL);
+    String name = "x".repeat(8 << 20);
+    connect(25, node.respPort(), (_, client) -> client.call("CLIENT", "SETNAME", name));
+    disconnect("names");
+    for (String start : List.of("SUBSCRIBE", "CLIENT TRACKING ON BCAST PREFIX")) {
+      connect(
+          8,
+          node.respPort(),
+          (i, client) ->
+              IntStream.range(0, 12)
+                  .mapToObj(j -> start + " " + i + "." + j + name.substring(0, 4 << 20))
+                  .forEach(line -> client.call(line.split(" "))));
+      disconnect(start);
+    }
+    for (String command : List.of("SSUBSCRIBE", "WATCH")) {
+      connect(
+          20,
+          node.respPort(),
+          (i, client) ->
+              client.call(
+                  IntStream.range(0, 70_000)
+                      .mapToObj(j -> j == 0 ? command : i + "." + j)
+                      .toArray(String[]::new)));
+      disconnect(command);
+    }
+  }
+
+  /** Each connection stays below the size from which the budgets count. */
+  @Test
+  void heapGuardClosesTheHeaviestConnections() throws Exception {
+    cluster.fill(SmallHeaps.Fill.FULL);
+    String text = "x".repeat(15_000);
+    try (RawRespClient modest = cluster.client(0)) {
+      connect(
+          9000,
+          node.respPort(),
+          (_, client) -> {
+            client.call("CLIENT", "SETNAME", text);
+            client.write("*2\r\n$4\r\nECHO\r\n$15001\r\n" + text);
+          });
+
+      assertThat(modest.call("PING")).isEqualTo("+PONG");
+      assertThat(node.metric("memdi_heap_guard_disconnects_total")).isPositive();
+      assertThat(node.said()).contains("the heap is nearly full");
+      disconnect("many small connections");
+      Await.until(
+          "large requests to be served again",
+          () -> Await.unless(!modest.call("ECHO", text.repeat(64)).startsWith("-"), "refused"));
+    }
+  }
+
+  /** These writes can't wait for a turn, and the queue of each shard would hold two of them. */
+  @Test
+  void largeWritesOfJavaAndHttpClientsAreBoundedTogether() throws Exception {
+    cluster.fill(SmallHeaps.Fill.TWO_THIRDS);
+    byte[] value = new byte[15_000_000];
+    new Random(1).nextBytes(value);
+
+    List<String> results = SmallHeaps.atOnce(12, i -> i < 8 ? setInJava(i, value) : put(i, value));
+
+    cluster.assertAlive("large writes");
+    assertThat(results).containsAnyOf("done", "200", "201", "204");
+  }
+
+  private String setInJava(int number, byte[] value) {
+    try (MemdiClient client = MemdiClient.connect("memdi://127.0.0.1:" + node.respPort())) {
+      return client
+          .keyValues()
+          .set(Key.utf8("k" + number), Bytes.wrap(value))
+          .handle((_, failure) -> failure == null ? "done" : failure.getMessage())
+          .toCompletableFuture()
+          .join();
+    } catch (RefusedException e) {
+      return e.getMessage();
+    }
+  }
+
+  private String put(int number, byte[] value) {
+    try {
+      return ""
+          + node.send("PUT", "/kv/k" + number, BodyPublishers.ofByteArray(value)).statusCode();
+    } catch (IOException | InterruptedException e) {
+      return e.toString(); // a refused upload ends its connection
+    }
+  }
+}

@@ -1,0 +1,177 @@
+package dev.memdi.routing.memory;
+
+import dev.memdi.api.Refusal;
+import dev.memdi.api.codec.MessageCopies;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A circuit breaker on the real heap, for memory that the budgets underestimate. While the heap is
+ * nearly full after a collection, the node refuses large requests. If it stays full, the node
+ * closes its heaviest connections. Thread-safe.
+ */
+public final class HeapGuard {
+  private static final Logger LOG = LoggerFactory.getLogger(HeapGuard.class);
+
+  public static final Refusal FULL = new Refusal.Busy("this node's heap");
+
+  /** Smaller requests are never refused, so that clients can still read and delete. */
+  private static final int SMALL = 64 << 10;
+
+  private static final double NEARLY_FULL = 0.9;
+
+  /** A partial collection leaves garbage, so it needs this level twice to close connections. */
+  private static final double CRITICAL = 0.95;
+
+  /** Connections are closed until their memory would bring the heap down to this level. */
+  private static final double TARGET = 0.8;
+
+  /** If all connections hold a smaller share of the heap, closing them would not help. */
+  private static final double NEGLIGIBLE = 0.02;
+
+  /** A node that refuses requests may allocate too little for a further collection. */
+  private static final long FRESH_NANOS = Duration.ofSeconds(1).toNanos();
+
+  private static final long LOG_INTERVAL_NANOS = Duration.ofMinutes(1).toNanos();
+
+  /** A client's connection, in any protocol. Its methods are thread-safe. */
+  public interface Connection {
+    /** The heap that closing it would free. */
+    long heapBytes();
+
+    boolean isAnonymous();
+
+    void closeSoon();
+  }
+
+  private record Reading(long used, long max, long at) {
+    boolean exceeds(double share) {
+      return used > share * max;
+    }
+  }
+
+  private record Weighed(Connection connection, boolean anonymous, long bytes) {}
+
+  private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
+  private final LongAdder refusals = new LongAdder();
+  private final LongAdder disconnects = new LongAdder();
+  private volatile LongSupplier nanos = () -> 0;
+  private volatile Runnable collect = () -> {};
+  private volatile @Nullable Reading nearlyFull;
+  private long loggedAt;
+  private long closedAt;
+
+  /** {@code collect} asks for a garbage collection, and must not block. */
+  public synchronized void start(LongSupplier nanos, Runnable collect) {
+    this.nanos = nanos;
+    this.collect = collect;
+    loggedAt = nanos.getAsLong() - LOG_INTERVAL_NANOS;
+    closedAt = nanos.getAsLong() - FRESH_NANOS;
+  }
+
+  public void add(Connection connection) {
+    connections.add(connection);
+  }
+
+  public void remove(Connection connection) {
+    connections.remove(connection);
+  }
+
+  /**
+   * Takes the heap's use after a collection.
+   *
+   * @param complete whether the collection has removed all garbage
+   */
+  public synchronized void collected(long used, long max, boolean complete) {
+    Reading before = nearlyFull;
+    Reading now = new Reading(used, max, nanos.getAsLong());
+    nearlyFull = now.exceeds(NEARLY_FULL) ? now : null;
+    if (nearlyFull == null) {
+      return;
+    }
+    boolean staysCritical = now.exceeds(CRITICAL) && before != null && before.exceeds(CRITICAL);
+    // The memory of closed connections shows only after a while, or after a complete collection.
+    if (complete || (staysCritical && now.at - closedAt >= FRESH_NANOS)) {
+      closeHeaviest(now);
+    }
+  }
+
+  private void closeHeaviest(Reading heap) {
+    List<Weighed> all =
+        connections.stream()
+            .map(each -> new Weighed(each, each.isAnonymous(), each.heapBytes()))
+            .filter(each -> each.bytes > 0)
+            .sorted(
+                Comparator.comparing(Weighed::anonymous)
+                    .thenComparingLong(Weighed::bytes)
+                    .reversed())
+            .toList();
+    long held = all.stream().mapToLong(Weighed::bytes).sum();
+    long freed = 0;
+    int closed = 0;
+    while (heap.used - freed > TARGET * heap.max && held - freed > NEGLIGIBLE * heap.max) {
+      Weighed next = all.get(closed++);
+      connections.remove(next.connection);
+      next.connection.closeSoon();
+      freed += next.bytes;
+    }
+    if (closed > 0) {
+      closedAt = heap.at;
+      disconnects.add(closed);
+      LOG.warn(
+          "the heap is nearly full ({} of {} MiB after a collection): closed the {} heaviest"
+              + " connections, which held {} MiB. Raise the heap (-Xmx), or lower"
+              + " memdi.limits.memory",
+          heap.used >> 20,
+          heap.max >> 20,
+          closed,
+          freed >> 20);
+    }
+  }
+
+  /** Whether a request of that size must be refused. If so, it is counted and logged. */
+  public boolean refuses(long bytes) {
+    Reading heap = bytes > SMALL ? nearlyFull : null;
+    if (heap == null) {
+      return false;
+    }
+    if (nanos.getAsLong() - heap.at > FRESH_NANOS) {
+      collect.run();
+      if (MessageCopies.COUNT * bytes < heap.max - heap.used) {
+        return false;
+      }
+    }
+    refusals.increment();
+    logRefusal(heap);
+    return true;
+  }
+
+  private synchronized void logRefusal(Reading heap) {
+    if (nanos.getAsLong() - loggedAt >= LOG_INTERVAL_NANOS) {
+      loggedAt = nanos.getAsLong();
+      LOG.warn(
+          "the heap is nearly full ({} of {} MiB after a collection): refusing requests above {}"
+              + " KiB. Raise the heap (-Xmx), or lower memdi.limits.memory (logged at most once a"
+              + " minute)",
+          heap.used >> 20,
+          heap.max >> 20,
+          SMALL >> 10);
+    }
+  }
+
+  public long refusals() {
+    return refusals.sum();
+  }
+
+  public long disconnects() {
+    return disconnects.sum();
+  }
+}

@@ -1,0 +1,86 @@
+package dev.memdi.routing.memory;
+
+import dev.memdi.api.codec.MessageCopies;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Limits the memory for the requests of all connections together, in all protocols. With a limit
+ * for each connection alone, many large requests at once could exhaust the heap of every node, and
+ * so end a keyspace in memory. Thread-safe.
+ */
+public final class InputBudget {
+  /** The input of one connection or call. */
+  public final class Part {
+    private volatile long counted;
+
+    private Part() {}
+
+    /** Sets the size of the input. */
+    public void holds(long bytes) {
+      long now = bytes > step ? Math.ceilDiv(bytes, step) * step : 0;
+      if (now != counted) {
+        count(now);
+      }
+    }
+
+    private synchronized void count(long now) {
+      held.addAndGet(now - counted);
+      if (isLarge(now) != isLarge(counted)) {
+        var _ = isLarge(now) ? large.add(this) : large.remove(this);
+      }
+      counted = now;
+    }
+
+    /**
+     * Whether this input counts, and the other connections leave no room for it. The copies of a
+     * large request never keep out a pipeline of small ones.
+     */
+    public boolean isTooMuch() {
+      long own = counted;
+      if (own == 0) {
+        return false;
+      }
+      long others = held.get() - own;
+      return others > limit || (own > limit / 32 && lacksRoomForCopies(others));
+    }
+  }
+
+  private final AtomicLong held = new AtomicLong();
+  private final Set<Part> large = ConcurrentHashMap.newKeySet();
+  private final long limit;
+  private final long step;
+  private final WriteBudget writes;
+
+  /**
+   * @param step less input does not count, and more counts in steps of this size. So small requests
+   *     seldom change the counter that all threads share, also in a long pipeline.
+   * @param writes the writes in flight, which share their room with the input
+   */
+  public InputBudget(long limit, long step, WriteBudget writes) {
+    this.limit = limit;
+    this.step = step;
+    this.writes = writes;
+  }
+
+  private boolean isLarge(long bytes) {
+    return bytes > limit / 16;
+  }
+
+  /** Large writes take turns, so only the largest needs room for its copies. */
+  private boolean lacksRoomForCopies(long others) {
+    long inFlight = writes.inFlight();
+    long largest = large.stream().mapToLong(part -> part.counted).max().orElse(0);
+    long copies = Math.max((MessageCopies.AT_ONCE - 1) * largest, writes.copies());
+    return others + inFlight > limit / 8 && copies > 0 && held.get() + copies > writes.room();
+  }
+
+  public long held() {
+    return held.get();
+  }
+
+  public Part part() {
+    return new Part();
+  }
+}

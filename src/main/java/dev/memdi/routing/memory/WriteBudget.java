@@ -1,0 +1,52 @@
+package dev.memdi.routing.memory;
+
+import dev.memdi.api.Refusal;
+import dev.memdi.api.codec.MessageCopies;
+import java.util.function.LongSupplier;
+
+/**
+ * Limits the large writes that a node has in flight to all shards together. The limit of each
+ * shard's queue does not bound their sum. Thread-safe.
+ */
+public final class WriteBudget {
+  public static final Refusal FULL = new Refusal.Busy("this node's memory for large writes");
+
+  /** Smaller writes do not count, so they never take the lock. */
+  public static final int SMALL = 64 << 10;
+
+  /** A write that waits for its commit is in the heap as a request and as a log entry. */
+  private static final int WAITING_COPIES = 2;
+
+  private final LongSupplier room;
+  private long inFlight;
+
+  /** {@code room} returns the heap for all requests and the copies of a large one. */
+  public WriteBudget(LongSupplier room) {
+    this.room = room;
+  }
+
+  /** Whether a further write fits. A lone one does: {@link MessageCopies} judges its size. */
+  public synchronized boolean fits(long bytes) {
+    long free = room.getAsLong();
+    return inFlight <= free / 16
+        || WAITING_COPIES * inFlight + MessageCopies.AT_ONCE * bytes <= free;
+  }
+
+  long room() {
+    return room.getAsLong();
+  }
+
+  synchronized long inFlight() {
+    return inFlight;
+  }
+
+  /** The most heap that these writes take: not all of them are at their peak at once. */
+  synchronized long copies() {
+    return Math.min(MessageCopies.AT_ONCE * inFlight, room() * 3 / 4);
+  }
+
+  /** Counts a write that begins, or with a negative size one that has ended. */
+  public synchronized void add(long bytes) {
+    inFlight += bytes;
+  }
+}

@@ -1,0 +1,101 @@
+package dev.memdi.routing.memory;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class HeapGuardTest {
+  private static final long MIB = 1 << 20;
+  private static final long HEAP = 1000 * MIB;
+  private static final long SECOND = 1_000_000_000;
+
+  private final HeapGuard guard = new HeapGuard();
+  private final List<String> closed = new ArrayList<>();
+  private long now;
+  private int collections;
+
+  private record Client(String name, long heapBytes, boolean isAnonymous, List<String> closed)
+      implements HeapGuard.Connection {
+    @Override
+    public void closeSoon() {
+      closed.add(name);
+    }
+  }
+
+  @BeforeEach
+  void start() {
+    guard.start(() -> now, () -> collections++);
+  }
+
+  private void connect(String name, long mebibytes, boolean anonymous) {
+    guard.add(new Client(name, mebibytes * MIB, anonymous, closed));
+  }
+
+  @Test
+  void onlyLargeRequestsAreRefusedWhileTheHeapIsNearlyFull() {
+    guard.collected(899 * MIB, HEAP, true);
+    assertThat(guard.refuses(100 * MIB)).isFalse();
+
+    guard.collected(901 * MIB, HEAP, false);
+    assertThat(guard.refuses(MIB)).isTrue();
+    assertThat(guard.refuses(64 << 10)).isFalse();
+
+    guard.collected(500 * MIB, HEAP, false);
+    assertThat(guard.refuses(MIB)).isFalse();
+    assertThat(guard.refusals()).isEqualTo(1);
+    assertThat(collections).isZero();
+  }
+
+  @Test
+  void oldReadingRefusesOnlyWhatCannotFitAndAsksForACollection() {
+    guard.collected(920 * MIB, HEAP, false);
+    now += 2 * SECOND;
+
+    assertThat(guard.refuses(9 * MIB)).isFalse();
+    assertThat(guard.refuses(11 * MIB)).isTrue();
+    assertThat(collections).isEqualTo(2);
+  }
+
+  @Test
+  void anonymousAndThenHeaviestConnectionsAreClosedUntilThereIsRoom() {
+    connect("light", 30, false);
+    connect("heavy", 80, false);
+    connect("heaviest", 90, false);
+    connect("anonymous", 1, true);
+
+    guard.collected(930 * MIB, HEAP, true);
+
+    assertThat(closed).containsExactly("anonymous", "heaviest", "heavy");
+    assertThat(guard.disconnects()).isEqualTo(3);
+  }
+
+  @Test
+  void partialCollectionsCloseConnectionsOnlyIfTheHeapStaysCritical() {
+    connect("first", 200, false);
+    connect("second", 190, false);
+    guard.collected(940 * MIB, HEAP, false);
+    guard.collected(960 * MIB, HEAP, false);
+    assertThat(closed).as("it may be garbage").isEmpty();
+
+    guard.collected(960 * MIB, HEAP, false);
+    guard.collected(960 * MIB, HEAP, false);
+    assertThat(closed).as("the first has not been collected yet").containsExactly("first");
+
+    now += SECOND;
+    guard.collected(960 * MIB, HEAP, false);
+    assertThat(closed).containsExactly("first", "second");
+  }
+
+  @Test
+  void connectionsStayIfTheirMemoryIsNegligible() {
+    connect("one", 9, false);
+    connect("other", 9, true);
+
+    guard.collected(990 * MIB, HEAP, true);
+
+    assertThat(closed).isEmpty();
+  }
+}
