@@ -4,7 +4,11 @@ import dev.memdi.api.Bytes;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -21,6 +25,11 @@ public final class Grants {
   private final CommandRights commands;
   private final boolean unlimited;
   private final boolean areRedisRules;
+  private final Set<String> namedKeyspaces;
+  private final Map<Verb, Prefixes> channels = new ConcurrentHashMap<>();
+
+  /** By keyspace. All keyspaces that no grant names have one entry, under the empty name. */
+  private final Map<String, KeyPermissions> keyPermissions = new ConcurrentHashMap<>();
 
   public Grants(List<Grant> all) {
     this(all, CommandRights.UNSTATED);
@@ -31,8 +40,9 @@ public final class Grants {
     this.all = List.copyOf(all);
     this.unlimited =
         commands.allowAll() && Stream.of(Verb.values()).allMatch(verb -> channels(verb).isAll());
-    this.areRedisRules =
-        commands.areStated() && all.stream().allMatch(grant -> grant.keyspace().isEmpty());
+    this.namedKeyspaces =
+        Set.copyOf(all.stream().flatMap(grant -> grant.keyspace().stream()).toList());
+    this.areRedisRules = commands.areStated() && namedKeyspaces.isEmpty();
   }
 
   public List<Grant> list() {
@@ -69,7 +79,19 @@ public final class Grants {
 
   /** The channels on which the verb is allowed; all of them if it is allowed everywhere. */
   public Prefixes channels(Verb verb) {
-    return names(verb, grant -> grant.keyspace().isEmpty());
+    return shared(channels, verb, _ -> names(verb, grant -> grant.keyspace().isEmpty()));
+  }
+
+  /** The keys of a keyspace that may be read and written. Every caller gets the same object. */
+  public KeyPermissions keyPermissions(String keyspace) {
+    String name = namedKeyspaces.contains(keyspace) ? keyspace : "";
+    return shared(keyPermissions, name, _ -> new KeyPermissions(this, name));
+  }
+
+  /** Unlike {@code computeIfAbsent}, it never takes a lock for a value that is present. */
+  static <K, V> V shared(Map<K, V> values, K key, Function<K, V> create) {
+    V known = values.get(key);
+    return known != null ? known : values.computeIfAbsent(key, create);
   }
 
   private Prefixes names(Verb verb, Predicate<Grant> applies) {

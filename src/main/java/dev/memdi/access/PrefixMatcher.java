@@ -28,6 +28,14 @@ public final class PrefixMatcher {
     masks = inOrder.stream().mapToLong(prefix -> mask(prefix.length())).toArray();
   }
 
+  /** Shares the tables of another matcher, but not its last match, which its callers overwrite. */
+  PrefixMatcher(PrefixMatcher shared) {
+    set = shared.set;
+    prefixes = shared.prefixes;
+    heads = shared.heads;
+    masks = shared.masks;
+  }
+
   private static long mask(int length) {
     return length == 0 ? 0 : -1L << Math.max(0, Long.SIZE - Byte.SIZE * length);
   }

@@ -1,9 +1,8 @@
 package dev.memdi.routing.guard;
 
-import dev.memdi.access.Grants;
+import dev.memdi.access.KeyPermissions;
 import dev.memdi.access.PrefixMatcher;
 import dev.memdi.access.Prefixes;
-import dev.memdi.access.ScriptTerms;
 import dev.memdi.access.User;
 import dev.memdi.access.Verb;
 import dev.memdi.api.Bytes;
@@ -20,7 +19,10 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The keys of one keyspace that a user may read and write, in each database alike. */
+/**
+ * The keys of one keyspace that a user may read and write, in each database alike. Each connection
+ * has its own, so whatever grows with the user's rules belongs into {@link KeyPermissions}.
+ */
 record KeyRights(
     User user,
     String keyspace,
@@ -28,22 +30,26 @@ record KeyRights(
     Prefixes write,
     PrefixMatcher readable,
     PrefixMatcher writable,
-    Step.Script.Allowed allowed)
+    KeyPermissions shared,
+    boolean auditsWrites)
     implements KeyUses.Finder<KeyRights.Denial> {
   private static final Key ALL = new Key(Bytes.EMPTY);
 
   static KeyRights of(User user, String keyspace, boolean auditsWrites) {
-    Grants grants = user.grants();
-    Prefixes read = grants.keys(Verb.READ, keyspace);
-    Prefixes write = grants.keys(Verb.WRITE, keyspace);
-    var allowed =
-        new Step.Script.Allowed(
-            read.inOrder(),
-            write.inOrder(),
-            grants.channels(Verb.PUBLISH).inOrder(),
-            ScriptTerms.text(grants, keyspace, auditsWrites));
+    KeyPermissions shared = user.grants().keyPermissions(keyspace);
     return new KeyRights(
-        user, keyspace, read, write, new PrefixMatcher(read), new PrefixMatcher(write), allowed);
+        user,
+        keyspace,
+        shared.read(),
+        shared.write(),
+        shared.newReadMatcher(),
+        shared.newWriteMatcher(),
+        shared,
+        auditsWrites);
+  }
+
+  Step.Script.Allowed allowed() {
+    return shared.ofScripts(auditsWrites);
   }
 
   /** An action that the user may not do. The key may also be a prefix. */
