@@ -225,6 +225,20 @@ class SentinelTest {
   }
 
   @Test
+  void rulesDecideWhoSeesOtherClientsOfAnOpenSentinelPort() {
+    start("");
+    access.withRules("app", "secret", "+@all -@admin").withRules("ops", "secret", "+client|list");
+    try (RawRespClient other = admin(sentinelPort);
+        RawRespClient client = new RawRespClient(sentinelPort)) {
+      other.call("CLIENT", "SETNAME", "other");
+      client.call("AUTH", "app", "secret");
+      assertThat(client.call("CLIENT", "LIST")).contains("user=app").doesNotContain("name=other");
+      client.call("AUTH", "ops", "secret");
+      assertThat(client.call("CLIENT", "LIST")).contains("name=other");
+    }
+  }
+
+  @Test
   void openSentinelPortTakesAnyPasswordOfDefaultWithoutGivingRights() {
     start("");
     join();

@@ -102,9 +102,10 @@ public final class SentinelPort {
             SentinelCommands.knownPrimary(call).isPresent() ? usual.plan(call) : Plan.now(refusal);
   }
 
-  /** Without the right {@code status}, a client learns nothing about the others. */
+  /** A client that may not run this command on the Redis port learns nothing about the others. */
   private static Plan listClients(Call call) {
-    return call.client().node().meets(Need.STATUS) ? ClientList.list(call) : ClientList.info(call);
+    boolean seesOthers = call.client().node().allows(call.command().name(), Need.STATUS);
+    return seesOthers ? ClientList.list(call) : ClientList.info(call);
   }
 
   /** Libraries turn tracking on for all their connections. This port has no keys to track. */
