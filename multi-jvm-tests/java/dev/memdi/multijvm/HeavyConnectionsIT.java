@@ -124,6 +124,22 @@ class HeavyConnectionsIT {
     }
   }
 
+  @Test
+  void reportsBehindAWriteAreBuiltAsTheClientReads() throws Exception {
+    cluster.fill(SmallHeaps.Fill.TWO_THIRDS);
+    for (String report : List.of("COMMAND", "COMMAND DOCS", "INFO everything")) {
+      connect(
+          4,
+          node.respPort(),
+          (_, client) -> {
+            IntStream.range(0, 4).forEach(_ -> client.call("PING")); // so that batches grow
+            client.write("SET k v\r\n" + (report + "\r\n").repeat(1023));
+          });
+      clients.forEach(client -> assertThat(client.read()).isEqualTo("+OK"));
+      disconnect(report);
+    }
+  }
+
   /** Each connection stays below the size from which the budgets count. */
   @Test
   void heapGuardClosesTheHeaviestConnections() throws Exception {

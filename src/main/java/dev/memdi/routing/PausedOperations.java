@@ -70,7 +70,8 @@ final class PausedOperations {
     if (!pending.metPause) {
       pending.metPause = true;
       count++;
-      boolean takesRoom = !pending.oversized && !worksWhileWritesPause(pending.request.operation());
+      boolean takesRoom =
+          !pending.isOutsideLimit() && !worksWhileWritesPause(pending.request.operation());
       pending.pausedBytes = takesRoom ? pending.bytes : 0;
       bytes += pending.pausedBytes;
     }

@@ -122,6 +122,11 @@ final class PendingOperation {
         && whenDone instanceof PacedCallback;
   }
 
+  /** Whether the other operations of its session have the session's whole limit beside it. */
+  boolean isOutsideLimit() {
+    return oversized || takesTurn();
+  }
+
   /** Whether a pause holds it, it has had no effect, and its client has left. */
   boolean isAbandoned() {
     return paused && session == OWN && Abandonable.isAbandoned(whenDone);

@@ -209,7 +209,7 @@ final class PendingRequests {
       pause(pending, now);
     }
     bytes += size;
-    oversizedBytes += pending.oversized ? size : 0;
+    oversizedBytes += pending.isOutsideLimit() ? size : 0;
     if (same == null && isBudgeted(pending)) {
       pending.budgeted = size;
       memory.writes().add(size);
@@ -218,7 +218,7 @@ final class PendingRequests {
   }
 
   private Optional<Refusal> refuseForSize(PendingOperation pending) {
-    if (!pending.oversized
+    if (!pending.isOutsideLimit()
         && clientBytes() - paused.bytesPassedBy(pending.request) + pending.bytes > limit) {
       return Optional.of(queueIsFull());
     }
@@ -514,6 +514,9 @@ final class PendingRequests {
 
   private void pause(PendingOperation pending, long now) {
     if (setAside(pending)) {
+      if (pending.takesTurn()) { // else no large reply would get room until the pause ends
+        pending.releaseRoom();
+      }
       paused.hold(pending, now);
     }
   }
@@ -536,7 +539,9 @@ final class PendingRequests {
   }
 
   private void resume(PendingOperation pending) {
-    if (refusedWrites.remove(pending.sequence, pending)) {
+    if (pending.takesTurn()) {
+      reserve(pending, pending.bytes);
+    } else if (refusedWrites.remove(pending.sequence, pending)) {
       pending.sequence = ++lastSequence;
       writes.put(pending.sequence, pending);
     }
@@ -555,7 +560,7 @@ final class PendingRequests {
 
   private void conclude(PendingOperation pending, Outcome outcome) {
     bytes -= pending.bytes;
-    oversizedBytes -= pending.oversized ? pending.bytes : 0;
+    oversizedBytes -= pending.isOutsideLimit() ? pending.bytes : 0;
     coordinatorBytes -= isOfCoordinator(pending.request) ? pending.bytes : 0;
     Popped.withTickets(pending.steps, outcome).forEach(whenTicketed);
     paused.ended(pending);

@@ -416,6 +416,51 @@ class PendingRequestsTest {
     assertThat(pending.add(setOf(100_000), 0, _ -> {})).as("its edge has checked").isEmpty();
   }
 
+  /** Takes a turn: it is above a sixteenth of the smallest limit for commands. */
+  private PendingRequests withLargeWrite() {
+    Settings small =
+        Settings.from(ConfigFactory.parseString("memdi.limits.command-memory = 64MiB"));
+    var session =
+        new PendingRequests(0, 1, small::limits, 1 << 20, new Latencies(), memory, granted::add);
+    var _ =
+        session.viewChanged(
+            new ClusterView(List.of(ClusterLimitsTest.node(ClusterView.Node.LATEST))));
+    assertThat(session.add(setOf(5 << 20), 0, PacedCallback.of(_ -> {}))).isEmpty();
+    return session;
+  }
+
+  @Test
+  void smallRequestsPassALargeWriteThatWaitsForItsTurn() {
+    memory.open(_ -> {}).hold(memory.limit(), 0);
+    PendingRequests session = withLargeWrite();
+
+    new Backlog(session, memory, new ManualClock()).add(setOf(10), _ -> {});
+
+    assertThat(session.writeBursts(0)).singleElement().matches(burst -> burst.bytes() < 100);
+  }
+
+  @Test
+  void pausedLargeWriteGivesUpItsTurnUntilItResumes() {
+    PendingRequests session = withLargeWrite();
+    session.granted(granted.getFirst(), 0);
+    assertThat(session.writeBursts(0)).hasSize(1);
+    Outcome paused = new Outcome.Refused(Freeze.PAUSED);
+    session.answered(new Answers(0, List.of(new Answers.Answer(2, paused))), 0);
+    assertThat(memory.isTight()).isFalse();
+    memory.reserve(1000, _ -> granted.add(-1L)).release();
+    assertThat(granted).as("a reply gets room").endsWith(-1L);
+
+    session.reviewPaused(1000 * MILLI);
+    long question = session.reads(1000 * MILLI).orElseThrow().reads().getFirst().sequence();
+    Outcome open = new Outcome.Done(Freeze.NONE.answer(0), new Assurance.Linearizable());
+    session.answered(new Answers(0, List.of(new Answers.Answer(question, open))), 1000 * MILLI);
+    session.granted(granted.getLast(), 1000 * MILLI);
+
+    assertThat(session.writeBursts(1000 * MILLI))
+        .singleElement()
+        .matches(it -> it.bytes() > 5 << 20);
+  }
+
   private static Request setOf(int bytes) {
     Operation set = Operation.Set.of(Key.utf8("k"), Bytes.wrap(new byte[bytes]));
     return new Request(set, Ack.QUORUM, Consistency.LINEARIZABLE, Duration.ofSeconds(5))

@@ -232,7 +232,7 @@ final class CommandPipeline {
       WireRequest request = inbox.first();
       Optional<Command> found = backend.commands().find(request.words());
       boolean blocks = found.isPresent() && mayBlock(found.get(), request);
-      boolean batched = found.isEmpty() || (found.get().mode() == Command.Mode.BATCHED && !blocks);
+      boolean batched = found.isEmpty() || (!blocks && joinsBatch(found.get(), waiting));
       weight += request.weight();
       boolean inOrder =
           found.isEmpty() || writes.admits(found.get(), request.words(), waiting.isEmpty());
@@ -357,6 +357,11 @@ final class CommandPipeline {
       paused = null;
       rest.run();
     }
+  }
+
+  /** A report that waited for an earlier reply would not count toward {@link #LARGE}. */
+  private static boolean joinsBatch(Command command, List<Supplier<Reply>> waiting) {
+    return command.mode() == Command.Mode.BATCHED && (waiting.isEmpty() || !command.isReport());
   }
 
   private static boolean mayBlock(Command command, WireRequest request) {

@@ -1,6 +1,7 @@
 package dev.memdi.node.parts;
 
 import com.sun.management.GarbageCollectionNotificationInfo;
+import com.sun.management.HotSpotDiagnosticMXBean;
 import dev.memdi.api.Clock;
 import dev.memdi.routing.memory.HeapGuard;
 import java.lang.management.ManagementFactory;
@@ -10,7 +11,9 @@ import java.lang.management.MemoryUsage;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 import javax.management.ListenerNotFoundException;
 import javax.management.Notification;
 import javax.management.NotificationEmitter;
@@ -22,8 +25,12 @@ import org.apache.pekko.actor.typed.ActorSystem;
 public final class HeapWatch implements NotificationListener {
   private static final Duration MIN_REST = Duration.ofSeconds(5);
 
-  /** A collection may stop the process, so the rest after it is this many times as long. */
+  /** A collection takes CPU time, so the rest after it is this many times as long. */
   private static final int REST_FACTOR = 20;
+
+  /** These collect nothing of the old generation, or only its empty regions. */
+  private static final Set<String> LEAVE_OLD_GARBAGE =
+      Set.of("Copy", "PS Scavenge", "G1 Concurrent GC", "ZGC Minor Cycles");
 
   private final HeapGuard guard;
   private final Clock clock;
@@ -31,6 +38,7 @@ public final class HeapWatch implements NotificationListener {
       ManagementFactory.getMemoryPoolMXBeans().stream()
           .filter(pool -> pool.getType() == MemoryType.HEAP)
           .map(MemoryPoolMXBean::getName)
+          .filter(name -> !name.contains("Eden")) // the pauses of a marking do not empty it
           .toList();
   private final AtomicBoolean collecting = new AtomicBoolean();
   private volatile long restsUntil;
@@ -44,13 +52,22 @@ public final class HeapWatch implements NotificationListener {
   /** Watches until the actor system has stopped. */
   public static void start(ActorSystem<?> system, HeapGuard guard, Clock clock) {
     HeapWatch watch = new HeapWatch(guard, clock);
-    guard.start(clock::nanos, watch::collectSoon);
+    guard.start(clock::nanos, collectsConcurrently() ? watch::collectSoon : () -> {});
     for (Object collector : ManagementFactory.getGarbageCollectorMXBeans()) {
       if (collector instanceof NotificationEmitter emitter) {
         emitter.addNotificationListener(watch, null, null);
         var _ = system.getWhenTerminated().thenRun(() -> watch.leave(emitter));
       }
     }
+  }
+
+  /** A collection that stops the process could cause elections. */
+  private static boolean collectsConcurrently() {
+    var jvm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
+    Predicate<String> isOn = flag -> Boolean.parseBoolean(jvm.getVMOption(flag).getValue());
+    return jvm != null
+        && (isOn.test("UseZGC")
+            || (isOn.test("UseG1GC") && isOn.test("ExplicitGCInvokesConcurrent")));
   }
 
   private void leave(NotificationEmitter emitter) {
@@ -67,9 +84,13 @@ public final class HeapWatch implements NotificationListener {
         GarbageCollectionNotificationInfo.from((CompositeData) notification.getUserData());
     Map<String, MemoryUsage> after = collection.getGcInfo().getMemoryUsageAfterGc();
     long used = pools.stream().mapToLong(it -> used(after, it)).sum();
-    if (used > 0) { // the pauses of ZGC and Shenandoah report nothing
-      boolean complete = collection.getGcAction().equals("end of major GC");
-      guard.collected(used, Runtime.getRuntime().maxMemory(), complete);
+    long max = Runtime.getRuntime().maxMemory();
+    if (used == 0) {
+      return; // the pauses of ZGC and Shenandoah report nothing
+    } else if (LEAVE_OLD_GARBAGE.contains(collection.getGcName())) {
+      guard.bounded(used, max);
+    } else {
+      guard.collected(used, max, collection.getGcAction().equals("end of major GC"));
     }
   }
 

@@ -104,6 +104,15 @@ public final class HeapGuard {
     }
   }
 
+  /** Takes a reading that may be mostly garbage. It can only show that the heap has room. */
+  public synchronized void bounded(long used, long max) {
+    nearlyFull = used > NEARLY_FULL * max ? nearlyFull : null;
+  }
+
+  public boolean isNearlyFull() {
+    return nearlyFull != null;
+  }
+
   private void closeHeaviest(Reading heap) {
     List<Weighed> all =
         connections.stream()

@@ -14,23 +14,31 @@ public final class InputBudget {
   /** The input of one connection or call. */
   public final class Part {
     private volatile long counted;
+    private volatile long request; // a part of counted, or 0
 
     private Part() {}
 
-    /** Sets the size of the input. */
+    /** Sets the size of the input, which is one request. */
     public void holds(long bytes) {
+      holds(bytes, bytes);
+    }
+
+    /** Sets the size of the input, and of the largest request that it may contain. */
+    public void holds(long bytes, long largestRequest) {
       long now = bytes > step ? Math.ceilDiv(bytes, step) * step : 0;
-      if (now != counted) {
-        count(now);
+      long largest = largestRequest > limit / 32 ? Math.min(now, largestRequest) : 0;
+      if (now != counted || largest != request) {
+        count(now, largest);
       }
     }
 
-    private synchronized void count(long now) {
+    private synchronized void count(long now, long largest) {
       held.addAndGet(now - counted);
-      if (isLarge(now) != isLarge(counted)) {
-        var _ = isLarge(now) ? large.add(this) : large.remove(this);
+      if (isLarge(largest) != isLarge(request)) {
+        var _ = isLarge(largest) ? large.add(this) : large.remove(this);
       }
       counted = now;
+      request = largest;
     }
 
     /**
@@ -43,7 +51,7 @@ public final class InputBudget {
         return false;
       }
       long others = held.get() - own;
-      return others > limit || (own > limit / 32 && lacksRoomForCopies(others));
+      return others > limit || (request > 0 && lacksRoomForCopies(others));
     }
   }
 
@@ -71,7 +79,7 @@ public final class InputBudget {
   /** Large writes take turns, so only the largest needs room for its copies. */
   private boolean lacksRoomForCopies(long others) {
     long inFlight = writes.inFlight();
-    long largest = large.stream().mapToLong(part -> part.counted).max().orElse(0);
+    long largest = large.stream().mapToLong(part -> part.request).max().orElse(0);
     long copies = Math.max((MessageCopies.AT_ONCE - 1) * largest, writes.copies());
     return others + inFlight > limit / 8 && copies > 0 && held.get() + copies > writes.room();
   }

@@ -30,6 +30,16 @@ class BudgetsTest {
   }
 
   @Test
+  void longPipelinesNeedNoRoomForCopies() {
+    InputBudget budget = new InputBudget(64 * MIB, 16 * KIB, new WriteBudget(() -> 74 * MIB));
+    InputBudget.Part first = budget.part();
+    first.holds(30 * MIB, MIB);
+    budget.part().holds(30 * MIB, MIB);
+
+    assertThat(first.isTooMuch()).isFalse();
+  }
+
+  @Test
   void largeRequestsLeaveRoomForTheWritesInFlight() {
     WriteBudget writes = new WriteBudget(() -> 100 * MIB);
     InputBudget budget = new InputBudget(64 * MIB, 16 * KIB, writes);

@@ -50,6 +50,18 @@ class HeapGuardTest {
   }
 
   @Test
+  void readingWithOldGarbageCanOnlyEndTheRefusals() {
+    guard.bounded(990 * MIB, HEAP);
+    assertThat(guard.refuses(MIB)).isFalse();
+
+    guard.collected(920 * MIB, HEAP, false);
+    guard.bounded(910 * MIB, HEAP);
+    assertThat(guard.refuses(MIB)).isTrue();
+    guard.bounded(800 * MIB, HEAP);
+    assertThat(guard.refuses(MIB)).isFalse();
+  }
+
+  @Test
   void oldReadingRefusesOnlyWhatCannotFitAndAsksForACollection() {
     guard.collected(920 * MIB, HEAP, false);
     now += 2 * SECOND;

@@ -118,6 +118,18 @@ public record Command(
     return mode == Mode.ALONE && needs == Need.READ;
   }
 
+  /**
+   * Whether it is a command without data that may have a long reply, as {@code INFO} does. No shard
+   * bounds such replies, so only a few may be built before they are measured.
+   */
+  public boolean isReport() {
+    return has(Flag.LOADING)
+        && !has(Flag.FAST)
+        && !writes()
+        && !readsAllKeys()
+        && !name.equals("client|caching");
+  }
+
   public boolean isSubcommand() {
     return name.indexOf('|') >= 0;
   }

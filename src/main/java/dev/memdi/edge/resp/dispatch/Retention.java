@@ -17,7 +17,7 @@ final class Retention {
   private static final Set<String> NOTHING =
       Set.of(
           ("acl auth cluster command config discard echo eval eval_ro evalsha evalsha_ro exec fcall"
-                  + " fcall_ro function info latency memdi memory module multi object ping publish"
+                  + " fcall_ro function info lastsave latency memdi memory module multi object ping publish"
                   + " pubsub punsubscribe quit readonly readwrite reset role script select sentinel"
                   + " slowlog spublish sunsubscribe time unsubscribe unwatch wait waitaof xgroup xinfo"
                   + " client|ack client|caching client|getname client|getredir client|help client|id"
@@ -45,26 +45,34 @@ final class Retention {
   /** Throws {@code CommandException} if the connection has no room for what the call retains. */
   static void charge(Call call, WireRequest request) {
     Command command = call.command();
-    String name = command.name();
     if (call.size() > FEW_ARGUMENTS) {
       chargeKeys(call);
     }
-    // Stored data have their own limit, and operators must be able to act while memory is short.
-    if (command.has(Command.Flag.READONLY)
-        || command.has(Command.Flag.WRITE)
-        || command.has(Command.Flag.ADMIN)
-        || NOTHING.contains(name)
-        || (command.isSubcommand() && NOTHING.contains(name.substring(0, name.indexOf('|'))))) {
+    if (retainsNothing(command)) {
       return;
     }
-    boolean subscribes = SUBSCRIPTIONS.contains(name);
+    boolean subscribes = SUBSCRIPTIONS.contains(command.name());
     long bytes =
         subscribes
             ? ClientChannels.bytesOf(
                 call.words().subList(1, call.size()), call.backend().clients().nodes())
             : request.weight();
     long limit = call.backend().live().limits().message();
-    call.client().memory().charge(bytes, subscribes || MEASURED.contains(name), limit);
+    call.client().memory().charge(bytes, isMeasured(command), limit);
+  }
+
+  /** Stored data have their own limit, and operators must be able to act while memory is short. */
+  static boolean retainsNothing(Command command) {
+    String name = command.name();
+    return command.has(Command.Flag.READONLY)
+        || command.has(Command.Flag.WRITE)
+        || command.has(Command.Flag.ADMIN)
+        || NOTHING.contains(name)
+        || (command.isSubcommand() && NOTHING.contains(name.substring(0, name.indexOf('|'))));
+  }
+
+  static boolean isMeasured(Command command) {
+    return MEASURED.contains(command.name()) || SUBSCRIPTIONS.contains(command.name());
   }
 
   /** A short key takes far more heap than its bytes. A blocked client retains that for long. */

@@ -45,7 +45,7 @@ public final class TransactionRun {
   private static final Set<String> BLOCKING_MOVES = Set.of("blmove", "brpoplpush");
 
   private static final Plan UNPLANNED = Plan.now(Reply.NULL);
-  private static final int MAX_PLANNED_REPORTS = 64;
+  private static final int MAX_PLANNED_REPORTS = 16;
   private static final long MAX_REPORTED = 4 << 20;
   private static final String TOO_MANY_REPORTS =
       "ERR not executed: earlier server commands of this transaction have replied with over 4 MiB";
@@ -67,7 +67,8 @@ public final class TransactionRun {
     this.record = new BatchRecord(backend, client, calls.size());
     int reports = 0;
     for (Call call : calls) {
-      plans.add(isReport(call) && ++reports > MAX_PLANNED_REPORTS ? UNPLANNED : plan(call));
+      plans.add(
+          call.command().isReport() && ++reports > MAX_PLANNED_REPORTS ? UNPLANNED : plan(call));
     }
   }
 
@@ -121,19 +122,7 @@ public final class TransactionRun {
     }
   }
 
-  /**
-   * Whether a command without data may have a long reply, as {@code INFO} does. Planning builds
-   * that reply, so all but the first few wait until the replies before them are measured.
-   */
-  private static boolean isReport(Call call) {
-    Command command = call.command();
-    return command.has(Command.Flag.LOADING)
-        && !command.has(Command.Flag.FAST)
-        && !command.writes()
-        && !command.readsAllKeys()
-        && !command.name().equals("client|caching");
-  }
-
+  /** Planning builds a report, so all but the first few wait until the earlier are measured. */
   private Plan planReport(Call call) {
     try {
       return reported > MAX_REPORTED ? Plan.now(Reply.error(TOO_MANY_REPORTS)) : plan(call);
@@ -288,7 +277,7 @@ public final class TransactionRun {
       switch (plans.get(i)) {
         case Plan.Now(var reply) -> {
           replies.add(Errors.replyOrError(reply));
-          reported += isReport(calls.get(i)) ? size(replies.getLast()) : 0;
+          reported += calls.get(i).command().isReport() ? size(replies.getLast()) : 0;
         }
         case Plan.Later later -> {
           return await(i, later, () -> finish(replies));

@@ -23,6 +23,9 @@ public final class RequestQueue {
   /** The unparsed input of all connections may take a quarter of the data memory. */
   private static final int PART_OF_MEMORY = 4;
 
+  /** The requests of a handshake, up to the one that authenticates. */
+  private static final int OPENING_REQUESTS = 8;
+
   private static final String TOO_MUCH =
       "ERR the requests of all clients take too much memory: try again later";
 
@@ -55,6 +58,8 @@ public final class RequestQueue {
   private boolean behind; // the unparsed bytes may contain complete requests
   private @Nullable String protocolError;
   private boolean closed;
+  private boolean oneByOne; // the client had not authenticated at the last parsing
+  private long anonymousRequests;
 
   /**
    * @param unparsedOfAll the unparsed bytes of all connections of the node
@@ -106,12 +111,16 @@ public final class RequestQueue {
       parse();
     }
     if (budget.isTooMuch() || budgetOfAnonymous.isTooMuch()) {
-      protocolError = TOO_MUCH;
-      unread.clear();
-      behind = false;
-      deferred = false;
-      countUnparsed();
+      dropForLackOfMemory();
     }
+  }
+
+  private void dropForLackOfMemory() {
+    protocolError = TOO_MUCH;
+    unread.clear();
+    behind = false;
+    deferred = false;
+    countUnparsed();
   }
 
   private void deferOrParse() {
@@ -121,8 +130,10 @@ public final class RequestQueue {
             && parser.isBetweenRequests()
             && unread.length() <= maxDeferred
             && !pausing
+            && !guard.isNearlyFull()
             && !isUnauthenticated.getAsBoolean();
     if (deferred) {
+      oneByOne = false;
       countUnparsed();
     } else {
       parse();
@@ -155,7 +166,7 @@ public final class RequestQueue {
   private void parse() {
     deferred = false;
     try {
-      boolean oneByOne = isUnauthenticated.getAsBoolean();
+      oneByOne = isUnauthenticated.getAsBoolean();
       WireRequest next = pausing ? null : parser.next(unread);
       if (next != null && queue.isEmpty() && !unread.isEmpty()) {
         queue = new ArrayDeque<>(); // with G1, each addition to an old one costs a memory fence
@@ -163,6 +174,7 @@ public final class RequestQueue {
       while (next != null) {
         queue.add(next);
         pausing = oneByOne;
+        anonymousRequests += oneByOne ? 1 : 0;
         addWaiting(next.weight());
         next = isFull() ? null : parser.next(unread);
       }
@@ -188,11 +200,12 @@ public final class RequestQueue {
   }
 
   private void countAll() {
-    long incomplete = closed ? 0 : begun.getPlain() + unparsed.getPlain();
-    budget.holds(closed ? 0 : waiting.getPlain() + incomplete);
-    // Input behind a request that may authenticate the client is not anonymous yet.
-    boolean anonymous = incomplete > 0 && !pausing && isUnauthenticated.getAsBoolean();
-    budgetOfAnonymous.holds(anonymous ? incomplete : 0);
+    long parsed = waiting.getPlain() + begun.getPlain();
+    long all = closed ? 0 : parsed + unparsed.getPlain();
+    // Input behind one of the first requests is not anonymous yet, since that may be AUTH.
+    boolean anonymous = oneByOne && (!pausing || anonymousRequests > OPENING_REQUESTS);
+    budget.holds(anonymous ? 0 : all, parsed);
+    budgetOfAnonymous.holds(anonymous ? all : 0, 0);
   }
 
   private void addWaiting(long bytes) {
@@ -247,6 +260,9 @@ public final class RequestQueue {
     pausing = false;
     if (behind && hasRoom()) {
       parse();
+      if (budgetOfAnonymous.isTooMuch()) {
+        dropForLackOfMemory();
+      }
     }
   }
 

@@ -69,6 +69,23 @@ class RequestQueueTest {
   }
 
   @Test
+  void longPipelineOfAnAnonymousClientTakesNoMemoryOfUsers() {
+    InputBudget small = new InputBudget(5000, 1024, new WriteBudget(() -> 1L << 30));
+    small.part().holds(6000);
+    RequestQueue stranger =
+        new RequestQueue(SETTINGS, SETTINGS::limits, ofAll, budget, small, guard, () -> true);
+    stranger.append(pings(5000));
+    for (int i = 0; i < 8; i++) {
+      assertThat(stranger.protocolError()).as("it may still authenticate").isEmpty();
+      stranger.removeFirst();
+      stranger.resume();
+    }
+
+    assertThat(stranger.protocolError()).isPresent();
+    assertThat(budget.held()).isZero();
+  }
+
+  @Test
   void emptyArgumentsCountWhileTheyArrive() {
     inbox.append(Unpooled.copiedBuffer("*2000\r\n" + "$0\r\n\r\n".repeat(1000), US_ASCII));
 

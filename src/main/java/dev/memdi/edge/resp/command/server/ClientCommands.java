@@ -146,13 +146,13 @@ public final class ClientCommands {
   }
 
   private static Plan setName(Call call) {
-    String name = checkedName(call, 2);
+    String name = checkedName(call.word(2), call.client().memory().isAnonymous());
     return Plan.ok(() -> call.client().setName(name));
   }
 
   /** {@code CLIENT LIST} and the slow log repeat names, so these are short. */
-  private static void checkLength(String what, Bytes name, Client client) {
-    int limit = client.memory().isAnonymous() ? MAX_ANONYMOUS_NAME : MAX_NAME;
+  private static void checkLength(String what, Bytes name, boolean anonymous) {
+    int limit = anonymous ? MAX_ANONYMOUS_NAME : MAX_NAME;
     if (name.length() > limit) {
       throw new CommandException(
           "ERR %s of %d bytes is over the limit of %d: choose a shorter one"
@@ -160,9 +160,8 @@ public final class ClientCommands {
     }
   }
 
-  static String checkedName(Call call, int at) {
-    Bytes word = call.word(at);
-    checkLength("the client's name", word, call.client());
+  static String checkedName(Bytes word, boolean anonymous) {
+    checkLength("the client's name", word, anonymous);
     if (!isPlain(word)) {
       throw new CommandException(
           "ERR Client names cannot contain spaces, newlines or special characters.");
@@ -187,7 +186,8 @@ public final class ClientCommands {
           case "LIB-VER" -> call.client().stats()::setLibraryVersion;
           default -> throw new CommandException("ERR Unrecognized option '" + call.text(2) + "'");
         };
-    checkLength(option.toLowerCase(Locale.ROOT), call.word(3), call.client());
+    checkLength(
+        option.toLowerCase(Locale.ROOT), call.word(3), call.client().memory().isAnonymous());
     if (!isPlain(call.word(3))) {
       throw new CommandException(
           "ERR %s cannot contain spaces, newlines or special characters."

@@ -127,7 +127,7 @@ public final class SignInCommands {
 
   private static Plan hello(Call call) {
     int version = call.size() > 1 ? version(call.word(1)) : call.client().version();
-    String name = call.client().name();
+    int name = 0; // its position
     int secret = 0; // its position
     int at = 2;
     while (at < call.size()) {
@@ -136,7 +136,7 @@ public final class SignInCommands {
         secret = at + 2;
         at += 3;
       } else if (option.equals("SETNAME") && at + 1 < call.size()) {
-        name = ClientCommands.checkedName(call, at + 1);
+        name = at + 1;
         at += 2;
       } else {
         // a word after AUTH may be a part of a secret with a space in it
@@ -145,7 +145,10 @@ public final class SignInCommands {
                 .formatted(secret == 0 ? call.text(at) : "AUTH"));
       }
     }
-    String chosen = name;
+    boolean anonymous =
+        secret == 0 ? call.client().memory().isAnonymous() : call.backend().sentinels().isOwnPort();
+    String chosen =
+        name == 0 ? call.client().name() : ClientCommands.checkedName(call.word(name), anonymous);
     Plan.Now reply = new Plan.Now(() -> helloReply(call, version, chosen));
     return secret == 0 ? reply : signIn(call, call.text(secret - 1), call.word(secret), reply);
   }
