@@ -34,6 +34,11 @@ public record DataCommand(
   public interface Action {
     /** Throws {@link CommandException}. */
     ReplyValue run(Words in, Keys keys);
+
+    /** What all nodes need for these arguments, besides the feature of the command. */
+    default Feature featureOf(List<Bytes> words) {
+      return Feature.COMMANDS;
+    }
   }
 
   /**
@@ -132,9 +137,9 @@ public record DataCommand(
         uses.size() == 1
             ? List.of(uses.getFirst().position())
             : uses.stream().map(KeySpec.Use::position).toList();
+    int level = feature.and(action.featureOf(words)).level();
     return new Step.Call(
-        new CommandCall(words, positions, database, epochMillis, seed, feature.level()),
-        has(Trait.WRITE));
+        new CommandCall(words, positions, database, epochMillis, seed, level), has(Trait.WRITE));
   }
 
   public ReplyValue run(CommandCall call, Keys data) {

@@ -24,6 +24,9 @@ public interface ScriptKeys {
     return run(step);
   }
 
+  /** The script starts a command, which a {@link ScriptReport} may list. */
+  default void starts(int database, List<Bytes> words) {}
+
   /** A script begins that is not known to only read. */
   default void mayWrite() {}
 

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The table {@code redis}, and the globals that have it. */
 final class RedisLibrary {
-  static final String VERSION = "7.2.0";
+  static final String VERSION = "7.4.0";
 
   static final LuaTable OF_SCRIPTS =
       globals(
@@ -59,7 +59,7 @@ final class RedisLibrary {
         .value("LOG_NOTICE", 2.0)
         .value("LOG_WARNING", 3.0)
         .value("REDIS_VERSION", VERSION)
-        .value("REDIS_VERSION_NUM", (double) 0x070200);
+        .value("REDIS_VERSION_NUM", (double) 0x070400);
   }
 
   private static LuaLibrary running() {

@@ -54,7 +54,7 @@ final class ScriptCommands {
   private static final Set<String> ONLY_IN_REDIS =
       Set.of(
           ("asking cluster lolwut memory|doctor memory|malloc-stats memory|purge"
-                  + " migrate pfdebug pfselftest restore-asking waitaof")
+                  + " migrate pfdebug pfselftest restore-asking")
               .split(" "));
 
   /** Redis forbids these in scripts, and memdi has no row for them. */
@@ -75,6 +75,7 @@ final class ScriptCommands {
       case "memory|stats" -> (run, _) -> memoryStats(run);
       case "command|count" -> (run, _) -> ReplyValue.integer(run.scripts.host.commandCount());
       case "wait" -> (_, in) -> waitForReplicas(in);
+      case "waitaof" -> (_, in) -> waitForDisks(in);
       case "publish" -> (run, in) -> publish(run, in, false);
       case "spublish" -> (run, in) -> publish(run, in, true);
       case "pubsub|channels" -> (run, in) -> ScriptChannels.names(run, in, Subscribed.CHANNELS);
@@ -145,6 +146,7 @@ final class ScriptCommands {
     long seed = row.name().equals("randomkey") ? run.random.nextLong() : 0;
     var context = new CommandContext.InShard(run.database, run.epochMillis, seed);
     calls.started++;
+    run.keys.starts(run.database, words);
     ReplyValue reply = handler.run(run, new Words(row.name(), words, context));
     calls.done++;
     return reply;
@@ -162,9 +164,7 @@ final class ScriptCommands {
       run.requireRoom();
     }
     calls.started++;
-    if (command.name().startsWith("xread")) {
-      checkNoBlock(words);
-    }
+    run.keys.starts(run.database, words);
     ReplyValue reply = IntegerOrder.of(command, words, run.step(step).replied(0));
     if (step.writes() && run.audit.includesWrites()) {
       KeyUses.find(
@@ -271,21 +271,6 @@ final class ScriptCommands {
     }
   }
 
-  private static void checkNoBlock(List<Bytes> words) {
-    for (int at = 1; at < words.size(); at++) {
-      switch (lower(words.get(at))) {
-        case "group" -> at += 2;
-        case "streams" -> at = words.size();
-        case "block" ->
-            throw new CommandException(
-                "ERR "
-                    + words.getFirst().utf8()
-                    + " command is not allowed with BLOCK option from scripts");
-        default -> {}
-      }
-    }
-  }
-
   private static ReplyValue ping(Words in) {
     if (in.size() > 2) {
       throw CommandException.arity("ping");
@@ -341,6 +326,14 @@ final class ScriptCommands {
     var _ = in.integer(1);
     var _ = in.integer(2, 0, Long.MAX_VALUE, "ERR timeout is negative");
     return ReplyValue.integer(0);
+  }
+
+  /** No disk has the writes of a script before it ends. */
+  private static ReplyValue waitForDisks(Words in) {
+    var _ = in.integer(1, 0, 1, "ERR value is out of range, value must between 0 and 1");
+    var _ = in.integer(2, 0, Long.MAX_VALUE, "ERR value is out of range, must be positive");
+    var _ = in.integer(3, 0, Long.MAX_VALUE, "ERR timeout is negative");
+    return ReplyValue.array(ReplyValue.integer(0), ReplyValue.integer(0));
   }
 
   private static ReplyValue publish(ScriptRun run, Words in, boolean sharded) {

@@ -195,8 +195,17 @@ class LuaScriptsTest {
   void blockingCommandAnswersAtOnce() {
     assertThat(shard.eval("return redis.call('blpop', 'l', 0) == false")).isEqualTo(":1");
     assertThat(shard.eval("return redis.pcall('xread', 'block', 0, 'streams', 's', '$')"))
-        .isEqualTo("-ERR xread command is not allowed with BLOCK option from scripts");
+        .isEqualTo("$-1");
     assertThat(shard.eval("return redis.call('xread', 'streams', 'block', '$')")).isEqualTo("$-1");
+  }
+
+  @Test
+  void scriptsHaveWhatRedis74Added() {
+    assertThat(shard.eval("return {redis.REDIS_VERSION, redis.REDIS_VERSION_NUM}"))
+        .isEqualTo("*2 $5 7.4.0 :" + 0x070400);
+    assertThat(shard.eval("return redis.call('waitaof', 0, 1, 0)")).isEqualTo("*2 :0 :0");
+    assertThat(shard.eval("local t = os.clock() while os.clock() - t < 0.001 do end return 1"))
+        .isEqualTo(":1");
   }
 
   @Test
@@ -237,7 +246,7 @@ class LuaScriptsTest {
   void flagOfItsRowForbidsACommand() {
     int forbidden = 0;
     for (Command row : StandardCommands.table().all()) {
-      if (row.has(Command.Flag.NOSCRIPT) && !row.name().equals("waitaof")) {
+      if (row.has(Command.Flag.NOSCRIPT)) {
         forbidden++;
         assertThat(shard.eval("return redis.pcall(unpack(ARGV))", row.name().split("\\|")))
             .as(row.name())
@@ -249,8 +258,7 @@ class LuaScriptsTest {
 
   @Test
   void commandThatOnlyRedisRunsInScriptsUndoesTheScript() {
-    for (String line :
-        List.of("lastsave", "slowlog get", "object help", "memory doctor", "waitaof 0 0 0")) {
+    for (String line : List.of("lastsave", "slowlog get", "object help", "memory doctor")) {
       assertThat(shard.eval("redis.pcall(unpack(ARGV))", line.split(" ")))
           .startsWith("refused ERR the script calls");
     }

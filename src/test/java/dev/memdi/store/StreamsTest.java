@@ -4,12 +4,14 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
 import dev.memdi.api.WriteBounds;
+import dev.memdi.api.feature.Feature;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.registry.DataCommands;
@@ -184,6 +186,53 @@ class StreamsTest {
     assertThat(text("XTRIM s MAXLEN ~ 1")).isEqualTo("10000");
     assertThat(text("XTRIM s MAXLEN 1")).isEqualTo("109999");
     assertThat(text("XRANGE s - +")).isEqualTo("[[120000-0 [f v]]]");
+  }
+
+  @Test
+  void plusReadsTheLastEntryThatIsLeft() {
+    assertThat(text("XREAD STREAMS s +")).isEqualTo("nil");
+    List.of("XADD s 1 a b", "XADD s 2 c d", "XADD s 3 e f").forEach(this::run);
+    assertThat(text("XREAD COUNT 5 STREAMS s +")).isEqualTo("[s [[3-0 [e f]]]]");
+    run("XDEL s 3");
+    assertThat(text("XREAD BLOCK 0 STREAMS none s + +")).isEqualTo("[s [[2-0 [c d]]]]");
+    run("XGROUP CREATE s g 0");
+    assertThat(text("XREADGROUP GROUP g c STREAMS s +")).startsWith("ERR The + ID is meaningless");
+    run("XDEL s 1 2");
+    assertThat(run("XREAD BLOCK 0 STREAMS s +")).isInstanceOf(ReplyValue.Blocked.class);
+  }
+
+  @Test
+  void onlyAnIdPlusNeedsUpgradedNodes() {
+    Stream.of("XREAD STREAMS a b 0 +", "XREAD STREAMS + 0")
+        .map(StreamsTest::words)
+        .forEach(words ->
+            assertThat(DataCommands.step(words, 0, 0, 0).call().level())
+                .isEqualTo(
+                    (words.size() > 4 ? Feature.LAST_ENTRY_READS : Feature.COMMANDS).level()));
+  }
+
+  @Test
+  void approximateTrimmingExceedsNeitherItsLimitNorItsThreshold() {
+    long trimmed = 0;
+    for (int limit : List.of(1, 30, 99, 100, 101, 250)) {
+      for (int keep : List.of(0, 1, 55, 100, 299)) {
+        for (String how : List.of("MAXLEN ~ " + keep, "MINID ~ " + (301 - keep))) {
+          shard.apply(Operation.Delete.of(Key.utf8("s")));
+          fill(300);
+          run("XDEL s 7"); // so that the blocks do not begin with the stream
+          for (String command : List.of("XTRIM s %s LIMIT %d", "XADD s %s LIMIT %d * f v")) {
+            long before = Long.parseLong(text("XLEN s")) + (command.startsWith("XADD") ? 1 : 0);
+            run(command.formatted(how, limit));
+            long left = Long.parseLong(text("XLEN s"));
+            assertThat(left)
+                .as(command, how, limit)
+                .isBetween(Math.max(before - limit, keep), before);
+            trimmed += before - left;
+          }
+        }
+      }
+    }
+    assertThat(trimmed).isPositive();
   }
 
   /** Adds the IDs from 1 to a multiple of 50. */

@@ -52,6 +52,9 @@ public enum Feature {
   REDIS_8(8, "the commands of Redis 8", Mode.COMMANDS),
   OPERATOR_PARAMETERS(9, "client-output-buffer-limit and stop-writes-on-bgsave-error"),
   CLUSTER_COMMANDS_SETTING(9, "the setting that turns CLUSTER off"),
+  LAST_ENTRY_READS(9, "XREAD with the ID +", Mode.COMMANDS),
+  SCRIPT_TRACES(9, "reports of the commands and changes of scripts", Mode.LEADER),
+  NEW_KEY_EVENTS(9, "notifications of new keys", Mode.LEADER),
   KILL_BY_AGE(9, "CLIENT KILL MAXAGE");
 
   private enum Mode {

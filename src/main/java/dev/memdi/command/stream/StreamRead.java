@@ -5,6 +5,7 @@ import dev.memdi.api.Cause;
 import dev.memdi.api.Element;
 import dev.memdi.api.Key;
 import dev.memdi.api.ReplyValue;
+import dev.memdi.api.feature.Feature;
 import dev.memdi.command.CommandException;
 import dev.memdi.command.DataCommand;
 import dev.memdi.command.KeySpec;
@@ -49,7 +50,7 @@ final class StreamRead {
         DataCommand.read(
                 "xread",
                 -4,
-                (in, keys) -> new StreamRead(in, keys, false).read(),
+                new WithoutGroup(),
                 "Returns the entries of streams after given IDs; COUNT, BLOCK")
             .keys(KeySpec.movable(words -> findKeys(words, KeySpec.Access.READ)))
             .blocking(new StreamWait(false)),
@@ -60,6 +61,22 @@ final class StreamRead {
                 "Delivers new or pending entries to a consumer of a group; COUNT, BLOCK, NOACK")
             .keys(KeySpec.movable(words -> findKeys(words, KeySpec.Access.READ_WRITE)))
             .blocking(new StreamWait(true)));
+  }
+
+  private static final class WithoutGroup implements DataCommand.Action {
+    @Override
+    public ReplyValue run(Words in, Keys keys) {
+      return new StreamRead(in, keys, false).read();
+    }
+
+    @Override
+    public Feature featureOf(List<Bytes> words) {
+      int streams = findKeys(words, KeySpec.Access.READ).size();
+      List<Bytes> ids = words.subList(words.size() - streams, words.size());
+      return ids.stream().anyMatch(id -> EntryId.is(id, '+'))
+          ? Feature.LAST_ENTRY_READS
+          : Feature.COMMANDS;
+    }
   }
 
   private record StreamWait(boolean isOfGroup) implements WaitRule {
@@ -181,12 +198,28 @@ final class StreamRead {
         continue;
       }
       EntryBatch batch = new EntryBatch(keys, count, streams);
-      var _ = collect(stream, EntryId.of(word), batch);
+      if (EntryId.is(word, '+')) {
+        addLast(stream, batch);
+      } else {
+        var _ = collect(stream, EntryId.of(word), batch);
+      }
       if (!batch.isEmpty()) {
         answer(at, batch);
       }
     }
     return reply(retry);
+  }
+
+  /** The entry with the stream's last ID may have been deleted. */
+  private static void addLast(StreamView stream, EntryBatch batch) {
+    stream.scan(
+        EntryId.MIN,
+        EntryId.MAX,
+        true,
+        entry -> {
+          batch.add(stream.reply(entry));
+          return false;
+        });
   }
 
   /** An error at a later stream undoes the deliveries of earlier ones. */
@@ -226,11 +259,12 @@ final class StreamRead {
 
   /** The ID after which pending entries are wanted; null if new entries are. */
   private static @Nullable EntryId historyStart(Bytes word) {
-    if (EntryId.is(word, '$')) {
+    if (EntryId.is(word, '$') || EntryId.is(word, '+')) {
       throw new CommandException(
-          "ERR The $ ID is meaningless in the context of XREADGROUP: you want to read the history"
-              + " of this consumer by specifying a proper ID, or use the > ID to get new messages."
-              + " The $ ID would just return an empty result set.");
+          ("ERR The %1$s ID is meaningless in the context of XREADGROUP: you want to read the"
+                  + " history of this consumer by specifying a proper ID, or use the > ID to get"
+                  + " new messages. The %1$s ID would just return an empty result set.")
+              .formatted(word.utf8()));
     }
     return EntryId.is(word, '>') ? null : EntryId.of(word);
   }

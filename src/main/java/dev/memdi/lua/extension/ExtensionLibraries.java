@@ -8,6 +8,8 @@ import dev.memdi.lua.LuaState;
 public final class ExtensionLibraries {
   private static final int DEEPEST = 1000;
 
+  private static final double STEPS_PER_SECOND = 100_000_000;
+
   private ExtensionLibraries() {}
 
   public static LuaLibrary addTo(LuaLibrary globals) {
@@ -15,7 +17,13 @@ public final class ExtensionLibraries {
         .value("bit", BitLibrary.build())
         .value("cjson", JsonLibrary.build())
         .value("cmsgpack", MessagePackLibrary.build())
+        .value("os", new LuaLibrary().function("clock", (lua, _) -> seconds(lua)).build())
         .value("struct", StructLibrary.build());
+  }
+
+  /** Estimates the CPU time from the steps, so that a repeated run gets the same values. */
+  private static double seconds(LuaState lua) {
+    return lua.stepsUsed() / STEPS_PER_SECOND;
   }
 
   static void checkDepth(LuaState lua, int depth) {

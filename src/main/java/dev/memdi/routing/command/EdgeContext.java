@@ -35,7 +35,7 @@ public interface EdgeContext extends CommandContext {
     if (router().keyspace().isLeaderless()) {
       throw new CommandException(FeatureCheck.CANNOT_MERGE);
     }
-    require(command.feature());
+    require(command.feature().and(command.action().featureOf(words)));
     if (!allowsAnyKeys()) {
       requireTogether(step.keys());
       requirePatternsInSlot(step.call());

@@ -202,6 +202,12 @@ class ImportFilesTest {
     assertThat(memdi.call("EXISTS", "mine")).isEqualTo(":1");
   }
 
+  /** Without the permission for INFO, releases since 0.3.0 look for this field in HELLO. */
+  @Test
+  void helloNamesMemdiBeforeTheModulesEndItsPairs() {
+    assertThat(memdi.call("HELLO", "2")).containsPattern(", memdi_version, [^,]+, modules, ");
+  }
+
   private static final class WithNodes {
     @CommandLine.Mixin NodesOption at = new NodesOption();
   }

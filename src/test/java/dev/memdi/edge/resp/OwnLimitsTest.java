@@ -125,7 +125,6 @@ class OwnLimitsTest {
         "'cluster', 'keyslot', 'k'",
         "'lastsave'",
         "'slowlog', 'len'",
-        "'waitaof', 0, 0, 1",
         "'lolwut'",
         "'object', 'help'",
         "'config', 'help'"

@@ -82,7 +82,7 @@ class RespSignInTest {
     assertThat(client.call("HELLO", "3")).startsWith("-NOAUTH HELLO must be called with");
     assertThat(client.call("HELLO", "3", "AUTH", "ada", "wrong", "SETNAME", "x")).isEqualTo(WRONG);
     assertThat(client.call("HELLO", "3", "AUTH", "ada", "lovelace", "SETNAME", "shop"))
-        .startsWith("[server, memdi, ")
+        .startsWith("[server, redis, version, 7.4.0, ")
         .contains("proto, :3");
     assertThat(client.call("CLIENT", "GETNAME")).isEqualTo("shop");
     assertThat(client.call("GET", "a:1")).isEqualTo("nil");

@@ -14,7 +14,7 @@ import java.util.List;
 /** Commands that concern only the connection, such as {@code PING} and {@code SELECT}. */
 public final class ConnectionCommands {
   /** The version of Redis that memdi reports to clients, which choose commands by it. */
-  static final String REDIS_VERSION = "7.2.0";
+  static final String REDIS_VERSION = "7.4.0";
 
   private ConnectionCommands() {}
 

@@ -174,13 +174,15 @@ public final class SignInCommands {
     call.client().setVersion(version);
     call.client().setName(name);
     Map<String, Reply> about = new LinkedHashMap<>();
-    about.put("server", Reply.bulk("memdi"));
+    about.put("server", Reply.bulk("redis")); // client-side caches connect to no other
     about.put("version", Reply.bulk(ConnectionCommands.REDIS_VERSION));
     about.put("proto", Reply.integer(version));
     about.put("id", Reply.integer(call.client().id()));
     boolean isSentinel = call.backend().sentinels().isOwnPort();
     about.put("mode", Reply.bulk(isSentinel ? "sentinel" : call.backend().redirection().mode()));
     about.put("role", Reply.bulk(ReplicationRole.inHello(call.backend())));
+    // memdi import reads a flattened reply, in which the empty list of modules ends the pairs
+    about.put("memdi_version", Reply.bulk(call.backend().version()));
     about.put("modules", Reply.array());
     String zone = call.backend().settings().node().zone();
     if (!zone.isEmpty()) {

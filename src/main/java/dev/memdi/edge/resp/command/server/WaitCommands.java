@@ -31,7 +31,7 @@ public final class WaitCommands {
   public static List<CommandRow> rows() {
     return List.of(
         plain("wait", 3, WaitCommands::replicas).also(Category.BLOCKING).alone(),
-        plain("waitaof", 4, WaitCommands::disks).also(Category.BLOCKING).noScript().alone());
+        plain("waitaof", 4, WaitCommands::disks).also(Category.BLOCKING).alone());
   }
 
   private static Plan replicas(Call call) {
