@@ -74,7 +74,9 @@ public enum Cause {
   /** {@code RESTORE} has set the key, or elements of a backup were written. */
   RESTORE(63, "restore", 'g'),
   /** The keyspace's {@link EvictionPolicy} removed the key. */
-  EVICTED(64, "evicted", 'e');
+  EVICTED(64, "evicted", 'e'),
+  /** The next cause has created the key. Only keyspace notifications have it, and no watch. */
+  NEW(65, "new", 'n');
 
   private static final Cause[] ALL = values();
 

@@ -116,8 +116,8 @@ final class ActiveReplica extends AbstractBehavior<ShardReplica.Command> {
           return answer(about.message());
         }
       }
-      case ShardReplica.ReadChanges(var prefix, var from, var values, var to) ->
-          store.tell(new Store.ReadChanges(prefix, from, values, to));
+      case ShardReplica.ReadChanges(var prefix, var from, var detail, var to) ->
+          store.tell(new Store.ReadChanges(prefix, from, detail, to));
       case ShardReplica.AwaitKeys(var keys, var to) -> store.tell(new Store.AwaitKeys(keys, to));
       case ShardReplica.ViewChanged changed -> {
         replica.cluster = changed;

@@ -165,6 +165,12 @@ public final class DirectReads {
     return current == null ? Optional.empty() : Optional.of(current.publishedTable);
   }
 
+  /** See {@link PublishedTable#lastChange}; 0 if there is no replica. */
+  public long lastChange() {
+    Opening current = opening;
+    return current == null ? 0 : current.publishedTable.lastChange();
+  }
+
   /** The last index that this node's replica has applied; -1 if there is no replica. */
   public long appliedIndex() {
     Opening current = opening;

@@ -7,6 +7,7 @@ import dev.memdi.api.ClusterView;
 import dev.memdi.api.Key;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.Seats;
+import dev.memdi.api.codec.ChangeDetail;
 import dev.memdi.cluster.LeaderPreference;
 import dev.memdi.durable.DamagedLog;
 import dev.memdi.durable.DurableLog;
@@ -74,10 +75,10 @@ public final class ShardReplica {
   sealed interface AtAnyTime extends Command {}
 
   /** See {@code Router.changes}. */
-  public record ReadChanges(Bytes prefix, long from, boolean values, ActorRef<Changes> replyTo)
+  public record ReadChanges(Bytes prefix, long from, ChangeDetail detail, ActorRef<Changes> replyTo)
       implements AtAnyTime, RemoteMessage {
     public ReadChanges(Bytes prefix, long from, ActorRef<Changes> replyTo) {
-      this(prefix, from, true, replyTo);
+      this(prefix, from, ChangeDetail.VALUES, replyTo);
     }
   }
 

@@ -134,7 +134,7 @@ final class ChangesQuery extends AbstractBehavior<ChangesQuery.Command> {
 
   private void ask(ActorRef<ShardReplica.Command> replica, ActorRef<Changes> replyTo) {
     replica.tell(
-        new ShardReplica.ReadChanges(question.prefix(), position, question.values(), replyTo));
+        new ShardReplica.ReadChanges(question.prefix(), position, question.detail(), replyTo));
   }
 
   /** An adapter of its own, since an answer does not name its sender. */

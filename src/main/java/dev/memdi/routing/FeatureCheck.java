@@ -13,6 +13,7 @@ import dev.memdi.api.Request;
 import dev.memdi.api.SetRun;
 import dev.memdi.api.Step;
 import dev.memdi.api.feature.Feature;
+import dev.memdi.command.ScriptReport;
 import dev.memdi.command.registry.ScriptCommand;
 import java.util.List;
 import java.util.Optional;
@@ -74,6 +75,9 @@ public final class FeatureCheck {
       case Operation.Elements read -> needed(read.type());
       case Operation.Call call -> Feature.ofCommand(call.call().level());
       case Operation.Exec exec when BlindSets.isMarked(exec) -> Feature.ORDERED_PIPELINES;
+      case Operation.Exec exec
+          when exec.steps().steps().stream().anyMatch(FeatureCheck::isTraced) ->
+          Feature.SCRIPT_TRACES;
       case Operation.Exec _, Operation.Coordination _, Operation.Fetch _ -> Feature.TRANSACTIONS;
       case SetRun _ -> Feature.SET_RUNS;
       case Operation.UnchangedSince _ -> Feature.UNCHANGED_SINCE;
@@ -83,6 +87,11 @@ public final class FeatureCheck {
           steps.steps().stream().map(FeatureCheck::needed).reduce(Feature.STRINGS, Feature::and);
       default -> Feature.STRINGS;
     };
+  }
+
+  private static boolean isTraced(Step step) {
+    return step instanceof Step.Script script
+        && ScriptReport.Detail.of(script) != ScriptReport.Detail.READS;
   }
 
   private static Feature needed(Step step) {

@@ -123,6 +123,11 @@ public abstract class ForwardingRouter implements Router {
   }
 
   @Override
+  public long lastChange(int shard) {
+    return delegate().lastChange(shard);
+  }
+
+  @Override
   public void changedKeys(int shard, long from, Consumer<Changes> whenDone) {
     delegate().changedKeys(shard, from, whenDone);
   }

@@ -171,10 +171,16 @@ public interface Router {
 
   /**
    * Like {@link #changes} of all keys, for a caller that needs no values. The events may lack them,
-   * so that a small change of a long string costs little.
+   * so that a small change of a long string costs little. With {@link Feature#NEW_KEY_EVENTS},
+   * their causes include the creation of keys.
    */
   default void changedKeys(int shard, long from, Consumer<Changes> whenDone) {
     changes(shard, Bytes.EMPTY, from, whenDone);
+  }
+
+  /** The revision of the last change that this node's replica has applied; 0 if none is known. */
+  default long lastChange(int shard) {
+    return 0;
   }
 
   /**

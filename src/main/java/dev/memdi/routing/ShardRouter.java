@@ -19,6 +19,7 @@ import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
 import dev.memdi.api.SetRun;
 import dev.memdi.api.WriteBounds.Room;
+import dev.memdi.api.codec.ChangeDetail;
 import dev.memdi.api.codec.Freeze;
 import dev.memdi.api.codec.FreezeChange;
 import dev.memdi.api.feature.Feature;
@@ -323,21 +324,30 @@ public final class ShardRouter implements Router {
 
   @Override
   public void changes(int shard, Bytes prefix, long from, Consumer<Changes> whenDone) {
-    poll(shard, prefix, from, true, whenDone);
+    poll(shard, prefix, from, ChangeDetail.VALUES, whenDone);
   }
 
   @Override
   public void changedKeys(int shard, long from, Consumer<Changes> whenDone) {
-    poll(shard, Bytes.EMPTY, from, !limits.has(Feature.LARGE_DATA), whenDone);
+    ChangeDetail detail =
+        limits.has(Feature.NEW_KEY_EVENTS)
+            ? ChangeDetail.KEYS_AND_CREATIONS
+            : limits.has(Feature.LARGE_DATA) ? ChangeDetail.KEYS : ChangeDetail.VALUES;
+    poll(shard, Bytes.EMPTY, from, detail, whenDone);
+  }
+
+  @Override
+  public long lastChange(int shard) {
+    return reads.get(shard).lastChange();
   }
 
   private void poll(
-      int shard, Bytes prefix, long from, boolean values, Consumer<Changes> whenDone) {
+      int shard, Bytes prefix, long from, ChangeDetail detail, Consumer<Changes> whenDone) {
     sessions
         .get(shard)
         .tell(
             new ShardSession.Poll(
-                prefix, from, values, changes -> whenDone.accept(changes.ofShard(shard))));
+                prefix, from, detail, changes -> whenDone.accept(changes.ofShard(shard))));
   }
 
   @Override

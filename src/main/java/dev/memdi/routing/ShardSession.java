@@ -18,6 +18,7 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
+import dev.memdi.api.codec.ChangeDetail;
 import dev.memdi.cluster.transport.MessageSender;
 import dev.memdi.command.Popped;
 import dev.memdi.config.Settings;
@@ -77,10 +78,10 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
       implements Command {}
 
   /** See {@link Router#changes}. */
-  public record Poll(Bytes prefix, long from, boolean values, Consumer<Changes> whenDone)
+  public record Poll(Bytes prefix, long from, ChangeDetail detail, Consumer<Changes> whenDone)
       implements Command {
     public Poll(Bytes prefix, long from, Consumer<Changes> whenDone) {
-      this(prefix, from, true, whenDone);
+      this(prefix, from, ChangeDetail.VALUES, whenDone);
     }
   }
 

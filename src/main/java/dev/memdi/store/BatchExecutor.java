@@ -7,7 +7,6 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
-import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
 import dev.memdi.api.WriteBounds;
@@ -22,12 +21,10 @@ import dev.memdi.store.transaction.ShardEffects;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
@@ -39,9 +36,6 @@ import org.jspecify.annotations.Nullable;
  * would. It collects their effects, which only a commit brings into the shards.
  */
 public final class BatchExecutor {
-  /** Bounds the keys that a script reports as read. */
-  private static final int REPORTED_BYTES = 64 << 10;
-
   /**
    * A pipeline starts no further script once its scripts have used this many steps of Lua. Its edge
    * then sends it in parts, so other clients get their turn.
@@ -216,9 +210,12 @@ public final class BatchExecutor {
       }
       afterCommit.subList(actions, afterCommit.size()).clear();
     }
-    return script.reportsReads() && outcome instanceof Outcome.Done(Result reply, var assurance)
-        ? new Outcome.Done(new Result.Many(List.of(reply, keys.report())), assurance)
-        : outcome;
+    if (keys.recorder == null || !(outcome instanceof Outcome.Done(Result reply, var assurance))) {
+      return outcome;
+    }
+    executor.transaction().countCauses(keys.changesBefore, keys.recorder::change);
+    return new Outcome.Done(
+        keys.recorder.attachTo(reply, script.database(), table::shardOf), assurance);
   }
 
   private final class KeysOfScript implements ScriptKeys {
@@ -226,14 +223,13 @@ public final class BatchExecutor {
     private final List<Key> declared;
     private final long heldBefore = isTransaction ? 0 : BatchExecutor.this.held();
     private long micros; // 0 until the script asks
-    private final Set<Key> read = new LinkedHashSet<>();
     private final Map<Key, Integer> latestChanges = new HashMap<>();
-    private long room; // for the names of further keys that are read
+    private final @Nullable ScriptRecorder recorder;
 
     KeysOfScript(int changesBefore, Step.Script script) {
       this.changesBefore = changesBefore;
       this.declared = script.keys();
-      this.room = script.reportsReads() ? REPORTED_BYTES : 0;
+      this.recorder = script.reportsReads() ? new ScriptRecorder(script) : null;
     }
 
     @Override
@@ -242,27 +238,19 @@ public final class BatchExecutor {
       return checked(micros);
     }
 
-    private void noteReads(Step step) {
-      if (room > 0
-          && (step instanceof Step.Call call ? !call.writes() : step instanceof Step.Inspect)) {
-        for (Key key : step.keys()) {
-          room -=
-              Database.of(key) != Database.SCRIPTS && read.add(key) ? 32 + key.bytes().length() : 0;
-        }
+    @Override
+    public void starts(int database, List<Bytes> words) {
+      if (recorder != null) {
+        recorder.command(database, words);
       }
-    }
-
-    Result report() {
-      return new Result.Replied(
-          room > 0
-              ? ReplyValue.array(read.stream().map(key -> ReplyValue.bulk(key.bytes())).toList())
-              : ReplyValue.NULL);
     }
 
     /** As in Redis, full memory does not stop a script that has begun to write. */
     @Override
     public Outcome run(Step step) {
-      noteReads(step);
+      if (recorder != null) {
+        recorder.step(step);
+      }
       boolean needsRoom = executor.transaction().size() == changesBefore;
       return run(step, needsRoom);
     }

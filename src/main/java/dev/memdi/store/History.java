@@ -67,8 +67,10 @@ final class History {
   }
 
   /** Adds a change: the value that is in the table, or that the key was removed. */
-  void add(StoredValue change, List<Cause> ofChange) {
-    bytes += weight(ring.add(change, ofChange));
+  void add(StoredValue change, List<Cause> ofChange, boolean wasAbsent) {
+    HistoryRecord added = ring.add(change, ofChange);
+    added.setWasAbsent(wasAbsent);
+    bytes += weight(added);
     expired += ofChange.contains(Cause.EXPIRED) ? 1 : 0;
     lastRemoval = change.isRemoval() ? change.revision() : lastRemoval;
     if (change.isInPieces() && capacity != UNWATCHED) {
@@ -144,7 +146,8 @@ final class History {
       long from,
       long applied,
       long maxBytes,
-      @Nullable OrderedCells elements) {
+      @Nullable OrderedCells elements,
+      boolean creations) {
     watched = true;
     long start = elements == null ? firstKnown(from) : firstWithValues(prefix, firstKnown(from));
     long next = Math.max(start, applied + 1);
@@ -171,7 +174,7 @@ final class History {
       last = change.revision();
       found.add(i);
     }
-    return new Changes(shard, start, next, start != from, events(found, elements));
+    return new Changes(shard, start, next, start != from, events(found, elements, creations));
   }
 
   /**
@@ -196,7 +199,8 @@ final class History {
     return from;
   }
 
-  private List<Changes.Event> events(List<Integer> found, @Nullable OrderedCells elements) {
+  private List<Changes.Event> events(
+      List<Integer> found, @Nullable OrderedCells elements, boolean creations) {
     if (found.isEmpty()) {
       return List.of();
     }
@@ -216,10 +220,25 @@ final class History {
         value =
             string == null ? ring.value(i) : Optional.of(rewind.value(string, change.revision()));
       }
-      events.add(
-          new Changes.Event(change.key(), new Revision(change.revision()), value, change.causes()));
+      List<Cause> causes = creations ? withCreations(change) : change.causes();
+      events.add(new Changes.Event(change.key(), new Revision(change.revision()), value, causes));
     }
     return events.reversed();
+  }
+
+  /** As in Redis, a key that replaces another one by its name is new too. */
+  private static List<Cause> withCreations(HistoryRecord change) {
+    List<Cause> causes = new ArrayList<>();
+    boolean absent = change.wasAbsent();
+    for (Cause cause : change.causes()) {
+      boolean replaces = cause == Cause.RENAME_TO || cause == Cause.COPY_TO;
+      if (replaces || (absent && !cause.removes())) {
+        causes.add(Cause.NEW);
+      }
+      causes.add(cause);
+      absent = cause.removes();
+    }
+    return causes;
   }
 
   /** Visits the changes from that revision on, without copying their values. */
@@ -239,6 +258,11 @@ final class History {
       }
     }
     return null;
+  }
+
+  /** The revision of the last change; 0 if the history is empty. */
+  long lastChange() {
+    return ring.size() == 0 ? 0 : ring.get(ring.size() - 1).revision();
   }
 
   /** A key that is absent has been so since this revision. */

@@ -3,6 +3,7 @@ package dev.memdi.store;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Changes;
 import dev.memdi.api.SizeEstimate;
+import dev.memdi.api.codec.ChangeDetail;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Iterator;
@@ -15,15 +16,16 @@ final class PendingWatches {
   private static final class Parked {
     final Bytes prefix;
     final long from;
-    final boolean values;
+    final ChangeDetail detail;
     final ActorRef<Changes> replyTo;
     final long sinceNanos;
     long next; // no matching change lies between from and here
 
-    Parked(Bytes prefix, long from, boolean values, ActorRef<Changes> replyTo, long sinceNanos) {
+    Parked(
+        Bytes prefix, long from, ChangeDetail detail, ActorRef<Changes> replyTo, long sinceNanos) {
       this.prefix = prefix;
       this.from = from;
-      this.values = values;
+      this.detail = detail;
       this.replyTo = replyTo;
       this.sinceNanos = sinceNanos;
       this.next = from;
@@ -50,10 +52,10 @@ final class PendingWatches {
       StateMachine state,
       Bytes prefix,
       long from,
-      boolean values,
+      ChangeDetail detail,
       ActorRef<Changes> replyTo,
       long nowNanos) {
-    Parked watch = new Parked(prefix, from, values, replyTo, nowNanos);
+    Parked watch = new Parked(prefix, from, detail, replyTo, nowNanos);
     if (tell(watch, state)) {
       return;
     }
@@ -100,10 +102,7 @@ final class PendingWatches {
     if (watch.from == 0) {
       return tellPresent(watch, state);
     }
-    Changes changes =
-        watch.values
-            ? state.changes(watch.prefix, watch.next, bounds.pieceBytes())
-            : state.changedKeys(watch.prefix, watch.next, bounds.pieceBytes());
+    Changes changes = state.changes(watch.prefix, watch.next, bounds.pieceBytes(), watch.detail);
     if (changes.gap()) {
       tell(watch, changes);
       return true;

@@ -54,6 +54,7 @@ public final class PublishedTable {
   private volatile boolean delaysAcks;
   private volatile long footprint;
   private volatile long appliedIndex;
+  private volatile long lastChange;
   private volatile long answeredByFollower;
   private volatile long replaysFrom = NO_REPLAY;
   private volatile @Nullable LongSupplier mostDelta;
@@ -287,6 +288,11 @@ public final class PublishedTable {
     return appliedIndex;
   }
 
+  /** The revision of the last change of a key; 0 if the history has none. */
+  public long lastChange() {
+    return lastChange;
+  }
+
   /** Makes the store pause while its delta is larger. Both arguments must be thread-safe. */
   public void limitDelta(LongSupplier bytes, Runnable whenFull) {
     this.whenFull = whenFull;
@@ -359,6 +365,7 @@ public final class PublishedTable {
         (lockedBy != null && state.rules().locksDelayAcks())
             || (!isOpen && state.rules().freezesDelayAcks());
     appliedIndex = state.appliedIndex();
+    lastChange = state.lastChange();
     int further = wantedFor;
     if (further > 0) {
       wantedFor = further - 1;

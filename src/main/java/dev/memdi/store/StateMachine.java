@@ -12,6 +12,7 @@ import dev.memdi.api.Revision;
 import dev.memdi.api.SetRun;
 import dev.memdi.api.Step;
 import dev.memdi.api.codec.BurstDecoder;
+import dev.memdi.api.codec.ChangeDetail;
 import dev.memdi.api.codec.Freeze;
 import dev.memdi.api.codec.LoggedCommand;
 import dev.memdi.command.PopReceipt;
@@ -397,6 +398,10 @@ public final class StateMachine implements WaitedKeys.Source {
             new Refusal.ConditionFailed(change.key(), new Revision(change.revision())));
   }
 
+  long lastChange() {
+    return history.lastChange();
+  }
+
   long lastRemoval() {
     return history.lastRemoval();
   }
@@ -411,12 +416,18 @@ public final class StateMachine implements WaitedKeys.Source {
    * maxBytes} of them, and where to continue.
    */
   public Changes changes(Bytes prefix, long from, long maxBytes) {
-    return history.read(shard, prefix, from, appliedIndex, maxBytes, table.elements().cells());
+    return changes(prefix, from, maxBytes, ChangeDetail.VALUES);
   }
 
-  /** Like {@link #changes}, but no event has a value. */
-  public Changes changedKeys(Bytes prefix, long from, long maxBytes) {
-    return history.read(shard, prefix, from, appliedIndex, maxBytes, null);
+  public Changes changes(Bytes prefix, long from, long maxBytes, ChangeDetail detail) {
+    return history.read(
+        shard,
+        prefix,
+        from,
+        appliedIndex,
+        maxBytes,
+        detail == ChangeDetail.VALUES ? table.elements().cells() : null,
+        detail == ChangeDetail.KEYS_AND_CREATIONS);
   }
 
   /** See {@link StringWriter#usePieces}. */

@@ -7,6 +7,7 @@ import dev.memdi.api.Changes;
 import dev.memdi.api.Clock;
 import dev.memdi.api.Key;
 import dev.memdi.api.NumberedRead;
+import dev.memdi.api.codec.ChangeDetail;
 import dev.memdi.api.codec.Freeze;
 import dev.memdi.command.Popped;
 import dev.memdi.engine.EngineException;
@@ -111,7 +112,7 @@ public final class Store extends AbstractBehavior<Store.Command> {
   public record LimitHistory(long bytes) implements Command {}
 
   /** Asks for changes, as described at {@code dev.memdi.routing.Router#changes}. */
-  public record ReadChanges(Bytes prefix, long from, boolean values, ActorRef<Changes> replyTo)
+  public record ReadChanges(Bytes prefix, long from, ChangeDetail detail, ActorRef<Changes> replyTo)
       implements Command {}
 
   /** See {@link WaitedKeys#ask}. */
@@ -372,8 +373,8 @@ public final class Store extends AbstractBehavior<Store.Command> {
       case Run(Runnable task) -> task.run();
       case Damaged(EngineException cause) -> throw cause;
       case LimitHistory(long bytes) -> state.limitHistory(bytes);
-      case ReadChanges(Bytes prefix, long from, boolean values, ActorRef<Changes> replyTo) -> {
-        watches.ask(state, prefix, from, values, replyTo, clock.nanos());
+      case ReadChanges(Bytes prefix, long from, ChangeDetail detail, ActorRef<Changes> replyTo) -> {
+        watches.ask(state, prefix, from, detail, replyTo, clock.nanos());
         armWatchTimer();
       }
       case AwaitKeys await -> waited.ask(await.keys, await.replyTo, clock.nanos());

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -353,6 +354,11 @@ final class WriteTransaction {
     return changes.size();
   }
 
+  /** Visits the key and the number of causes of each change from that number on. */
+  void countCauses(int since, ObjIntConsumer<Key> visitor) {
+    changes.subList(since, size()).forEach(one -> visitor.accept(one.key, one.causes.size()));
+  }
+
   /**
    * Merges the changes from that number on into earlier ones of the same strings, which hold the
    * values to undo to. Afterwards nothing may be undone to a point between the two.
@@ -440,14 +446,16 @@ final class WriteTransaction {
           recent.add(change);
         }
       }
-      byKey.values().forEach(whole -> history.add(event(whole.last), whole.causes));
+      byKey
+          .values()
+          .forEach(whole -> history.add(event(whole.last), whole.causes, whole.wasAbsent));
     }
     changes.clear();
     twice = false;
   }
 
   private void publish(Change change) {
-    history.add(event(change), change.causes);
+    history.add(event(change), change.causes, change.before == null);
   }
 
   /** The value that is in the table, or a removal. */
@@ -457,10 +465,12 @@ final class WriteTransaction {
 
   /** All changes of one key. */
   private static final class KeyChanges {
+    final boolean wasAbsent;
     Change last;
     List<Cause> causes;
 
     KeyChanges(Change first) {
+      this.wasAbsent = first.before == null;
       this.last = first;
       this.causes = first.causes; // shared, since few keys are changed twice
     }

@@ -37,6 +37,14 @@ final class PipelineClients implements ExtraClients {
   private static final CommandBatch.Options OPTIONS =
       new CommandBatch.Options(
           Ack.QUORUM, Consistency.LINEARIZABLE, _ -> false, Duration.ofSeconds(2));
+  private static final CommandBatch.Options WITH_REVISIONS =
+      new CommandBatch.Options(
+          OPTIONS.ack(),
+          OPTIONS.consistency(),
+          OPTIONS.locally(),
+          OPTIONS.timeout(),
+          OPTIONS.givesUp(),
+          true);
 
   private final World world;
   private final Cluster cluster;
@@ -136,7 +144,7 @@ final class PipelineClients implements ExtraClients {
     Router router = lives.get(random.nextInt(lives.size())).routers().byDefault();
     CommandBatch batch =
         ordered
-            ? new PipelineOrder().batch(router, OPTIONS, random.nextInt(8) == 0)
+            ? new PipelineOrder().batch(router, random.nextInt(8) == 0 ? WITH_REVISIONS : OPTIONS)
             : new CommandBatch(router, OPTIONS);
     pipeline.forEach(command -> batch.add(List.of(command.step)));
     batch.submit(() -> {

@@ -14,6 +14,7 @@ import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
 import dev.memdi.api.WriteBounds;
+import dev.memdi.api.codec.ChangeDetail;
 import dev.memdi.testing.TestProfile;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -262,7 +263,7 @@ class StringPiecesPropertyTest {
 
     /** Only a restart leaves a gap, since all values fit into the history. */
     void checkWatch(TestShard shard) {
-      long from = shard.state.changedKeys(Bytes.EMPTY, 1, 1).from();
+      long from = shard.state.changes(Bytes.EMPTY, 1, 1, ChangeDetail.KEYS).from();
       while (from <= shard.state.appliedIndex()) {
         Changes page = shard.state.changes(Bytes.EMPTY, from, random.nextInt(1, 20_000));
         assertThat(page.gap()).isFalse();

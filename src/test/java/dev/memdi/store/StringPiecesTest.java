@@ -16,6 +16,7 @@ import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
 import dev.memdi.api.WriteBounds;
+import dev.memdi.api.codec.ChangeDetail;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -53,7 +54,8 @@ class StringPiecesTest {
     long before = threads.getCurrentThreadAllocatedBytes();
     shards.twins.apply(LARGE, smallCommands(length / 2, 0));
     shards.coordinate(smallCommands(length / 2, 1));
-    assertThat(shards.twins.layered.state.changedKeys(Bytes.EMPTY, 1, 1000).gap()).isFalse();
+    assertThat(shards.twins.layered.state.changes(Bytes.EMPTY, 1, 1000, ChangeDetail.KEYS).gap())
+        .isFalse();
     return new Cost(
         threads.getCurrentThreadAllocatedBytes() - before,
         shards.twins.layered.state.footprint(),
@@ -145,7 +147,7 @@ class StringPiecesTest {
         .extracting(event -> event.value().orElseThrow().from(299_999).utf8())
         .containsExactly("2", "3", "4");
     assertThat(state.changes(Bytes.utf8("other"), 1, 1000).gap()).isFalse();
-    assertThat(state.changedKeys(Bytes.EMPTY, 1, 1000).events()).hasSize(5);
+    assertThat(state.changes(Bytes.EMPTY, 1, 1000, ChangeDetail.KEYS).events()).hasSize(5);
   }
 
   @Test
@@ -153,7 +155,8 @@ class StringPiecesTest {
     for (int i = 0; i < 8; i++) {
       shards.run("set", "k", ones(200_000));
     }
-    assertThat(shards.twins.memory.state.changedKeys(Bytes.EMPTY, 1, 1000).from()).isEqualTo(3);
+    assertThat(shards.twins.memory.state.changes(Bytes.EMPTY, 1, 1000, ChangeDetail.KEYS).from())
+        .isEqualTo(3);
   }
 
   @Test

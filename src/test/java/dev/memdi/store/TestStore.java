@@ -9,6 +9,7 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Result;
 import dev.memdi.api.codec.BurstDecoder;
+import dev.memdi.api.codec.ChangeDetail;
 import dev.memdi.api.codec.LoggedCommand;
 import dev.memdi.table.layered.ReplicaStores;
 import java.time.Duration;
@@ -214,7 +215,9 @@ final class TestStore {
   }
 
   void watch(String prefix, long from) {
-    tell(new Store.ReadChanges(TestShard.bytes(prefix), from, true, watcher.getRef()));
+    tell(
+        new Store.ReadChanges(
+            TestShard.bytes(prefix), from, ChangeDetail.VALUES, watcher.getRef()));
   }
 
   /** The edge's answers since the last call, as text: "sequence result". */

@@ -195,4 +195,10 @@ public enum ScriptCommand {
     }
     return new Step.Script(words, keys, database, context.epochMillis(), context.seed());
   }
+
+  /** Whether a step runs a script or a function. */
+  public static boolean runs(Step.Script step) {
+    Kind kind = kindOf(step);
+    return kind == Kind.RUNS || kind == Kind.RUNS_READ_ONLY;
+  }
 }

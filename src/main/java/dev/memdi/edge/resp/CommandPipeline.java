@@ -13,6 +13,7 @@ import dev.memdi.edge.resp.client.ClientStats;
 import dev.memdi.edge.resp.client.PublishPause;
 import dev.memdi.edge.resp.client.Tracker;
 import dev.memdi.edge.resp.dispatch.BatchRecord;
+import dev.memdi.edge.resp.dispatch.Category;
 import dev.memdi.edge.resp.dispatch.Command;
 import dev.memdi.edge.resp.dispatch.CommandDispatcher;
 import dev.memdi.edge.resp.dispatch.RespBackend;
@@ -57,6 +58,9 @@ final class CommandPipeline {
   /** A batch takes no more requests when its immediate replies have this many bytes. */
   private static final int LARGE = 256 << 10;
 
+  /** Beyond this, messages no longer wait for the reply of a script. */
+  private static final int MAX_DEFERRED_BYTES = 4 << 20;
+
   private final RespBackend backend;
   private final Client client;
   private final RequestQueue inbox;
@@ -79,6 +83,7 @@ final class CommandPipeline {
   private BatchRecord record; // of the latest batch
   private @Nullable Runnable paused; // continues the batch when the client has read its replies
   private long heldBytes; // of the outcomes that wait behind a deferred command
+  private @Nullable ReplyWriter deferred; // the messages that follow the replies of the batch
   private long earlyBytes; // of the replies that the batch has sent already
 
   /** {@code whenDone} runs after each batch, unless the connection has closed. */
@@ -119,9 +124,9 @@ final class CommandPipeline {
     return busy;
   }
 
-  /** The size of the outcomes that wait for those of earlier commands. */
+  /** The size of the outcomes and messages that wait for the replies to earlier commands. */
   long heldBytes() {
-    return heldBytes;
+    return heldBytes + (deferred == null ? 0 : deferred.length());
   }
 
   /** The number of completed batches. */
@@ -137,6 +142,7 @@ final class CommandPipeline {
       writeReply(() -> unknown(why), out);
     }
     out.moveTo(context);
+    sendDeferred();
   }
 
   private static Reply unknown(String why) {
@@ -182,10 +188,8 @@ final class CommandPipeline {
   }
 
   private CommandBatch newBatch(boolean ordered) {
-    Tracker tracker = client.tracker();
-    boolean needsRevisions = tracker != null && tracker.has(Tracker.Option.NOLOOP);
     return ordered
-        ? order.batch(client.router(), client.options(), needsRevisions)
+        ? order.batch(client.router(), client.options())
         : new CommandBatch(client.router(), client.options());
   }
 
@@ -214,8 +218,54 @@ final class CommandPipeline {
             .isPresent();
   }
 
-  /** Starts the next batch. The queue must have a request. */
+  /** Starts the next batch, unless invalidations must go first. The queue must have a request. */
   void startBatch() {
+    Tracker tracker = client.tracker();
+    if (tracker == null || tracker.admitsBatch(() -> onThread(context, this::afterInvalidations))) {
+      runBatch();
+    }
+  }
+
+  private void afterInvalidations() {
+    if (!busy && context.channel().isActive()) {
+      whenDone.run();
+    }
+  }
+
+  /**
+   * Keeps a message behind the replies of the batch, if a script of the batch may have published
+   * it. Returns false if the caller must send it.
+   */
+  boolean defer(Reply message) {
+    ReplyWriter out = deferred;
+    if (out != null) {
+      message.write(out);
+      if (out.length() > MAX_DEFERRED_BYTES) {
+        sendDeferred();
+      }
+    }
+    return out != null;
+  }
+
+  private void deferMessagesIfScript(Optional<Command> found) {
+    if (deferred == null
+        && found
+            .filter(it -> it.isIn(Category.SCRIPTING) || it.name().equals("exec"))
+            .isPresent()) {
+      deferred = new ReplyWriter(client.version());
+    }
+  }
+
+  private void sendDeferred() {
+    ReplyWriter out = deferred;
+    deferred = null;
+    if (out != null && out.length() > 0 && context.channel().isActive()) {
+      out.moveTo(context);
+      flushSoon();
+    }
+  }
+
+  private void runBatch() {
     busy = true;
     record = new BatchRecord(backend, client, usualCommands);
     boolean ordered = isOrdered();
@@ -225,6 +275,7 @@ final class CommandPipeline {
     List<Supplier<Reply>> waiting = new ArrayList<>(); // all replies from the first pending one on
     WriteOrder writes = new WriteOrder(client, backend, ordered);
     long now = backend.clock().epochMillis();
+    boolean subscribed = client.isSubscribed();
     long weight = 0;
     int taken = 0;
     boolean more = true;
@@ -245,6 +296,9 @@ final class CommandPipeline {
       client
           .stats()
           .recordCommand(found.isEmpty() ? ClientStats.NO_COMMAND : found.get().name(), now);
+      if (subscribed) {
+        deferMessagesIfScript(found);
+      }
       Plan plan = pops.begin(CommandDispatcher.plan(found, request, client, backend));
       switch (plan) {
         case Plan.Now(var reply) -> {
@@ -271,7 +325,11 @@ final class CommandPipeline {
       }
       more = batched;
     }
-    int count = taken;
+    submit(batch, out, waiting, taken);
+  }
+
+  private void submit(
+      CommandBatch batch, ReplyWriter out, List<Supplier<Reply>> waiting, int count) {
     if (waiting.isEmpty()) {
       finishBatch(out, waiting, count);
       return;
@@ -527,6 +585,7 @@ final class CommandPipeline {
     earlyBytes = 0;
     usualBytes = Math.min(out.length(), LARGE);
     out.moveTo(context);
+    sendDeferred();
     if (client.transaction().isEmpty() || !inbox.hasRequest() || !context.channel().isWritable()) {
       flushSoon(); // else the replies go out with that of EXEC, in one system call
     }

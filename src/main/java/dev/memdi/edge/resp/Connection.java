@@ -517,6 +517,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
       return;
     }
     output().getsMessages();
+    if (pipeline().defer(push)) {
+      countMemory();
+      return;
+    }
     ReplyWriter.write(push, client().version(), context);
     pushedBytes += Math.max(0, output().unsent() - unsent);
     pipeline().flushSoon(); // one system call for the messages of a batch

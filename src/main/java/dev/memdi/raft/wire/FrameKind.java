@@ -12,6 +12,9 @@ enum FrameKind {
 
   /** Asks for changes without their values. */
   READ_CHANGED_KEYS("c2"),
+
+  /** Also asks which changes have created their keys. */
+  READ_CREATIONS("c3"),
   AWAIT_KEYS("y1"),
   OPEN_SNAPSHOT("o1"),
   PULL_PAGE("g1"),

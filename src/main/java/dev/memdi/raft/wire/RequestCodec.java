@@ -6,6 +6,7 @@ import dev.memdi.api.Key;
 import dev.memdi.api.NumberedRead;
 import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
+import dev.memdi.api.codec.ChangeDetail;
 import dev.memdi.api.codec.FrameReader;
 import dev.memdi.api.codec.FrameWriter;
 import dev.memdi.api.codec.OperationCodec;
@@ -71,10 +72,10 @@ final class RequestCodec {
     refs.write(read.replyTo(), out);
   }
 
-  ReadChanges readReadChanges(ByteReader in, boolean values) {
+  ReadChanges readReadChanges(ByteReader in, ChangeDetail detail) {
     Bytes prefix = in.takeBytes();
     return new ReadChanges(
-        prefix, in.takeUpTo(Long.MAX_VALUE, "a revision"), values, refs.read(in));
+        prefix, in.takeUpTo(Long.MAX_VALUE, "a revision"), detail, refs.read(in));
   }
 
   void writeAwaitKeys(AwaitKeys await, ByteWriter out) {

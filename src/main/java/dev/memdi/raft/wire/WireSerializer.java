@@ -4,6 +4,7 @@ import dev.memdi.api.Answers;
 import dev.memdi.api.Changes;
 import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
+import dev.memdi.api.codec.ChangeDetail;
 import dev.memdi.api.codec.ChangesCodec;
 import dev.memdi.api.codec.FrameReader;
 import dev.memdi.api.codec.FrameSerializer;
@@ -118,7 +119,11 @@ public final class WireSerializer extends SerializerWithStringManifest
       case ShardReplica.AskIfNeeded _ -> FrameKind.ASK_IF_NEEDED;
       case ShardReplica.NotNeeded _ -> FrameKind.NOT_NEEDED;
       case ShardReplica.ReadChanges read ->
-          read.values() ? FrameKind.READ_CHANGES : FrameKind.READ_CHANGED_KEYS;
+          switch (read.detail()) {
+            case VALUES -> FrameKind.READ_CHANGES;
+            case KEYS -> FrameKind.READ_CHANGED_KEYS;
+            case KEYS_AND_CREATIONS -> FrameKind.READ_CREATIONS;
+          };
       case ShardReplica.AwaitKeys _ -> FrameKind.AWAIT_KEYS;
       case ElectionCoordinator.Ask _ -> FrameKind.ASK;
       case ElectionCoordinator.Answer answer ->
@@ -180,8 +185,9 @@ public final class WireSerializer extends SerializerWithStringManifest
       case WRITE -> requests.readWrite(in);
       case READ -> requests.readRead(head);
       case READ_LOCAL -> requests.readReadLocal(head);
-      case READ_CHANGES -> requests.readReadChanges(head, true);
-      case READ_CHANGED_KEYS -> requests.readReadChanges(head, false);
+      case READ_CHANGES -> requests.readReadChanges(head, ChangeDetail.VALUES);
+      case READ_CHANGED_KEYS -> requests.readReadChanges(head, ChangeDetail.KEYS);
+      case READ_CREATIONS -> requests.readReadChanges(head, ChangeDetail.KEYS_AND_CREATIONS);
       case AWAIT_KEYS -> requests.readAwaitKeys(head);
       case OPEN_SNAPSHOT -> exports.readOpen(head);
       case PULL_PAGE -> exports.readPull(head);

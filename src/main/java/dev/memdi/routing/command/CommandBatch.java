@@ -58,19 +58,26 @@ public final class CommandBatch {
    *
    * @param locally the shards of the keyspace whose replica on this node it may always read
    * @param givesUp see {@link Abandonable}
+   * @param needsRevisions whether the revisions in the results of writes must be true
    */
   public record Options(
       Ack ack,
       Consistency consistency,
       IntPredicate locally,
       Duration timeout,
-      BooleanSupplier givesUp) {
+      BooleanSupplier givesUp,
+      boolean needsRevisions) {
     public Options(Ack ack, Consistency consistency, IntPredicate locally, Duration timeout) {
-      this(ack, consistency, locally, timeout, () -> false);
+      this(ack, consistency, locally, timeout, () -> false, false);
     }
 
     public Consistency consistencyOf(int shard) {
       return locally.test(shard) ? Consistency.LOCAL : consistency;
+    }
+
+    /** The steps for a coordinator. An earlier release fails at revisions beside a report. */
+    public Operation.Exec exec(Operation.Steps steps, Router router) {
+      return new Operation.Exec(steps, needsRevisions && router.has(Feature.SCRIPT_TRACES));
     }
 
     /** A request of the client. As in Redis, it waits for its turn under overload. */
@@ -474,9 +481,12 @@ public final class CommandBatch {
     if ((group.reads || arePlainReads(all)) && router.has(Feature.TRANSACTIONS)) {
       return readEach(all); // mostly needs no coordinator
     }
-    return rounds != null && BlindSets.are(all) && router.has(Feature.ORDERED_PIPELINES)
+    return rounds != null
+            && !options.needsRevisions()
+            && BlindSets.are(all)
+            && router.has(Feature.ORDERED_PIPELINES)
         ? BlindSets.marked(all)
-        : new Operation.Exec(new Operation.Steps(List.of(), all), false);
+        : options.exec(new Operation.Steps(List.of(), all), router);
   }
 
   private Operation read(List<Step> reads) {

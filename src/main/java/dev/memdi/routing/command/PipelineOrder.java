@@ -21,12 +21,8 @@ public final class PipelineOrder {
   private volatile boolean failed;
   private volatile boolean asking;
 
-  /**
-   * @param needsRevisions whether the revisions in the results of writes must be true
-   */
-  public CommandBatch batch(Router router, CommandBatch.Options options, boolean needsRevisions) {
-    return new CommandBatch(
-        router, options, new PipelineRounds(router, options, this, needsRevisions));
+  public CommandBatch batch(Router router, CommandBatch.Options options) {
+    return new CommandBatch(router, options, new PipelineRounds(router, options, this));
   }
 
   void coordinatorFailed() {

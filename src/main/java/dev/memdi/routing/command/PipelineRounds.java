@@ -56,7 +56,6 @@ final class PipelineRounds {
   private final Router router;
   private final CommandBatch.Options options;
   private final PipelineOrder order;
-  private final boolean needsRevisions;
   private int[] places = {}; // by command
   private boolean[] reads = {};
   private final BitSet alone = new BitSet(0);
@@ -67,12 +66,10 @@ final class PipelineRounds {
   private @Nullable Outcome @Nullable [] unavailable; // by shard, after the first such refusal
   private @Nullable Outcome ofCoordinator; // the same
 
-  PipelineRounds(
-      Router router, CommandBatch.Options options, PipelineOrder order, boolean needsRevisions) {
+  PipelineRounds(Router router, CommandBatch.Options options, PipelineOrder order) {
     this.router = router;
     this.options = options;
     this.order = order;
-    this.needsRevisions = needsRevisions;
   }
 
   /** Adds the next command. */
@@ -130,7 +127,7 @@ final class PipelineRounds {
 
   /** A coordinator refuses writes that add data if any of their shards is full. */
   private boolean mayJoinWrites() {
-    return !needsRevisions
+    return !options.needsRevisions()
         && router.has(Feature.TRANSACTIONS)
         && !router.isMemoryFull()
         && order.trustsCoordinator(router, options.timeout());

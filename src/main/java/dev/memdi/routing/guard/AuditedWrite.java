@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Writes the keys and the outcome of a write to the audit log, before the client gets its answer. A
@@ -86,9 +87,10 @@ record AuditedWrite(
   }
 
   private Optional<Result> recordReport(Step.Script script, Result result) {
-    return script.reportsReads() && result instanceof Result.Many(List<Result> replyAndReads)
-        ? ScriptAudit.record(replyAndReads.getFirst(), keyspace, caller, audit)
-            .map(reply -> new Result.Many(List.of(reply, replyAndReads.getLast())))
+    return script.reportsReads() && result instanceof Result.Many(List<Result> parts)
+        ? ScriptAudit.record(parts.getFirst(), keyspace, caller, audit)
+            .map(reply ->
+                new Result.Many(Stream.concat(Stream.of(reply), parts.stream().skip(1)).toList()))
         : ScriptAudit.record(result, keyspace, caller, audit);
   }
 

@@ -5,6 +5,7 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Request;
 import dev.memdi.api.Step;
 import dev.memdi.api.feature.Feature;
+import dev.memdi.command.ScriptReport;
 import java.util.List;
 import java.util.Objects;
 
@@ -56,7 +57,10 @@ final class ScriptGuard {
     return new Operation.Steps(
         steps.checks(),
         steps.steps().stream()
-            .map(step -> step instanceof Step.Script script ? script.with(allowed) : step)
+            .map(step ->
+                step instanceof Step.Script script
+                    ? script.with(ScriptReport.Detail.of(script).addTo(allowed))
+                    : step)
             .toList());
   }
 }

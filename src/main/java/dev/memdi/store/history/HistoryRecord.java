@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  * removed.
  *
  * <pre>
- *   revision 8 bytes | kind 1 byte | lengths of the causes, the key and the value, 4 bytes each
+ *   revision 8 bytes | kind 1 byte | whether the key was absent 1 byte
+ *   | lengths of the causes, the key and the value, 4 bytes each
  *   | one byte for each cause | key | the value, if it is copied
  * </pre>
  */
@@ -32,7 +33,8 @@ public final class HistoryRecord {
       MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.nativeOrder());
 
   private static final int KIND = Long.BYTES;
-  private static final int CAUSES = KIND + 1;
+  private static final int WAS_ABSENT = KIND + 1;
+  private static final int CAUSES = WAS_ABSENT + 1;
   private static final int KEY_LENGTH = CAUSES + Integer.BYTES;
   private static final int VALUE_LENGTH = KEY_LENGTH + Integer.BYTES;
   private static final int HEADER = VALUE_LENGTH + Integer.BYTES;
@@ -79,6 +81,15 @@ public final class HistoryRecord {
     }
     int end = hasCopy(bytes[at + KIND]) ? cell.length : Cell.valueAt(cell);
     System.arraycopy(cell, Cell.keyAt(cell), bytes, keyAt(), end - Cell.keyAt(cell));
+  }
+
+  public void setWasAbsent(boolean absent) {
+    bytes[at + WAS_ABSENT] = (byte) (absent ? 1 : 0);
+  }
+
+  /** Whether the key did not exist before this change. */
+  public boolean wasAbsent() {
+    return bytes[at + WAS_ABSENT] != 0;
   }
 
   public long revision() {

@@ -29,6 +29,11 @@ public final class PendingRevisions {
     return !map(outcome, _ -> 0).equals(outcome);
   }
 
+  /** The placeholder that {@link #resolve} replaces by the revision in that shard. */
+  public static Revision ofShard(int shard) {
+    return new Revision(FIRST + shard);
+  }
+
   /** Replaces each placeholder in the outcome of these steps by one that tells its shard. */
   public static Outcome byShard(Outcome outcome, Operation.Steps steps, ToIntFunction<Key> shards) {
     if (!(outcome instanceof Outcome.Done(Result.Many(List<Result> results), var assurance))) {
@@ -38,7 +43,12 @@ public final class PendingRevisions {
     }
     List<Result> placed = new ArrayList<>();
     for (int i = 0; i < results.size(); i++) {
-      placed.add(byShard(results.get(i), keysOfResults(steps.steps().get(i)), shards));
+      Step step = steps.steps().get(i);
+      // the parts of a script's result are reports, whose placeholders tell their shards already
+      placed.add(
+          step instanceof Step.Script
+              ? results.get(i)
+              : byShard(results.get(i), keysOfResults(step), shards));
     }
     return new Outcome.Done(new Result.Many(placed), assurance);
   }

@@ -418,7 +418,7 @@ class RespEdgeTest {
     try (RawRespClient client = nodes.raw(0)) {
       client.write("GET none\r\nHELLO 3 SETNAME me\r\nGET none\r\nCLIENT GETNAME\r\nRESET\r\n");
       assertThat(client.read()).isEqualTo("nil");
-      assertThat(client.read()).contains("proto, :3", "server, memdi");
+      assertThat(client.read()).contains("proto, :3", "server, redis");
       assertThat(client.read()).isEqualTo("nil");
       assertThat(client.read()).isEqualTo("me");
       assertThat(client.read()).isEqualTo("+RESET");

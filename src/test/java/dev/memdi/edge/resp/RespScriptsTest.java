@@ -206,6 +206,24 @@ class RespScriptsTest {
     }
   }
 
+  @Test
+  void messagesToTheScriptsOwnClientFollowItsReply() {
+    String script = "redis.call('publish', 'own', 'a') redis.call('publish', 'own', 'b') return 7";
+    for (RawRespClient own : List.of(client, other)) {
+      own.call("HELLO", "3");
+      own.call("SUBSCRIBE", "own");
+      for (int i = 0; i < 5; i++) {
+        assertThat(List.of(own.call("EVAL", script, "0"), own.read(), own.read()))
+            .containsExactly(":7", "[message, own, a]", "[message, own, b]");
+        own.call("MULTI");
+        own.call("EVAL", script, "0");
+        assertThat(List.of(own.call("EXEC"), own.read(), own.read()))
+            .containsExactly("[:7]", "[message, own, a]", "[message, own, b]");
+      }
+      own.call("UNSUBSCRIBE");
+    }
+  }
+
   /** The listener's replica may only now apply the deletion of an earlier test's keys. */
   private static String nextMessage(RawRespClient listener) {
     String message = listener.read();

@@ -299,6 +299,28 @@ class StatisticsCommandsTest {
   }
 
   @Test
+  void monitorGetsTheCommandsOfScriptsAsFarAsItMayReadThem() {
+    try (RawRespClient shop = node.user("shop", "status", "read default/s:")) {
+      assertThat(shop.call("MONITOR")).isEqualTo("+OK");
+      String eval = "0 \"EVAL\" \"(redacted)\" \"(redacted)\"";
+      String script =
+          "redis.call('set', 's:1', 'v') redis.call('select', 2) redis.call('get', 'x')";
+      admin.call("EVAL", script, "0");
+      assertMonitored(shop, eval);
+      assertThat(shop.read()).endsWith(" [0 lua] \"set\" \"s:1\" \"v\"");
+      assertThat(shop.read()).contains(" [0 lua] \"select\" ");
+      assertThat(shop.read()).endsWith(" [2 lua] \"get\" \"(redacted)\"");
+
+      run(admin, "MULTI", "EVAL redis.call('ping');redis.call('echo',('x'):rep(70000)) 0", "EXEC");
+      assertMonitored(shop, "0 \"MULTI\"", eval);
+      assertThat(shop.read()).endsWith(" [0 lua] \"ping\"");
+      assertThat(shop.read()).endsWith(" [0 lua] \"... (1 more commands)\"");
+      assertMonitored(shop, "0 \"EXEC\"");
+      assertThat(admin.call("SCRIPT", "KILL")).startsWith("-NOTBUSY");
+    }
+  }
+
+  @Test
   void monitorSeesOnlyItsOwnKeysAndEndsWithItsRight() {
     try (RawRespClient shop = node.user("shop", "status", "read default/s:")) {
       assertThat(shop.call("MONITOR")).isEqualTo("+OK");

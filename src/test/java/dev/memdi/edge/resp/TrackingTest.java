@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code CLIENT TRACKING}. Keys with the tag {t} share a shard, so their changes come in order. */
 @Tag("cluster")
@@ -163,6 +164,74 @@ class TrackingTest {
         .containsExactly("nil", "+OK", invalidate("{t}k"));
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "GET k | INCR k",
+        "HLEN k | HINCRBY k f 1",
+        "GET k | MSET other 1 k 1 third 1",
+        "GET k | EVAL redis.call('incr','other');return(redis.call('incr','k')) 0",
+      })
+  void ownWriteIsFollowedByItsInvalidationAndNothingElse(String read, String write) {
+    track("");
+    for (int i = 0; i < 10; i++) {
+      assertThat(call(reader, read)).doesNotContain("invalidate");
+      assertThat(call(reader, write)).matches("\\+OK|:\\d+");
+      reader.send("PING");
+      assertThat(List.of(reader.read(), reader.read())).containsExactly(invalidate("k"), "+PONG");
+      received(); // a shard may apply its part of a commit after the reply
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "BCAST"})
+  void replyFollowsTheInvalidationsOfEarlierWrites(String options) {
+    track(options);
+    for (int i = 0; i < 100; i++) {
+      assertThat(call(reader, "HLEN k")).isEqualTo(":" + i);
+      call(writer, "HSET k f" + i + " v");
+      assertThat(List.of(call(reader, "PING"), reader.read()))
+          .containsExactly(invalidate("k"), "+PONG");
+    }
+  }
+
+  @Test
+  void noLoopHidesOwnScriptsAndTransactionsOverSeveralShards() {
+    track("BCAST NOLOOP");
+    String script =
+        "redis.call('set', '{t}a', 1, 'ex', 100) redis.call('hset', '{t}h', 'f', 1)"
+            + " redis.call('del', '{t}h') return redis.call('incr', 'other')";
+    assertThat(reader.call("EVAL", script, "0")).isEqualTo(":1");
+    assertThat(call(reader, "MSET {t}b 1 other 5 third 1")).isEqualTo("+OK");
+    List.of("MULTI", "INCR {t}b", "INCR fourth").forEach(command -> call(reader, command));
+    assertThat(call(reader, "EXEC")).isEqualTo("[:2, :1]");
+    assertThat(received()).isEmpty();
+    writer.call("EVAL", "redis.call('incr', '{t}a')", "0");
+    assertThat(received()).containsExactly(invalidate("{t}a"));
+  }
+
+  @Test
+  void noLoopScriptInvalidatesOtherClients() {
+    track("");
+    call(writer, "CLIENT TRACKING ON NOLOOP");
+    call(reader, "GET k");
+    writer.call("EVAL", "redis.call('set', 'k', 1)", "0");
+    assertThat(reader.read()).isEqualTo(invalidate("k"));
+    call(writer, "CLIENT TRACKING OFF");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"Lettuce, true", "jedis, false"})
+  void flushNamesTheKeysOnlyForALibraryThatIgnoresTheNull(String library, boolean names) {
+    call(reader, "CLIENT SETINFO LIB-NAME " + library);
+    track("");
+    call(reader, "GET {t}k");
+    call(writer, "FLUSHALL");
+    assertThat(reader.read()).isEqualTo("[invalidate, nil]");
+    assertThat(received()).isEqualTo(names ? List.of(invalidate("{t}k")) : List.of());
+  }
+
   @Test
   void readBetweenTwoWritesOfOneEntryIsInvalidated() {
     track("");
@@ -225,8 +294,7 @@ class TrackingTest {
       call(writer, "CONFIG SET tracking-table-max-keys 1000000");
     }
     call(writer, "FLUSHALL");
-    assertThat(List.of(reader.read(), reader.read()))
-        .containsExactly("[invalidate, nil]", invalidate("{t}b"));
+    assertThat(reader.read()).isEqualTo("[invalidate, nil]");
     assertThat(call(reader, "CLIENT KEYSPACE default")).contains("while tracking is on");
     call(reader, "RESET");
     assertThat(call(writer, "INFO clients")).contains("tracking_clients:0");

@@ -6,6 +6,7 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.NumberedRead;
 import dev.memdi.api.codec.ApiArbitraries;
+import dev.memdi.api.codec.ChangeDetail;
 import dev.memdi.raft.ElectionCoordinator;
 import dev.memdi.raft.LogPage;
 import dev.memdi.raft.RejectedBurst;
@@ -202,7 +203,10 @@ final class WireArbitraries {
                 counts(), counts(), flags(), ApiArbitraries.entries().list().ofMaxSize(3))
             .as(SnapshotExporter.Page::new),
         Combinators.combine(
-                ApiArbitraries.bytes(), counts(), flags(), this.<dev.memdi.api.Changes>refs())
+                ApiArbitraries.bytes(),
+                counts(),
+                Arbitraries.of(ChangeDetail.class),
+                this.<dev.memdi.api.Changes>refs())
             .as(ShardReplica.ReadChanges::new));
   }
 

@@ -18,6 +18,7 @@ import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
 import dev.memdi.api.Step;
 import dev.memdi.api.codec.BurstEncoder;
+import dev.memdi.api.codec.ChangeDetail;
 import dev.memdi.cluster.transport.LargeMessageReceiver;
 import dev.memdi.raft.ElectionCoordinator;
 import dev.memdi.raft.LogPage;
@@ -221,7 +222,12 @@ final class WireSamples {
     samples.put("await-keys", new ShardReplica.AwaitKeys(Map.of(Key.utf8("q"), 50L), changesTo));
     samples.put("read-changes", new ShardReplica.ReadChanges(Bytes.utf8("p"), 50, changesTo));
     samples.put(
-        "read-changed-keys", new ShardReplica.ReadChanges(Bytes.utf8("p"), 50, false, changesTo));
+        "read-changed-keys",
+        new ShardReplica.ReadChanges(Bytes.utf8("p"), 50, ChangeDetail.KEYS, changesTo));
+    samples.put(
+        "read-creations",
+        new ShardReplica.ReadChanges(
+            Bytes.utf8("p"), 50, ChangeDetail.KEYS_AND_CREATIONS, changesTo));
   }
 
   private void answers() {

@@ -98,8 +98,14 @@ class PipelineRoundsTest {
   private String run(String commands) {
     sent.clear();
     var options =
-        new CommandBatch.Options(ack, Consistency.LINEARIZABLE, _ -> false, Duration.ofSeconds(1));
-    CommandBatch batch = order.batch(shards, options, needsRevisions);
+        new CommandBatch.Options(
+            ack,
+            Consistency.LINEARIZABLE,
+            _ -> false,
+            Duration.ofSeconds(1),
+            () -> false,
+            needsRevisions);
+    CommandBatch batch = order.batch(shards, options);
     String[] names = commands.split(" ");
     for (String name : names) {
       Key key = Key.utf8(name);

@@ -162,13 +162,15 @@ public final class Client {
   public CommandBatch.Options options() {
     int first = router.keyspace().first();
     RequestDefaults defaults = defaults();
-    boolean tracks = tracker != null; // a stale value might be older than its invalidation
+    Tracker tracking = tracker;
+    boolean tracks = tracking != null; // a stale value might be older than its invalidation
     return new CommandBatch.Options(
         ack == null ? defaults.ack() : ack,
         tracks ? Consistency.LINEARIZABLE : read == null ? defaults.read() : read,
         shard -> !tracks && readsLocally.test(first + shard),
         defaults.timeout(),
-        this::closeIfGone);
+        this::closeIfGone,
+        tracking != null && tracking.has(Tracker.Option.NOLOOP));
   }
 
   /**

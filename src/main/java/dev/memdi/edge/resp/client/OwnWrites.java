@@ -58,16 +58,25 @@ final class OwnWrites {
 
   private StepAnswers noted(List<Step> steps, StepAnswers answers) {
     for (int i = 0; i < steps.size(); i++) {
-      Step step = steps.get(i) instanceof Step.AsOf timed ? timed.step() : steps.get(i);
-      if (answers.isDone(i) && step.keys().size() == 1) {
-        boolean withTtl = step instanceof Step.Make(Operation.Set(_, _, Expiry.After _, _));
-        Result result = answers.result(i);
-        if (!(result instanceof Result.Found)) {
-          add(step.keys().getFirst(), new Write(revision(result), withTtl ? 2 : 1));
-        }
+      if (answers.isDone(i)) {
+        noted(steps.get(i), answers.result(i));
       }
     }
     return answers;
+  }
+
+  private void noted(Step step, Result result) {
+    if (step instanceof Step.AsOf timed) {
+      noted(timed.step(), result);
+    } else if (step instanceof Step.Together(Operation.Batch batch)
+        && result instanceof Result.Many(List<Result> each)) {
+      for (int i = 0; i < each.size(); i++) {
+        noted(new Step.Make(batch.changes().get(i)), each.get(i));
+      }
+    } else if (step.keys().size() == 1 && !(result instanceof Result.Found)) {
+      boolean withTtl = step instanceof Step.Make(Operation.Set(_, _, Expiry.After _, _));
+      add(step.keys().getFirst(), new Write(revision(result), withTtl ? 2 : 1));
+    }
   }
 
   private static Revision revision(Result result) {
@@ -80,7 +89,7 @@ final class OwnWrites {
     };
   }
 
-  private void add(Key key, Write write) {
+  void add(Key key, Write write) {
     last.putLast(Database.name(key), write);
     if (last.size() > MOST) {
       last.pollFirstEntry();

@@ -4,9 +4,14 @@ import dev.memdi.access.Grants;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Database;
 import dev.memdi.api.Key;
+import dev.memdi.api.Outcome;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
+import dev.memdi.api.feature.Feature;
+import dev.memdi.command.ScriptReport;
+import dev.memdi.command.ScriptReport.Detail;
+import dev.memdi.command.registry.KeyUses;
 import dev.memdi.command.registry.ScriptCommand;
 import dev.memdi.edge.resp.client.OwnWrites.Write;
 import dev.memdi.edge.resp.plan.Plan;
@@ -15,6 +20,7 @@ import dev.memdi.edge.resp.protocol.ReplyWriter;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +29,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,6 +72,9 @@ public final class Tracker {
   private volatile boolean broken;
   private boolean caching; // CLIENT CACHING applies to the next command
   private boolean busy; // replies are outstanding
+  private final Set<Bytes> writing = new HashSet<>(); // the names that these commands write
+  private boolean awaitsChanges; // before the next batch
+  private boolean hasWaited;
   private long batchBegan; // the table's clock at the first of their commands
 
   Tracker(Client client, Redirects redirects, TrackingTable table) {
@@ -143,12 +153,14 @@ public final class Tracker {
       return plan;
     }
     if (keyed.steps().getFirst() instanceof Step.Script script) {
-      ScriptCommand.Kind kind = ScriptCommand.kindOf(script);
-      boolean runs = kind == ScriptCommand.Kind.RUNS || kind == ScriptCommand.Kind.RUNS_READ_ONLY;
-      return wanted && runs ? track(script, since) : plan;
+      return ScriptCommand.runs(script) ? trackScript(keyed, script, wanted, since) : plan;
     }
-    if (!readOnly || !wanted) {
-      return !readOnly && !mayBlock && has(Option.NOLOOP) ? own.note(keyed, client) : plan;
+    if (!readOnly) {
+      return trackWrite(
+          !mayBlock && has(Option.NOLOOP) ? own.note(keyed, client) : keyed, mayBlock);
+    }
+    if (!wanted) {
+      return plan;
     }
     return new Plan.Keyed(
         keyed.steps(),
@@ -161,19 +173,57 @@ public final class Tracker {
         });
   }
 
-  private Plan track(Step.Script script, long since) {
-    return Plan.one(
-        script.reportingReads(),
+  /** A cache must not serve the old value after the reply, so this does not wait for the feed. */
+  private Plan trackWrite(Plan.Keyed plan, boolean mayBlock) {
+    if (!mayBlock) {
+      plan.steps().forEach(step -> forEachWritten(step, writing::add));
+    }
+    return new Plan.Keyed(
+        plan.steps(),
         answers -> {
-          List<Result> both = ((Result.Many) answers.result(0)).results();
-          if (both.getLast() instanceof Result.Replied(ReplyValue.Aggregate(_, var names))) {
-            names.forEach(name -> read(new Key(((ReplyValue.Bulk) name).bytes()), since, 0));
-          } else {
+          for (int i = 0; i < answers.size(); i++) {
+            if (answers.refusal(i).isEmpty()
+                && !(answers.outcome(i) instanceof Outcome.Done(Result.Deleted it, _)
+                    && !it.existed())) {
+              forEachWritten(plan.steps().get(i), name -> table.written(name, this));
+            }
+          }
+          return plan.reply().apply(answers);
+        });
+  }
+
+  private static void forEachWritten(Step step, Consumer<Bytes> action) {
+    KeyUses.find(
+        step,
+        (key, use) -> {
+          if (use == KeyUses.Use.WRITE) {
+            action.accept(Database.name(key));
+          }
+          return null;
+        });
+  }
+
+  private Plan trackScript(Plan.Keyed plan, Step.Script script, boolean wanted, long since) {
+    forEachWritten(script, writing::add);
+    Detail detail = client.router().has(Feature.SCRIPT_TRACES) ? Detail.CHANGES : Detail.READS;
+    return Plan.one(
+        detail.request(script),
+        answers -> {
+          ScriptReport report = ScriptReport.of(answers.result(0));
+          for (ScriptReport.Change change : report.changes()) {
+            table.written(Database.name(change.key()), this);
+            if (has(Option.NOLOOP)) {
+              own.add(change.key(), new Write(change.revision(), change.causes()));
+            }
+          }
+          if (wanted && report.reads().isPresent()) {
+            report.reads().get().forEach(key -> read(key, since, 0));
+          } else if (wanted) {
             synchronized (table) {
               invalidateAll(true);
             }
           }
-          return ((Result.Replied) both.getFirst()).value();
+          return plan.reply().apply(answers);
         });
   }
 
@@ -213,7 +263,7 @@ public final class Tracker {
     }
   }
 
-  private void invalidate(Bytes name, Write write) {
+  void invalidate(Bytes name, Write write) {
     sendSoon();
     unsent.merge(name, write, (_, _) -> Write.UNKNOWN);
   }
@@ -223,7 +273,6 @@ public final class Tracker {
     invalidate(name, Write.UNKNOWN);
   }
 
-  /** Names each key where it can, since Lettuce's cache ignores the null. */
   void invalidateAll(boolean withNull) {
     List.copyOf(keys.keySet()).forEach(this::drop);
     if (withNull || has(Option.BCAST)) {
@@ -254,9 +303,32 @@ public final class Tracker {
     }
   }
 
-  /** The replies of a batch are written. Returns the invalidations to follow them, if any. */
+  /**
+   * Whether the next batch may start. As in Redis, its replies follow the invalidations of the
+   * changes that this node has applied. If not, {@code whenReported} runs once on any thread, and
+   * must lead to {@link #afterBatch}.
+   */
+  public boolean admitsBatch(Runnable whenReported) {
+    if (awaitsChanges || hasWaited) { // only once, or constant writes would starve the client
+      hasWaited = awaitsChanges;
+      return !hasWaited;
+    }
+    synchronized (table) {
+      if (!hasUnsent() && table.isCurrent()) {
+        return true;
+      }
+      awaitsChanges = true;
+      hasWaited = true;
+      table.whenCurrent(whenReported);
+      return false;
+    }
+  }
+
+  /** A batch or the wait before it has ended. Returns the invalidations to send now, if any. */
   public @Nullable Reply afterBatch() {
     busy = false;
+    awaitsChanges = false;
+    writing.clear();
     synchronized (table) {
       return hasUnsent() ? out -> send(out, true) : null;
     }
@@ -292,8 +364,11 @@ public final class Tracker {
   private List<ReplyValue> take() {
     synchronized (table) {
       Map<@Nullable Bytes, List<ReplyValue>> groups = new LinkedHashMap<>();
+      Map<Bytes, Write> afterReply = new LinkedHashMap<>();
       unsent.forEach((name, write) -> {
-        if (!has(Option.NOLOOP) || !own.remove(name, write)) {
+        if (writing.contains(name)) {
+          afterReply.put(name, write);
+        } else if (!has(Option.NOLOOP) || !own.remove(name, write)) {
           table.remove(name, this);
           groups
               .computeIfAbsent(has(Option.BCAST) ? prefixOf(name) : name, _ -> new ArrayList<>())
@@ -301,8 +376,10 @@ public final class Tracker {
         }
       });
       List<ReplyValue> messages = new ArrayList<>(sendsAll ? List.of(ReplyValue.NULL) : List.of());
-      groups.values().forEach(names -> messages.add(ReplyValue.array(names)));
-      unsent = new LinkedHashMap<>();
+      if (!sendsAll || client.stats().library().startsWith("Lettuce")) { // it ignores the null
+        groups.values().forEach(names -> messages.add(ReplyValue.array(names)));
+      }
+      unsent = afterReply;
       unsentBytes = 0;
       unsentTicks = 0;
       sendsAll = false;

@@ -84,7 +84,7 @@ final class TrackingFeed {
     if (page.gap() || (from == 0 && next > 0 && !begun.complete(null))) {
       table.invalidateAll(false);
     }
-    table.changed(page.events());
+    table.changed(shard, page.events(), next);
     poll();
   }
 

@@ -1,18 +1,23 @@
 package dev.memdi.edge.resp.client;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.Cause;
 import dev.memdi.api.Changes;
 import dev.memdi.api.Database;
 import dev.memdi.routing.Router;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntToLongFunction;
 import java.util.stream.IntStream;
 
 /**
@@ -32,18 +37,27 @@ final class TrackingTable {
   final Set<Tracker> broadcasts = new HashSet<>();
   final LinkedHashMap<Bytes, Set<Tracker>> readers = new LinkedHashMap<>(); // oldest first
 
+  /** Waits until the feeds have reported these revisions, by shard. */
+  private record Waiter(List<Long> revisions, long sinceTick, Runnable then) {}
+
   private final Tracking node;
+  private final Router router;
+  private final long[] reported; // by shard: its feed has reported all changes up to this revision
+  private final Queue<Waiter> waiters = new ArrayDeque<>();
   private final ScheduledExecutorService thread;
   private final List<TrackingFeed> feeds = new ArrayList<>();
   private final long[] changedAt = new long[1 << 16]; // by the hash of a name
   private final long[] revisions = new long[1 << 16]; // the highest ones, likewise
   private long allChangedAt;
   private long bytes;
+  private long ticks;
   private volatile long clock; // counts the reported changes
   private volatile boolean closed;
 
   TrackingTable(Tracking node, Router router, ScheduledExecutorService thread) {
     this.node = node;
+    this.router = router;
+    this.reported = new long[router.shards()];
     this.thread = thread;
     IntStream.range(0, router.shards()).forEach(n -> feeds.add(new TrackingFeed(this, router, n)));
     this.begun =
@@ -78,7 +92,44 @@ final class TrackingTable {
   private synchronized void tick() {
     after(TICK_MILLIS, this::tick);
     feeds.forEach(TrackingFeed::tick);
+    ticks++;
+    releaseWaiters();
     trackers.forEach(Tracker::tick);
+  }
+
+  /** Whether all changes that this node's replicas have applied are reported. */
+  boolean isCurrent() {
+    return hasReported(router::lastChange);
+  }
+
+  /** Runs {@code then} when the changes applied so far are reported, or after two ticks. */
+  void whenCurrent(Runnable then) {
+    List<Long> applied = IntStream.range(0, reported.length).mapToObj(router::lastChange).toList();
+    waiters.add(new Waiter(applied, ticks, then));
+    releaseWaiters();
+  }
+
+  private boolean hasReported(IntToLongFunction revisionOfShard) {
+    return IntStream.range(0, reported.length)
+        .allMatch(shard -> reported[shard] >= revisionOfShard.applyAsLong(shard));
+  }
+
+  /** A feed that is stuck must not stop the commands of clients. */
+  private void releaseWaiters() {
+    while (waiters.peek() instanceof Waiter(var revisions, long sinceTick, Runnable then)
+        && (ticks - sinceTick > 1 || hasReported(revisions::get))) {
+      waiters.remove();
+      then.run();
+    }
+  }
+
+  /** A client of this node has written a key. Its feed may report that only after the reply. */
+  synchronized void written(Bytes name, Tracker writer) {
+    for (Tracker reader : readers.getOrDefault(name, Set.of())) {
+      if (!reader.equals(writer) || !writer.has(Tracker.Option.NOLOOP)) {
+        reader.invalidate(name, OwnWrites.Write.UNKNOWN);
+      }
+    }
   }
 
   long clock() {
@@ -94,18 +145,22 @@ final class TrackingTable {
     return (name.hashCode() * 0x9E3779B9) >>> 16;
   }
 
+  /** The shard has no further changes before the revision {@code next}. */
   @SuppressWarnings("NonAtomicVolatileUpdate") // only written under the lock
-  synchronized void changed(List<Changes.Event> events) {
+  synchronized void changed(int shard, List<Changes.Event> events, long next) {
     for (Changes.Event event : events) {
       if (Database.of(event.key()) != Database.SCRIPTS) {
         Bytes name = Database.name(event.key());
-        var write = new OwnWrites.Write(event.revision(), event.causes().size());
+        int causes = event.causes().size() - Collections.frequency(event.causes(), Cause.NEW);
+        var write = new OwnWrites.Write(event.revision(), causes);
         changedAt[slot(name)] = ++clock;
         revisions[slot(name)] = Math.max(revisions[slot(name)], event.revision().index());
         readers.getOrDefault(name, Set.of()).forEach(reader -> reader.changed(name, write));
         broadcasts.forEach(tracker -> tracker.broadcast(name, write));
       }
     }
+    reported[shard] = Math.max(0, next - 1);
+    releaseWaiters();
   }
 
   /** Any key may have changed; {@code flushed} if the reason is a flush. */

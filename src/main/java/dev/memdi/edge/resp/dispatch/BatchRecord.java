@@ -7,6 +7,7 @@ import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
 import dev.memdi.command.PartReader;
+import dev.memdi.command.ScriptReport;
 import dev.memdi.command.StepAnswers;
 import dev.memdi.command.registry.DataCommands;
 import dev.memdi.edge.resp.client.Client;
@@ -18,10 +19,12 @@ import dev.memdi.routing.command.CommandBatch;
 import dev.memdi.routing.guard.PlainSets;
 import dev.memdi.statistics.NodeStatistics;
 import dev.memdi.statistics.RequestTally;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Queue;
 import java.util.function.IntUnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -43,6 +46,12 @@ public final class BatchRecord {
 
   private static final WireRequest[] NO_REQUESTS = {};
 
+  /** A batch keeps the commands of its scripts until it ends, also when its replies are sent. */
+  private static final int MAX_TRACE_BYTES = 1 << 20;
+
+  /** The commands that the script with these words has run. */
+  private record Trace(List<Bytes> words, List<ScriptReport.Command> commands) {}
+
   private final RespBackend backend;
   private final Client client;
   private final RequestTally tally;
@@ -55,6 +64,8 @@ public final class BatchRecord {
   private int longestReply; // its position
   private int longestBytes;
   private boolean monitored;
+  private long traceBytes;
+  private @Nullable Queue<Trace> traces; // only while there are monitors
   private volatile long untilWait = -1; // in nanoseconds
 
   public BatchRecord(RespBackend backend, Client client, int expected) {
@@ -124,9 +135,25 @@ public final class BatchRecord {
       Step step = keyed.steps().get(i);
       if (CommandBatch.isRead(step instanceof Step.AsOf timed ? timed.step() : step)) {
         read(step, answers.outcome(i));
+      } else if (step instanceof Step.Script script
+          && ScriptReport.Detail.of(script) == ScriptReport.Detail.COMMANDS) {
+        addTrace(script, answers.outcome(i));
       }
     }
     return keyed.replyTo(answers);
+  }
+
+  private void addTrace(Step.Script script, Outcome outcome) {
+    List<ScriptReport.Command> ran =
+        outcome instanceof Outcome.Done done
+            ? ScriptReport.of(done.result()).commands()
+            : List.of();
+    traceBytes += ran.stream().mapToLong(each -> new WireRequest(each.words()).weight()).sum();
+    if (traceBytes > MAX_TRACE_BYTES && !ran.isEmpty()) {
+      ran = List.of(ScriptReport.Command.omitted(script.database(), ran.size()));
+    }
+    traces = traces == null ? new ArrayDeque<>() : traces;
+    traces.add(new Trace(script.words(), ran));
   }
 
   /** Notes the reply to the next command. */
@@ -166,20 +193,33 @@ public final class BatchRecord {
   /** Shows the commands to the monitors, once. */
   public void monitor(IntUnaryOperator databaseAt) {
     if (!monitored && !backend.monitors().isEmpty() && !isOfJavaClient()) {
-      List<ShownCommand> shown = new ArrayList<>();
+      List<Monitors.Line> lines = new ArrayList<>();
       for (int i = 0; i < count; i++) {
         Command command = command(i);
         if (command != null && !command.has(Command.Flag.ADMIN)) {
-          shown.add(ShownCommand.of(command, request(i).words(), client));
+          List<Bytes> words = request(i).words();
+          ShownCommand shown = ShownCommand.of(command, words, client, client.address());
+          lines.add(new Monitors.Line(databaseAt.applyAsInt(i), shown));
+          addCommandsOfScript(command, words, lines);
         }
-        boolean last = i + 1 == count || databaseAt.applyAsInt(i + 1) != databaseAt.applyAsInt(i);
-        if (last && !shown.isEmpty()) {
-          backend.monitors().feed(List.copyOf(shown), databaseAt.applyAsInt(i), backend);
-          shown.clear();
-        }
+      }
+      if (!lines.isEmpty()) {
+        backend.monitors().feed(lines, backend);
       }
     }
     monitored = true;
+    traces = null;
+  }
+
+  private void addCommandsOfScript(Command script, List<Bytes> words, List<Monitors.Line> lines) {
+    if (traces != null && !traces.isEmpty() && traces.element().words().equals(words)) {
+      for (ScriptReport.Command ran : traces.remove().commands()) {
+        // the note on omitted commands has no row
+        Command command = backend.commands().find(ran.words()).orElse(script);
+        ShownCommand shown = ShownCommand.of(command, ran.words(), client, "lua");
+        lines.add(new Monitors.Line(ran.database(), shown));
+      }
+    }
   }
 
   /** Its requests are binary, have the secret of a session, and are timed by themselves. */
@@ -241,7 +281,8 @@ public final class BatchRecord {
       Command command = command(i);
       if (command != null && !command.has(Command.Flag.SKIP_SLOWLOG)) {
         if (slow.isSlow(share) || (i == cause && slow.isSlow(nanos))) {
-          ShownCommand shown = ShownCommand.of(command, request(i).words(), client);
+          ShownCommand shown =
+              ShownCommand.of(command, request(i).words(), client, client.address());
           slow.log(second, slow.isSlow(share) ? share : nanos, shown.shortened());
         }
         if (i == cause && slow.isSpike(nanos)) {

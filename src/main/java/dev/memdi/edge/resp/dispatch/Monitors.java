@@ -15,6 +15,8 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** The clients that have sent {@code MONITOR}. Thread-safe. */
 public final class Monitors {
+  record Line(int database, ShownCommand command) {}
+
   /** The bytes of commands that each client's thread has not written yet. */
   private final Map<Client, AtomicLong> waiting = new ConcurrentHashMap<>();
 
@@ -23,15 +25,16 @@ public final class Monitors {
     waiting.putIfAbsent(client, new AtomicLong());
   }
 
-  boolean isEmpty() {
+  public boolean isEmpty() {
     return waiting.isEmpty();
   }
 
   /** Sends commands to all monitors. Each is formatted on the thread of its monitor. */
-  void feed(List<ShownCommand> commands, int database, RespBackend backend) {
-    long bytes = commands.stream().mapToLong(each -> new WireRequest(each.words()).weight()).sum();
+  void feed(List<Line> lines, RespBackend backend) {
+    long bytes =
+        lines.stream().mapToLong(each -> new WireRequest(each.command.words()).weight()).sum();
     long now = backend.clock().epochMillis();
-    String start = String.format(Locale.ROOT, "%d.%03d000 [%d ", now / 1000, now % 1000, database);
+    String start = String.format(Locale.ROOT, "%d.%03d000 [", now / 1000, now % 1000);
     waiting.forEach((client, unwritten) -> {
       if (!isOn(client) || !backend.clients().isOpen(client)) {
         waiting.computeIfPresent(
@@ -46,7 +49,7 @@ public final class Monitors {
         client.push(out -> {
           unwritten.addAndGet(-bytes);
           if (isOn(client)) {
-            commands.forEach(each -> Reply.simple(line(start, each, client)).write(out));
+            lines.forEach(each -> Reply.simple(format(start, each, client)).write(out));
           }
         });
       }
@@ -57,9 +60,10 @@ public final class Monitors {
     return client.stats().is(ClientStats.ClientFlag.MONITOR);
   }
 
-  private static String line(String start, ShownCommand command, Client viewer) {
-    StringBuilder line = new StringBuilder(start).append(command.address()).append(']');
-    for (Bytes word : command.wordsFor(viewer.node().user())) {
+  private static String format(String start, Line shown, Client viewer) {
+    StringBuilder line = new StringBuilder(start).append(shown.database);
+    line.append(' ').append(shown.command.address()).append(']');
+    for (Bytes word : shown.command.wordsFor(viewer.node().user())) {
       line.append(" \"");
       for (byte next : word.array()) {
         int special = "\"\\\n\r\t\7\b".indexOf(next);

@@ -32,13 +32,13 @@ public record ShownCommand(
   private static final int MOST_WORDS = 32;
   private static final int MOST_BYTES = 128;
 
-  static ShownCommand of(Command command, List<Bytes> words, Client client) {
+  static ShownCommand of(Command command, List<Bytes> words, Client client, String address) {
     return new ShownCommand(
         command,
         redacted(words, at -> isSecret(command, words, at)),
         command.keys().find(words).stream().map(KeySpec.Use::position).toList(),
         client.router().keyspace().name(),
-        client.address(),
+        address,
         client.name());
   }
 

@@ -214,7 +214,7 @@ public final class TransactionRun {
     Operation.Steps all = new Operation.Steps(checks, steps);
     boolean coordinated =
         client.router().has(Feature.TRANSACTIONS) && ExecRouting.isNeededFor(all, client.router());
-    Operation operation = coordinated ? new Operation.Exec(all, false) : all;
+    Operation operation = coordinated ? client.options().exec(all, client.router()) : all;
     Request request = client.options().request(operation, Consistency.LINEARIZABLE);
     return Plan.<Outcome>after(
         whenDone ->

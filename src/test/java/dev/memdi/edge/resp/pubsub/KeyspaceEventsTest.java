@@ -71,6 +71,9 @@ class KeyspaceEventsTest {
           "COPY {k}s {k}t",
           "SPOP {k}s",
           "SREM {k}t b c",
+          "RENAME {k}7 {k}n",
+          "RPUSH {k}l a",
+          "EVAL redis.call('del','{k}l');redis.call('set','{k}l',1);redis.call('incr','{k}l') 0",
           "SET {k}end 1");
 
   @TempDir private Path directory;
@@ -92,6 +95,10 @@ class KeyspaceEventsTest {
     return heard;
   }
 
+  private static List<String> without(String event, List<String> heard) {
+    return heard.stream().filter(message -> !message.contains(event)).toList();
+  }
+
   @Test
   void eachNodePublishesTheEventsOfRedis() throws Exception {
     assumeTrue(RedisTools.isInstalled("redis-server"), "there is no redis-server here");
@@ -102,15 +109,20 @@ class KeyspaceEventsTest {
         RawRespClient other = nodes.raw(1);
         RawRespClient redisWriter = redis.raw();
         RawRespClient writer = nodes.raw(2)) {
-      List.of(theirs, one, other).forEach(client -> listen(client, "KEA"));
+      List.of(theirs, one, other).forEach(client -> listen(client, "KEAn"));
       for (String command : COMMANDS) {
         run(redisWriter, command);
         run(writer, command);
       }
       List<String> expected = heardUntil("[__keyevent@0__:set, {k}end]", theirs);
       assertThat(expected).hasSizeGreaterThan(50);
-      assertThat(heardUntil("[__keyevent@0__:set, {k}end]", one)).isEqualTo(expected);
-      assertThat(heardUntil("[__keyevent@0__:set, {k}end]", other)).isEqualTo(expected);
+      assertThat(expected).contains("[__keyevent@0__:new, {k}]");
+      for (RawRespClient listener : List.of(one, other)) {
+        List<String> heard = heardUntil("[__keyevent@0__:set, {k}end]", listener);
+        // only these two events of RENAME, which are of different keys, have another order
+        assertThat(without("new", heard)).isEqualTo(without("new", expected));
+        assertThat(without("rename_from", heard)).isEqualTo(without("rename_from", expected));
+      }
     }
   }
 

@@ -5,6 +5,7 @@ import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Step;
 import dev.memdi.api.feature.Feature;
 import dev.memdi.command.CommandException;
+import dev.memdi.command.ScriptReport;
 import dev.memdi.command.StepAnswers;
 import dev.memdi.command.registry.ScriptCommand;
 import dev.memdi.edge.resp.command.CommandRow;
@@ -62,12 +63,18 @@ public final class ScriptCommandRows {
     }
     call.require(Feature.TRANSACTIONS);
     Step.Script script = command.step(call.words(), call);
+    if (!call.backend().monitors().isEmpty()
+        && ScriptCommand.runs(script)
+        && call.has(Feature.SCRIPT_TRACES)) {
+      script = ScriptReport.Detail.COMMANDS.request(script);
+    }
     if (call.backend().isReplicaPort()) {
       return Plan.one(script.lackingReplicas(), ScriptCommandRows::replyOfReplica);
     }
     boolean lacksReplicas = call.backend().minReplicas().refusesWrites(call.client().router());
     return Plan.one(
-        lacksReplicas ? script.lackingReplicas() : script, answers -> answers.replied(0));
+        lacksReplicas ? script.lackingReplicas() : script,
+        answers -> ScriptReport.replyOf(answers.result(0)));
   }
 
   /**
@@ -76,7 +83,7 @@ public final class ScriptCommandRows {
    */
   private static ReplyValue replyOfReplica(StepAnswers answers) {
     try {
-      return asReplica(answers.replied(0));
+      return asReplica(ScriptReport.replyOf(answers.result(0)));
     } catch (CommandException e) { // a script that declares writes is refused before it runs
       throw e.line().equals(CommandException.noReplicas().line()) ? CommandException.readOnly() : e;
     }

@@ -1,0 +1,12 @@
+package dev.memdi.api.codec;
+
+import dev.memdi.api.Cause;
+
+/** What the events of a watch contain. */
+public enum ChangeDetail {
+  VALUES,
+  /** No values. */
+  KEYS,
+  /** No values, but also {@link Cause#NEW}, which earlier releases can't decode. */
+  KEYS_AND_CREATIONS
+}
