@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.memdi.Ports;
 import dev.memdi.clients.NpmPrograms;
+import dev.memdi.clients.RedisPy;
 import dev.memdi.testing.Await;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisURI;
@@ -35,7 +36,8 @@ import redis.clients.jedis.params.ClientKillParams;
 
 /**
  * Libraries that are configured as in docs/failover.md go on when their own node is cut off, killed
- * or stopped. Lettuce, Jedis and ioredis always run; docs/internals/verification.md adds others.
+ * or stopped. Lettuce, Jedis, ioredis and redis-py always run; docs/internals/verification.md adds
+ * others.
  */
 @Tag("long")
 class SentinelClientsIT {
@@ -232,7 +234,7 @@ class SentinelClientsIT {
     startLettuce(ports);
     startJedis(ports);
     start("ioredis", NpmPrograms.node(List.of("sentinel.mjs")), ports);
-    startIfGiven("redis-py", ports, python -> List.of(python, SCRIPTS + ".py"));
+    start("redis-py", new ProcessBuilder(RedisPy.python(), SCRIPTS + ".py"), ports);
     startIfGiven("ruby", ports, ruby -> List.of(ruby, SCRIPTS + ".rb"));
     startIfGiven(
         "redisson",
