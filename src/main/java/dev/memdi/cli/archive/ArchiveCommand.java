@@ -191,10 +191,11 @@ public final class ArchiveCommand implements Callable<Integer> {
 
   private Duration keep() {
     Duration duration = duration("--keep", keep);
-    if (keep.matches("[\\d.]+ ?m ?") && duration.compareTo(SHORTEST_BARE_MINUTES) < 0) {
+    if (keep.matches("[\\d.]+ ?y(ears?)?[ ,]*[\\d.]+ ?m ?")
+        || (keep.matches("[\\d.]+ ?m ?") && duration.compareTo(SHORTEST_BARE_MINUTES) < 0)) {
       throw wrong(
           "--keep: '%1$s' may mean minutes or months: write %2$smin or %2$smo"
-              .formatted(keep, keep.replaceAll("[ m]", "")));
+              .formatted(keep, keep.replaceFirst(" ?m ?$", "")));
     }
     return duration;
   }

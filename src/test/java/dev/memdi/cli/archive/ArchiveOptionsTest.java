@@ -16,7 +16,7 @@ class ArchiveOptionsTest {
 
   @Test
   void keepRefusesMinutesThatMayMeanMonths() {
-    for (String keep : List.of("1m", "6m", "6 m", "1.5m", "24m", "6M")) {
+    for (String keep : List.of("1m", "6m", "6 m", "1.5m", "24m", "6M", "1y6m", "2 years 6m")) {
       Ended ended = withKeep(keep);
       assertThat(ended.code()).as(keep).isEqualTo(2);
       assertThat(ended.err()).contains("min", "mo");
@@ -25,7 +25,8 @@ class ArchiveOptionsTest {
 
   @Test
   void keepAcceptsClearUnitsAndAMistypedUrlIsNoDirectory() {
-    for (String keep : List.of("6min", "30m", "1h6m", "6m30s", "2w", "6mo", "1 month", "1y")) {
+    for (String keep :
+        List.of("6min", "30m", "1h6m", "6m30s", "2w", "6mo", "1y6mo", "1day6m", "1 month", "1y")) {
       Ended ended = withKeep(keep);
       assertThat(ended.code()).as(keep).isEqualTo(1);
       assertThat(ended.err()).contains("s3://BUCKET/PATH");
