@@ -954,7 +954,8 @@ paths:
       tags: [many]
       summary: Write strings from a backup
       description: >
-        For memdi restore. Each string replaces its key, with all siblings. Programs use /mset.
+        For memdi restore. Each string replaces its key, with all siblings. A page has at most
+        4,096 strings. Programs use /mset.
       parameters:
         - $ref: '#/components/parameters/keyspace'
         - $ref: '#/components/parameters/databases'

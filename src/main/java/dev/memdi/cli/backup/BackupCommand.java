@@ -181,5 +181,12 @@ public final class BackupCommand implements Callable<Integer> {
               + " is not from one point in time. Its shards are from different moments, so the"
               + " backup may have a part of a transaction");
     }
+    for (Part.Keyspace keyspace : backup.keyspaces()) {
+      if (keyspace.keepsSiblings()) {
+        progress.print(
+            "memdi: keyspace %s may have siblings: the backup has only the latest sibling of each key"
+                .formatted(keyspace.name()));
+      }
+    }
   }
 }

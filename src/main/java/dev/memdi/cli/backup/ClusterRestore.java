@@ -84,8 +84,8 @@ final class ClusterRestore {
                   node.reached(),
                   NodeUrl.reason(e),
                   written() > 0
-                      ? "%nmemdi: run it again with --into-existing --keyspace %s to write all of them"
-                          .formatted(String.join(",", plan.names.keySet()))
+                      ? "%nmemdi: run it again with --into-existing %s to write all of them"
+                          .formatted(keyspaceOptions())
                       : ""),
           e);
     }
@@ -95,6 +95,19 @@ final class ClusterRestore {
               .formatted(written(), ProgressPrinter.keys(keys()), node.reached()));
     }
     return written();
+  }
+
+  /**
+   * The options that choose the same keyspaces. Without its --as, a copy would hit the original.
+   */
+  private String keyspaceOptions() {
+    return "--keyspace "
+        + plan.names.entrySet().stream()
+            .map(it ->
+                it.getKey().equals(it.getValue())
+                    ? it.getKey()
+                    : it.getKey() + " --as " + it.getValue())
+            .collect(Collectors.joining(","));
   }
 
   /** The cluster can't take the backup. Nothing was changed. */
@@ -110,6 +123,7 @@ final class ClusterRestore {
   private List<Part.Keyspace> check() throws IOException {
     SortedMap<Integer, Part.Keyspace> there = KeyspaceList.read(node);
     List<Part.Keyspace> missing = new ArrayList<>();
+    List<String> occupied = new ArrayList<>();
     long present = 0;
     for (Part.Keyspace old : backup.summary().header().keyspaces()) {
       String name = plan.names.get(old.name());
@@ -128,7 +142,11 @@ final class ClusterRestore {
                 .formatted(name),
             "Give it leaders");
       } else if (!plan.intoExisting) {
-        present += KeyspaceList.count(node, name, first.get());
+        long keys = KeyspaceList.count(node, name, first.get());
+        present += keys;
+        if (keys > 0) {
+          occupied.add(name);
+        }
       }
     }
     boolean known = missing.stream().noneMatch(keyspace -> keyspace.settings().isEmpty());
@@ -143,8 +161,11 @@ final class ClusterRestore {
                   : "; the backup does not have its settings"));
     } else if (present > 0) {
       throw new UnfitException(
-          "%s has %s already".formatted(node.reached(), ProgressPrinter.keys(present)),
-          "To overwrite those that are in the backup, add --into-existing. To put the backup"
+          "%s has %s already, in %s"
+              .formatted(
+                  node.reached(), ProgressPrinter.keys(present), String.join(", ", occupied)),
+          "To overwrite those that are in the backup, add --into-existing, and name the keyspaces"
+              + " to set back with --keyspace. To put the backup"
               + " beside them, add --keyspace NAME --as OTHER --create-keyspaces");
     }
     return missing;

@@ -95,8 +95,7 @@ public final class KeyspaceList {
 
   /** Whether a write needs a causal context to replace the values of its key. */
   static boolean wantsContexts(Part.Keyspace keyspace) {
-    return "siblings".equals(keyspace.settings().get("merge"))
-        && !"replace".equals(keyspace.settings().get("blind"));
+    return keyspace.keepsSiblings() && !"replace".equals(keyspace.settings().get("blind"));
   }
 
   /** Returns a keyspace with another engine, if it is on disk. */

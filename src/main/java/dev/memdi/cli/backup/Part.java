@@ -69,6 +69,10 @@ public sealed interface Part {
     public boolean isLeaderless() {
       return "leaderless".equals(settings.get("mode"));
     }
+
+    boolean keepsSiblings() {
+      return "siblings".equals(settings.get("merge"));
+    }
   }
 
   /** Starts a shard. The pages that follow have its keys at the given revision. */

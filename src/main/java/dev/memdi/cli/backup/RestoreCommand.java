@@ -277,6 +277,11 @@ public final class RestoreCommand implements Callable<Integer> {
   private void restore(
       NodeClient node, CheckedBackup backup, Map<String, String> names, ProgressPrinter progress)
       throws IOException, InterruptedException {
+    if (intoExisting && keyspaces.isEmpty() && names.size() > 1) {
+      progress.print(
+          "memdi: warning: overwriting keys in the keyspaces %s. --keyspace restores only some"
+              .formatted(String.join(", ", names.keySet())));
+    }
     node.useAllDatabases();
     var plan = new ClusterRestore.Plan(names, intoExisting, createKeyspaces, keepDeadlines, engine);
     long written = new ClusterRestore(node, backup, plan, progress).run();

@@ -36,6 +36,9 @@ public final class RestoredKeys {
   /** The conditions that the first piece of a collection tries before it does without. */
   private static final int MAX_CONDITIONS = 4;
 
+  /** A node reads the contexts of these keys in turn, and its replicas may be far apart. */
+  private static final int MAX_KEYS_WITH_CONTEXTS = 64;
+
   private final NodeClient node;
   private final Part.Keyspace keyspace;
   private final boolean hasLeaders;
@@ -68,32 +71,36 @@ public final class RestoredKeys {
 
   /** A string has the same value in each attempt, so a late duplicate does no harm. */
   public void writeStrings(List<Result.Entry> entries) throws IOException {
-    Optional<RefusedException> refusal = refusalOf(() -> postStrings(ttls.now(entries, false)));
-    if (refusal.isPresent() && entries.size() == 1) {
-      failures.accept(entries.getFirst().key(), String.valueOf(refusal.get().getMessage()));
-    } else if (refusal.isPresent()) {
-      writeStrings(entries.subList(0, entries.size() / 2));
-      writeStrings(entries.subList(entries.size() / 2, entries.size()));
+    if (entries.size() <= MAX_KEYS_WITH_CONTEXTS || !KeyspaceList.wantsContexts(keyspace)) {
+      Optional<RefusedException> refusal = refusalOf(() -> postStrings(ttls.now(entries, false)));
+      if (refusal.isEmpty()) {
+        return;
+      } else if (entries.size() == 1) {
+        failures.accept(entries.getFirst().key(), String.valueOf(refusal.get().getMessage()));
+        return;
+      }
     }
+    writeStrings(entries.subList(0, entries.size() / 2));
+    writeStrings(entries.subList(entries.size() / 2, entries.size()));
   }
 
   /** Asks for the route without a body first: a node may reset a connection with an unread body. */
   private void postStrings(List<Result.Entry> entries) throws IOException {
     String target = "/strings" + parameters + (hasLeaders ? "" : "&read=quorum");
-    if (!hasStringsRoute) {
-      try {
-        node.send("POST", target);
-      } catch (RefusedException e) {
-        if (!e.isNotFound()) {
-          throw e;
-        }
-        new JsonStrings(node, keyspace, parameters).write(entries);
-        return;
-      }
-    }
+    boolean hadRoute = hasStringsRoute;
     hasStringsRoute = false; // a retry may reach another node
-    var _ = node.post(target, CopyStream.pageBytes(entries).array());
-    hasStringsRoute = true;
+    try {
+      if (!hadRoute) {
+        node.send("POST", target);
+      }
+      var _ = node.post(target, CopyStream.pageBytes(entries).array());
+      hasStringsRoute = true;
+    } catch (RefusedException e) {
+      if (!e.isNotFound()) { // during an upgrade, each request may reach an earlier release
+        throw e;
+      }
+      new JsonStrings(node, keyspace, parameters).write(entries);
+    }
   }
 
   /** Writes whole collections. A late duplicate replaces each with the same elements. */

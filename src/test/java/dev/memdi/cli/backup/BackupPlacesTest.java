@@ -1,6 +1,7 @@
 package dev.memdi.cli.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
@@ -11,9 +12,11 @@ import dev.memdi.api.CollectionType;
 import dev.memdi.api.Database;
 import dev.memdi.api.Element;
 import dev.memdi.api.Key;
+import dev.memdi.api.Keyspaces;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
 import dev.memdi.api.codec.CollectionPart;
+import dev.memdi.api.codec.CopyStream;
 import dev.memdi.archive.store.ArchiveStore;
 import dev.memdi.archive.store.ArchiveStores;
 import dev.memdi.archive.store.S3Server;
@@ -317,29 +320,89 @@ class BackupPlacesTest {
 
   @Test
   void clusterWithoutTheBinaryRouteGetsAllKeys() throws Exception {
-    List<Result.Entry> entries =
-        IntStream.range(0, 5000)
+    List<String> paths = new CopyOnWriteArrayList<>();
+
+    restoreThrough(
+        "earlier",
+        strings(5000),
+        (path, _) -> paths.add(path) && path.equals("/strings") ? 404 : 0);
+    assertThat(paths).contains("/strings", "/mset");
+    restoreThrough("today", strings(5000), (path, _) -> path.equals("/mset") ? 404 : 0);
+
+    for (String name : List.of("earlier", "today")) {
+      assertThat(KeyspaceList.count(node, name, 0)).isEqualTo(5000);
+      assertThat(node.send("GET", "/kv/k4999/type?keyspace=" + name)).contains("ttlMillis");
+    }
+  }
+
+  /** As behind a load balancer during an upgrade: two requests in a row reach different nodes. */
+  @Test
+  void nodeWithoutTheBinaryRouteMayAnswerAfterOneWithIt() throws Exception {
+    restoreThrough("mixed", strings(10), (path, it) -> isPageOfStrings(path, it) ? 404 : 0);
+
+    assertThat(KeyspaceList.count(node, "mixed", 0)).isEqualTo(10);
+  }
+
+  /** A node reads these keys in turn. With distant replicas, a full batch would time out. */
+  @Test
+  void keysThatNeedContextsGoInSmallBatches() throws Exception {
+    var settings = new TreeMap<>(Map.of("mode", "leaderless", "merge", "siblings"));
+    KeyspaceList.create(
+        node, new Part.Keyspace("distant", 1, settings), new Retry(Duration.ofMinutes(1)));
+    List<String> pages = new CopyOnWriteArrayList<>();
+
+    restoreThrough(
+        "distant",
+        strings(200),
+        (path, request) -> {
+          if (isPageOfStrings(path, request)) {
+            pages.add(path);
+          }
+          return 0;
+        });
+
+    assertThat(pages).hasSize(4);
+    assertThat(KeyspaceList.count(node, "distant", Keyspaces.FIRST_LEADERLESS)).isEqualTo(200);
+  }
+
+  @Test
+  void pageWithTooManyStringsIsRefusedBeforeItIsDecoded() {
+    byte[] page = CopyStream.pageBytes(strings(5000).entries()).array();
+    byte[] cut = Arrays.copyOf(page, page.length / 2); // a decoder would call it malformed
+
+    assertThatThrownBy(() -> node.post("/strings", cut))
+        .isInstanceOfSatisfying(
+            NodeClient.RefusedException.class, it -> assertThat(it.is("too-large")).isTrue());
+  }
+
+  @Test
+  void adviceAfterAnInterruptionKeepsTheOtherName() throws Exception {
+    List<String> pages = new CopyOnWriteArrayList<>();
+
+    assertFails(
+        tryRestoreThrough(
+            "beside",
+            strings(3000),
+            (path, it) ->
+                isPageOfStrings(path, it) && pages.add(path) && pages.size() > 1 ? 507 : 0),
+        "--into-existing --keyspace default --as beside");
+  }
+
+  private static boolean isPageOfStrings(String path, HttpRequest request) {
+    return path.equals("/strings") && request.bodyPublisher().orElseThrow().contentLength() > 0;
+  }
+
+  private static Part.Page strings(int count) {
+    return new Part.Page(
+        IntStream.range(0, count)
             .mapToObj(i ->
                 new Result.Entry(
                     Key.utf8("k%04d".formatted(i)),
                     Bytes.utf8("v"),
                     new Revision(1),
                     Optional.of(Duration.ofHours(1))))
-            .toList();
-    List<String> paths = new CopyOnWriteArrayList<>();
-
-    restoreThrough(
-        "earlier",
-        new Part.Page(entries, false),
-        (path, _) -> paths.add(path) && path.equals("/strings") ? 404 : 0);
-    assertThat(paths).contains("/strings", "/mset");
-    restoreThrough(
-        "today", new Part.Page(entries, false), (path, _) -> path.equals("/mset") ? 404 : 0);
-
-    for (String name : List.of("earlier", "today")) {
-      assertThat(KeyspaceList.count(node, name, 0)).isEqualTo(5000);
-      assertThat(node.send("GET", "/kv/k4999/type?keyspace=" + name)).contains("ttlMillis");
-    }
+            .toList(),
+        false);
   }
 
   private void restoreThrough(

@@ -184,6 +184,29 @@ class RestoreRulesTest {
   }
 
   @Test
+  void backupNamesTheKeyspacesWhoseSiblingsItLeavesOut() {
+    Ended ended = Ended.run(new BackupCommand(), "--at", url, directory.resolve("b").toString());
+
+    assertThat(ended.err().lines().filter(it -> it.contains("latest sibling")))
+        .anyMatch(it -> it.contains("keyspace lists"))
+        .noneMatch(it -> it.contains("carts") || it.contains("default"));
+  }
+
+  @Test
+  void restoreNamesTheKeyspacesThatItWouldOverwrite() {
+    client.call("SET", "k", "v");
+    use("carts");
+    client.call("SET", "k", "v");
+    Path file = backup();
+
+    assertThat(tryRestore(file).err()).contains("already, in default, carts:", "--keyspace");
+    assertThat(restore(file, "--into-existing").err())
+        .containsPattern("overwriting keys in the keyspaces default, .*carts");
+    assertThat(restore(file, "--into-existing", "--keyspace", "default,carts").err())
+        .doesNotContain("overwriting");
+  }
+
+  @Test
   void keptDeadlinesLeaveExpiredKeysAndFieldsExpired() throws IOException {
     for (String keyspace : List.of("carts", "lists", "default")) {
       use(keyspace);

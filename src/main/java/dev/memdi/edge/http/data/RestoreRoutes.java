@@ -51,6 +51,9 @@ final class RestoreRoutes {
   private static final Bytes COPIED_FUNCTIONS =
       Database.key(Database.SCRIPTS, Bytes.utf8(ScriptCommand.COPIED_FUNCTIONS)).bytes();
 
+  /** A decoded string takes many times its bytes if it is short. A restore sends at most 2,048. */
+  private static final int MAX_STRINGS = 4096;
+
   private RestoreRoutes() {}
 
   /** Replaces each key with a string. */
@@ -59,6 +62,7 @@ final class RestoreRoutes {
     context.refuseHeaders("If-Match", "If-None-Match");
     return withPage(
         context,
+        MAX_STRINGS,
         page -> {
           List<Step> steps = new ArrayList<>();
           CompletionStage<?> planned = CompletableFuture.completedFuture(null);
@@ -125,6 +129,7 @@ final class RestoreRoutes {
     Conditions conditions = Conditions.of(context);
     return withPage(
         context,
+        Integer.MAX_VALUE, // earlier releases send whole pages of a backup
         page -> {
           if (!page.isEmpty() && !sending.router().has(Feature.COLLECTIONS)) {
             throw new Rejection(ProblemType.IMPOSSIBLE, Feature.COLLECTIONS.refusal().message());
@@ -168,13 +173,20 @@ final class RestoreRoutes {
 
   /** An empty body is a page without keys. A restore sends one to learn if the route exists. */
   private static CompletionStage<HttpResponse> withPage(
-      RequestContext context, Function<List<Result.Entry>, CompletionStage<?>> write) {
+      RequestContext context,
+      int maxEntries,
+      Function<List<Result.Entry>, CompletionStage<?>> write) {
     return context
         .body()
         .read("the body", context.limits().message())
         .thenComposeAsync(
             (Bytes body) -> {
               try {
+                if (!body.isEmpty() && CopyStream.pageSize(body) > maxEntries) {
+                  throw new Rejection(
+                      ProblemType.TOO_LARGE,
+                      "the page has more than %d entries: send it in parts".formatted(maxEntries));
+                }
                 return write
                     .apply(body.isEmpty() ? List.of() : CopyStream.readPage(new ByteReader(body)))
                     .thenApply(_ -> Responses.empty(204));
