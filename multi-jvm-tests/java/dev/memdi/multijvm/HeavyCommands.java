@@ -33,6 +33,7 @@ final class HeavyCommands {
 
   private final SmallHeaps cluster;
   private final Random random = new Random(TestProfile.firstSeed());
+  private final List<String> fatal = new ArrayList<>();
   private List<Long> thresholds = List.of();
 
   HeavyCommands(SmallHeaps cluster) {
@@ -57,6 +58,7 @@ final class HeavyCommands {
         }
       }
     }
+    assertThat(fatal).as("commands that have ended a node").isEmpty();
   }
 
   /** The limits of a message and a value, and those of docs/memory.md on a write's copies. */
@@ -86,6 +88,10 @@ final class HeavyCommands {
               cluster.nodes.size(), node -> send(cluster, node, words, inTransaction));
       System.out.printf(
           "%s: %s in %d ms%n", what, replies, (System.nanoTime() - begun) / 1_000_000);
+      if (cluster.restartEnded()) { // so that one run finds all such commands
+        System.out.println("a node has ended");
+        fatal.add(what);
+      }
       cluster.assertAlive(what);
       assertThat(replies).as(what).noneMatch(reply -> reply.contains("internal error"));
       if (example.command().has(Command.Flag.WRITE)

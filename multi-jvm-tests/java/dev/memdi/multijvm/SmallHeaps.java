@@ -52,9 +52,7 @@ final class SmallHeaps implements AutoCloseable {
       nodes.add(node);
     }
     Node.startAtOnce(nodes);
-    for (Node node : nodes) {
-      Await.until(node + " to be ready", () -> Await.unless(node.isReady(), "it is not"));
-    }
+    awaitReadiness();
   }
 
   RawRespClient client(int number) {
@@ -84,6 +82,28 @@ final class SmallHeaps implements AutoCloseable {
       }
     }
     return results;
+  }
+
+  /** Starts the nodes again that have ended, and returns whether there were any. */
+  boolean restartEnded() throws Exception {
+    boolean any = false;
+    for (Node node : nodes) {
+      if (!node.isAlive() || node.said().contains("OutOfMemoryError")) {
+        any = true;
+        node.kill();
+        node.start();
+      }
+    }
+    if (any) {
+      awaitReadiness();
+    }
+    return any;
+  }
+
+  private void awaitReadiness() throws Exception {
+    for (Node node : nodes) {
+      Await.until(node + " to be ready", () -> Await.unless(node.isReady(), "it is not"));
+    }
   }
 
   void assertAlive(String after) throws IOException {

@@ -65,8 +65,9 @@ class ConnectionMemoryTest {
 
   private static Sizes measure(RawRespClient client) throws Exception {
     client.send("PING", "the end");
-    for (String reply = ""; !reply.contains("the end") && !reply.equals("closed"); ) {
+    for (String reply = ""; !reply.contains("the end") && !reply.contains("not executed"); ) {
       reply = client.read();
+      assertThat(reply).isNotEqualTo("closed");
     }
     Await.until("one connection", () -> Await.unless(connections().size() == 1, "others are open"));
     Channel channel = connections().getFirst();
@@ -123,8 +124,10 @@ class ConnectionMemoryTest {
       assertThat(heavy.call("SUBSCRIBE", "b" + large)).endsWith(":2]");
 
       for (String start : List.of("PSUBSCRIBE", "WATCH", "CLIENT TRACKING ON BCAST PREFIX")) {
-        assertThat(other.call((start + " " + "y".repeat(20_000)).split(" ")))
-            .startsWith("-BUSY the memory for the state of all connections");
+        try (RawRespClient refused = new RawRespClient(port)) {
+          assertThat(refused.call((start + " " + "y".repeat(20_000)).split(" ")))
+              .startsWith("-BUSY the memory for the state of all connections");
+        }
       }
       assertThat(other.call(("BLPOP" + " key".repeat(100) + " 0").split(" "))).startsWith("-BUSY");
       assertThat(other.call("WATCH", "small")).isEqualTo("+OK");

@@ -40,6 +40,9 @@ final class Retention {
   /** A blocking command also has a queue for each key, and a poll at the key's leader. */
   private static final int BLOCKED_KEY_BYTES = 1024;
 
+  /** The arguments of operators' commands and of authentication are copied into texts and logs. */
+  private static final int MAX_ADMIN_BYTES = 4 << 20;
+
   private Retention() {}
 
   /** Throws {@code CommandException} if the connection has no room for what the call retains. */
@@ -47,6 +50,12 @@ final class Retention {
     Command command = call.command();
     if (call.size() > FEW_ARGUMENTS) {
       chargeKeys(call);
+    }
+    if (request.weight() > MAX_ADMIN_BYTES
+        && (command.has(Command.Flag.ADMIN) || command.has(Command.Flag.NO_AUTH))) {
+      throw new CommandException(
+          "ERR the request of %d bytes is over the limit of %d for '%s': send less at once"
+              .formatted(request.weight(), MAX_ADMIN_BYTES, command.name()));
     }
     if (retainsNothing(command)) {
       return;
