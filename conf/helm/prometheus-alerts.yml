@@ -71,6 +71,11 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The memory for clients on {{ $labels.instance }} was full: its log names the clients that it disconnected"
+      - alert: MemdiHeapNearlyFull
+        expr: increase(memdi_heap_guard_refusals_total[10m]) + increase(memdi_heap_guard_disconnects_total[10m]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "The heap of {{ $labels.instance }} was nearly full, so it refused requests or closed connections: raise -Xmx"
       - alert: MemdiDiskNearlyFull
         # Less than twice the engine's reserve is free, or without an engine less than a fifth of the disk.
         expr: (memdi_engine_disk_free_bytes / memdi_engine_disk_reserve_bytes or 10 * memdi_disk_free_bytes / memdi_disk_size_bytes) < 2
