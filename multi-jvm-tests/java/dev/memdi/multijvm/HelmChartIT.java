@@ -131,6 +131,19 @@ class HelmChartIT {
     }
   }
 
+  /** The manifest of 0.3.0 has the guard, so it needs no first step. */
+  @Test
+  @Order(3)
+  void guardedReleasedManifestTakesTheNewOne() {
+    PlayedPods pods = released("from-0-3-0", "0.3.0");
+    awaitGuard("from-0-3-0");
+    pods.fail("memdi-0");
+    cluster.run("kubectl -n from-0-3-0 apply -f " + MANIFEST);
+    cluster.run("kubectl -n from-0-3-0 rollout restart statefulset/memdi");
+    pods.rollOut();
+    pods.assertSafe();
+  }
+
   /** Each rule must hold where the other one is blind, also after the uninstall above. */
   @Test
   @Order(3)

@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 record Release(String version, String commit) {
   static final Release V0_1_0 = new Release("0.1.0", "7e982930757a353fb4ef9a25134dc830a05a6c47");
   static final Release V0_2_0 = new Release("0.2.0", "8f6286a475aea635361f8e9450bdd149b7fec4e4");
+  static final Release V0_3_0 = new Release("0.3.0", "b766bc89dc7de45061a79e612dc04181cfdb3884");
 
   private static final List<String> SHORT_LIVED =
       List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");

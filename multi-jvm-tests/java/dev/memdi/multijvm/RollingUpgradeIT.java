@@ -8,7 +8,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** A {@link RollingUpgrade} from the last release. */
 @Tag("long")
 class RollingUpgradeIT {
-  private static final Release RELEASE = Release.V0_2_0;
+  private static final Release RELEASE = Release.V0_3_0;
 
   @RegisterExtension static final RealCluster CLUSTER = RollingUpgrade.clusterOf(RELEASE);
 

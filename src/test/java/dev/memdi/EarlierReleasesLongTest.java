@@ -35,10 +35,11 @@ class EarlierReleasesLongTest {
     }
   }
 
-  @Test
-  void directoriesOfStoppedNodesOfTheLastReleaseAreOpened() throws Exception {
+  @ParameterizedTest
+  @ValueSource(strings = {"stopped.tar.zst", "killed.tar.zst"})
+  void firstDirectoriesOfFormat4AreOpened(String sample) throws Exception {
     try (SampleCluster cluster = new SampleCluster(folder)) {
-      RedisTypeSamples.assertOpensWhole(cluster, "0.2.0/stopped.tar.zst");
+      RedisTypeSamples.assertOpensWhole(cluster, "0.2.0", sample);
     }
   }
 
@@ -48,7 +49,7 @@ class EarlierReleasesLongTest {
       cluster.start(1, RedisTypeSamples.SETTINGS);
       cluster.restore("0.2.0/version-5.backup");
 
-      RedisTypeSamples.assertKeyspacesAreIn(cluster.node(0), "default");
+      RedisTypeSamples.assertKeyspacesAreIn(cluster.node(0), "0.2.0");
     }
   }
 

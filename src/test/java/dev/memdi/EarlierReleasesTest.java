@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * This build opens what earlier releases stored, and all of it is there. {@link
- * EarlierReleasesLongTest} has the other samples.
+ * EarlierReleasesLongTest} and {@link LastReleaseLongTest} have the other samples.
  */
 @Tag("cluster")
 class EarlierReleasesTest {
@@ -24,7 +24,7 @@ class EarlierReleasesTest {
   @Test
   void directoriesOfKilledNodesOfTheLastReleaseAreOpened() throws Exception {
     try (SampleCluster cluster = new SampleCluster(folder)) {
-      RedisTypeSamples.assertOpensWhole(cluster, "0.2.0/killed.tar.zst");
+      RedisTypeSamples.assertOpensWhole(cluster, "0.3.0", "killed.tar.zst");
     }
   }
 

@@ -10,6 +10,7 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
 import dev.memdi.command.WireReply;
 import dev.memdi.edge.resp.RawRespClient;
+import java.io.IOException;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
@@ -20,9 +21,9 @@ import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 
 /**
- * The contents of the samples of release 0.2.0: each of Redis' types in five sizes and two
- * databases, a script and a function. They are in the default keyspace, in one in RocksDB, and in
- * one that evicts.
+ * The contents of the samples of releases 0.2.0 and 0.3.0: each of Redis' types in five sizes and
+ * two databases, a script and a function. They are in the default keyspace, in one in RocksDB, and
+ * in one that evicts. 0.3.0 adds strings in pieces, and a user and settings in the catalog.
  *
  * <p>{@code answers.json} has digests of that release's replies. They were taken from Python's
  * notation for the values, so this class uses it too.
@@ -34,6 +35,14 @@ final class RedisTypeSamples {
 
   private static final String SCRIPT = "return redis.call('get', KEYS[1])";
 
+  private record Question(String keyspace, String command) {}
+
+  private static final Map<String, Question> OF_CATALOG =
+      Map.of(
+          "catalog: a user", new Question("default", "ACL GETUSER shop"),
+          "catalog: events", new Question("default", "CONFIG GET notify-keyspace-events"),
+          "catalog: redeliver", new Question("cache", "CONFIG GET redeliver"));
+
   private final RawRespClient client;
 
   private RedisTypeSamples(RawRespClient client) {
@@ -41,28 +50,47 @@ final class RedisTypeSamples {
   }
 
   /** Starts three nodes on the directories of a sample, and checks all that they had. */
-  static void assertOpensWhole(SampleCluster cluster, String sample) throws Exception {
-    cluster.unpack(sample);
+  static void assertOpensWhole(SampleCluster cluster, String release, String sample)
+      throws Exception {
+    cluster.unpack(release + "/" + sample);
     String users = cluster.file("users.conf").toString();
     cluster.start(3, SETTINGS.withValue("memdi.access.file", ConfigValueFactory.fromAnyRef(users)));
-    assertKeyspacesAreIn(cluster.node(1), "admin");
+    assertAnswers(cluster.node(1), "admin", answersOf(release));
   }
 
-  static void assertKeyspacesAreIn(Memdi node, String user) throws Exception {
+  /** Checks a restored cluster. Backups and archives do not have the catalog. */
+  static void assertKeyspacesAreIn(Memdi node, String release) throws Exception {
+    Map<String, String> expected = answersOf(release);
+    expected.keySet().removeAll(OF_CATALOG.keySet());
+    assertAnswers(node, "default", expected);
+  }
+
+  private static Map<String, String> answersOf(String release) throws IOException {
+    return new ObjectMapper()
+        .readValue(
+            SampleCluster.SAMPLES.resolve(release + "/answers.json").toFile(),
+            new TypeReference<>() {});
+  }
+
+  private static void assertAnswers(Memdi node, String user, Map<String, String> expected)
+      throws Exception {
     Map<String, String> found = new TreeMap<>();
     try (RawRespClient client = new RawRespClient(node.serveResp().orElseThrow().getPort())) {
       assertThat(client.call("AUTH", user, "sample password")).isEqualTo("+OK");
+      RedisTypeSamples samples = new RedisTypeSamples(client);
       for (String keyspace : List.of("default", "archive", "cache")) {
-        for (var answer : new RedisTypeSamples(client).answers(keyspace).entrySet()) {
-          found.put(keyspace + answer.getKey(), sha1(answer.getValue()).substring(0, 10));
-        }
+        samples.answers(keyspace).forEach((name, answer) -> found.put(keyspace + name, answer));
       }
+      OF_CATALOG.forEach((name, question) -> {
+        if (expected.containsKey(name)) {
+          samples.call("CLIENT KEYSPACE " + question.keyspace());
+          found.put(name, samples.read(question.command()));
+        }
+      });
     }
-    Map<String, String> expected =
-        new ObjectMapper()
-            .readValue(
-                SampleCluster.SAMPLES.resolve("0.2.0/answers.json").toFile(),
-                new TypeReference<>() {});
+    for (var answer : found.entrySet()) {
+      answer.setValue(sha1(answer.getValue()).substring(0, 10));
+    }
     assertThat(found).containsExactlyInAnyOrderEntriesOf(expected);
   }
 
@@ -74,7 +102,7 @@ final class RedisTypeSamples {
       for (WireReply key : call("KEYS *").items()) {
         answers.put(
             " %d %s".formatted(database, key.text()),
-            tuple(value(key.text()), isOverADay(call("TTL " + key.text()))));
+            tuple(value(key.text()), isOverADay(call(List.of("TTL", key.text())))));
       }
       answers.put(
           " %d: a field's TTL".formatted(database),
@@ -87,7 +115,7 @@ final class RedisTypeSamples {
   }
 
   private String value(String key) {
-    return switch (call("TYPE " + key).text()) {
+    return switch (call(List.of("TYPE", key)).text()) {
       case "list" -> read("LRANGE " + key + " 0 -1");
       case "set" -> items(call("SMEMBERS " + key)).sorted().toList().toString();
       case "hash" ->
@@ -103,13 +131,17 @@ final class RedisTypeSamples {
               read("XRANGE " + key + " - +"),
               read("XPENDING " + key + " g"),
               read("XINFO GROUPS " + key));
-      default -> read("GET " + key);
+      default -> notation(call(List.of("GET", key))); // only these names have spaces
     };
   }
 
   private WireReply call(String line) {
-    WireReply reply = client.exactly(List.of(line.split(" ")));
-    assertThat(reply.kind()).as(() -> line + ": " + reply).isNotEqualTo('-');
+    return call(List.of(line.split(" ")));
+  }
+
+  private WireReply call(List<String> words) {
+    WireReply reply = client.exactly(words);
+    assertThat(reply.kind()).as(() -> words + ": " + reply).isNotEqualTo('-');
     return reply;
   }
 

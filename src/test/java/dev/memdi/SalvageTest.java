@@ -90,7 +90,7 @@ class SalvageTest {
     try (SampleCluster cluster = new SampleCluster(elsewhere)) {
       cluster.start(1, RedisTypeSamples.SETTINGS);
       cluster.restore(folder.resolve(BACKUP).toString());
-      RedisTypeSamples.assertKeyspacesAreIn(cluster.node(0), "default");
+      RedisTypeSamples.assertKeyspacesAreIn(cluster.node(0), "0.2.0");
     }
   }
 

@@ -86,13 +86,16 @@ final class SampleCluster implements AutoCloseable {
   }
 
   /** Runs {@code memdi restore}. */
-  void restore(String backup) {
+  void restore(String backup, String... options) {
+    List<String> arguments = new ArrayList<>(List.of(options));
+    arguments.addAll(
+        List.of("--create-keyspaces", "--to", serveHttp(), SAMPLES.resolve(backup).toString()));
     StringWriter output = new StringWriter();
     int exitCode =
         new CommandLine(new RestoreCommand())
             .setOut(new PrintWriter(output, true))
             .setErr(new PrintWriter(output, true))
-            .execute("--create-keyspaces", "--to", serveHttp(), SAMPLES.resolve(backup).toString());
+            .execute(arguments.toArray(String[]::new));
     assertThat(exitCode).as("%s", output).isZero();
   }
 
