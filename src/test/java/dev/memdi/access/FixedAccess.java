@@ -25,6 +25,8 @@ public final class FixedAccess implements Access {
   private final AtomicInteger reloads = new AtomicInteger();
   private volatile User anonymous = User.NOBODY;
   private volatile boolean busy;
+  private volatile boolean waiting;
+  private volatile boolean failsNextCheck;
   private volatile CompletableFuture<Void> checked = CompletableFuture.completedFuture(null);
 
   /** Everyone may do everything: there are no users. */
@@ -120,12 +122,34 @@ public final class FixedAccess implements Access {
     reloads.set(0);
     anonymous = User.NOBODY;
     busy = false;
+    waiting = false;
+    failsNextCheck = false;
     checked = CompletableFuture.completedFuture(null);
   }
 
   /** From now on all attempts are too many, or none is. */
   public void setBusy(boolean isBusy) {
     busy = isBusy;
+  }
+
+  /** Treats anonymous clients as a node does that has not read the cluster's users. */
+  public void setWaiting(boolean isWaiting) {
+    waiting = isWaiting;
+  }
+
+  /** Makes the permission check of the next anonymous Redis command throw, as a bug would. */
+  public void failNextCheck() {
+    failsNextCheck = true;
+  }
+
+  private User anonymousUser() {
+    if (failsNextCheck
+        && StackWalker.getInstance()
+            .walk(calls -> calls.anyMatch(call -> call.getMethodName().equals("checkRights")))) {
+      failsNextCheck = false;
+      throw new IllegalStateException("the test makes this check fail");
+    }
+    return waiting ? User.WAITING : anonymous;
   }
 
   /** Checks no secret until the returned future completes. */
@@ -155,7 +179,7 @@ public final class FixedAccess implements Access {
 
   @Override
   public Caller anonymous(Origin origin) {
-    return new Caller(origin, () -> anonymous);
+    return new Caller(origin, this::anonymousUser);
   }
 
   @Override
