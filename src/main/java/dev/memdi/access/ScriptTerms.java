@@ -46,7 +46,7 @@ public record ScriptTerms(
         text.startsWith(EVENTS, mark)
             ? ScriptAudit.Scope.EVENTS
             : text.startsWith(WRITES, mark) ? ScriptAudit.Scope.WRITES : ScriptAudit.Scope.NOTHING,
-        text.endsWith(RULES));
+        text.contains(RULES));
   }
 
   /** The keys or channels on which a script may use a verb: these prefixes, and its patterns. */

@@ -170,6 +170,20 @@ class CommandRulesTest {
     }
   }
 
+  /** Monitors and tracking add their own terms to those of a script. */
+  @Test
+  void scriptNeedsNoPatternWhileItIsTraced() {
+    setRules("+@all");
+    try (RawRespClient client = connect();
+        RawRespClient monitor = node.user("monitor", "status")) {
+      client.call("HELLO", "3");
+      assertThat(client.call("CLIENT", "TRACKING", "ON", "NOLOOP")).isEqualTo("+OK");
+      assertThat(call(client, inScript(List.of("DBSIZE")))).isEqualTo(":0");
+      assertThat(monitor.call("MONITOR")).isEqualTo("+OK");
+      assertEverywhere("PUBSUB NUMSUB news", "[news, :0]");
+    }
+  }
+
   private void assertEverywhere(String request, String expected) {
     assertThat(reply(request)).as(request).isEqualTo(expected);
     assertThat(reply("MULTI", request, "EXEC")).as(request).isEqualTo("[" + expected + "]");
