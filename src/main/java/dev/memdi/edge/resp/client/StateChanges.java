@@ -108,21 +108,26 @@ public final class StateChanges {
   /** Notes a command that was sent for {@code EXEC} to run. It fails if {@code EXEC} does. */
   public void queued(String command, List<Bytes> words) {
     Change change = changeOf(command, words);
-    if (change == Change.DATABASE && is(words.getLast(), Integer.toString(client.database()))) {
+    if (keepsDatabase(change, words)) {
       queued.remove(change);
     } else {
       queued.add(change);
     }
   }
 
+  private boolean keepsDatabase(Change change, List<Bytes> words) {
+    return change == Change.DATABASE && is(words.getLast(), Integer.toString(client.database()));
+  }
+
   /** Notes that a command has failed that was not to be queued. */
   public void failed(String command, List<Bytes> words, RuntimeException failure) {
     Change change = changeOf(command, words);
     if (change == Change.EXEC) {
+      failed.remove(Change.TRANSACTION); // for the client, even a refused EXEC ends it
       Set<Cause> causes = aborts.isEmpty() ? Set.of(Cause.TRANSIENT) : aborts;
       causes.forEach(ofAbort -> queued.forEach(lost -> contain(lost, ofAbort)));
       forgetTransaction();
-    } else {
+    } else if (!keepsDatabase(change, words)) {
       contain(change, causeOf(failure));
     }
   }
