@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads numbers, text and byte strings from untrusted bytes. Every length is checked against the
@@ -25,9 +26,16 @@ public final class ByteReader {
   private final byte[] array;
   private final int end;
   private int at;
+  private @Nullable DecodeBudget budget;
 
   public ByteReader(Bytes bytes) {
     this(bytes.array(), 0, bytes.length());
+  }
+
+  /** Reads a client's request: every {@linkplain #takeCount count} is charged to the budget. */
+  public ByteReader(Bytes bytes, DecodeBudget budget) {
+    this(bytes);
+    this.budget = budget;
   }
 
   /** Shares {@code array}, which must not change while it is read. */
@@ -123,6 +131,18 @@ public final class ByteReader {
    * remaining bytes is an error.
    */
   public int takeCount(String what) {
+    return takeCount(what, DecodeBudget.RECORD);
+  }
+
+  int takeCount(String what, int memoryOfEach) {
+    int count = takeLength(what);
+    if (budget != null) {
+      budget.charge((long) count * memoryOfEach);
+    }
+    return count;
+  }
+
+  private int takeLength(String what) {
     long count = takeVarint();
     if (count < 0 || count > remaining()) {
       throw new MalformedBytesException(
@@ -134,7 +154,11 @@ public final class ByteReader {
 
   /** Reads a {@linkplain #takeCount count}, and then that many elements. */
   public <T> List<T> takeList(String what, Supplier<T> element) {
-    int count = takeCount(what);
+    return takeList(what, DecodeBudget.RECORD, element);
+  }
+
+  <T> List<T> takeList(String what, int memoryOfEach, Supplier<T> element) {
+    int count = takeCount(what, memoryOfEach);
     List<T> list = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
       list.add(element.get());
@@ -144,7 +168,7 @@ public final class ByteReader {
 
   /** Reads a byte string as a copy, so that a small value does not keep a large burst in memory. */
   public Bytes takeBytes() {
-    int length = takeCount("bytes");
+    int length = takeLength("bytes");
     if (length == 0) {
       return Bytes.EMPTY;
     }
@@ -169,14 +193,14 @@ public final class ByteReader {
 
   /** Reads a byte string without a copy: the returned reader has its bytes left. */
   public ByteReader takeReader() {
-    int length = takeCount("bytes");
+    int length = takeLength("bytes");
     at += length;
     return new ByteReader(array, at - length, length);
   }
 
   /** Reads a byte string as a run, without a copy. */
   public SetRun takeRun() {
-    int length = takeCount("bytes");
+    int length = takeLength("bytes");
     at += length;
     try {
       return SetRun.wrap(array, at - length, at);
@@ -208,7 +232,7 @@ public final class ByteReader {
   }
 
   public String takeText() {
-    int length = takeCount("bytes of text");
+    int length = takeLength("bytes of text");
     String text = new String(array, at, length, StandardCharsets.UTF_8);
     at += length;
     return text;

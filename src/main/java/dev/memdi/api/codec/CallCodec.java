@@ -93,7 +93,7 @@ final class CallCodec {
   static Step.Script readScript(ByteReader in) {
     return new Step.Script(
         takeWords(in),
-        in.takeList("keys", () -> new Key(in.takeBytes())),
+        in.takeList("keys", DecodeBudget.STRING, () -> new Key(in.takeBytes())),
         (int) in.takeUpTo(Database.COUNT - 1, "a database"),
         in.takeSigned(),
         in.takeLong(),
@@ -216,7 +216,7 @@ final class CallCodec {
   }
 
   private static List<Integer> takePositions(ByteReader in, int words) {
-    int count = in.takeCount("keys");
+    int count = in.takeCount("keys", 16); // a boxed integer
     if (count == 1) {
       return List.of((int) in.takeUpTo(words, "the position of a key"));
     }
@@ -233,7 +233,7 @@ final class CallCodec {
 
   /** Shares the first two words with {@code likely} where they are the same. */
   private static List<Bytes> takeWords(ByteReader in, List<Bytes> likely) {
-    Bytes[] words = new Bytes[in.takeCount("words")];
+    Bytes[] words = new Bytes[in.takeCount("words", DecodeBudget.STRING)];
     int shared = Math.min(2, likely.size());
     for (int i = 0; i < words.length; i++) {
       words[i] = i < shared ? in.takeBytes(likely.get(i)) : in.takeBytes();

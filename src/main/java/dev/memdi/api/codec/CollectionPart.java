@@ -46,7 +46,11 @@ public record CollectionPart(CollectionType type, int part, boolean first, List<
 
   /** Throws {@link MalformedBytesException}. */
   public static CollectionPart of(Bytes bytes) {
-    ByteReader in = new ByteReader(bytes);
+    return read(new ByteReader(bytes));
+  }
+
+  /** Reads up to the end. Throws {@link MalformedBytesException}. */
+  public static CollectionPart read(ByteReader in) {
     CollectionType type = ElementCodec.takeType(in);
     ElementEdit.Restore piece = ElementCodec.takePiece(in);
     in.expectEnd();

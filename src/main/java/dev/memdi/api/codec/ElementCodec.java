@@ -168,7 +168,8 @@ final class ElementCodec {
   }
 
   static List<Element> takeElements(ByteReader in) {
-    return in.takeList("elements", () -> new Element(in.takeBytes(), in.takeBytes()));
+    return in.takeList(
+        "elements", DecodeBudget.STRING, () -> new Element(in.takeBytes(), in.takeBytes()));
   }
 
   private static void putNames(List<Bytes> names, ByteWriter out) {
@@ -177,7 +178,7 @@ final class ElementCodec {
   }
 
   private static List<Bytes> takeNames(ByteReader in) {
-    return in.takeList("names", in::takeBytes);
+    return in.takeList("names", DecodeBudget.STRING, in::takeBytes);
   }
 
   private static void putSample(ElementQuery.Sample sample, ByteWriter out) {

@@ -152,7 +152,7 @@ final class ReadCodec {
   }
 
   private static List<Key> takeKeys(ByteReader in) {
-    int count = in.takeCount("keys");
+    int count = in.takeCount("keys", DecodeBudget.STRING);
     List<Key> keys = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
       keys.add(OperationCodec.takeKey(in));

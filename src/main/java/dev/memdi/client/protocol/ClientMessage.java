@@ -9,6 +9,9 @@ import java.util.List;
 /** A message from a client to a node. The {@link NodeAnswer} repeats its sequence number. */
 public sealed interface ClientMessage
     permits ClientRequest, NumberedRequest, ChangesRequest, QuorumReadRequest {
+  /** A client joins messages up to 64 KiB, which are far fewer. */
+  int MAX_MESSAGES = 16_384;
+
   long sequence();
 
   String keyspace();
@@ -25,6 +28,10 @@ public sealed interface ClientMessage
   static List<ClientMessage> readAll(ByteReader in) {
     List<ClientMessage> messages = new ArrayList<>();
     while (in.remaining() > 0) {
+      if (messages.size() == MAX_MESSAGES) {
+        throw new MalformedBytesException(
+            "a command may have at most %d requests".formatted(MAX_MESSAGES));
+      }
       int kind = in.takeByte();
       messages.add(
           switch (kind) {
@@ -37,5 +44,15 @@ public sealed interface ClientMessage
           });
     }
     return messages;
+  }
+
+  /** Reads only the sequence number of the next message. */
+  static long readSequence(ByteReader in) {
+    if (in.takeByte() == NumberedRequest.KIND) {
+      var _ = SessionTicket.read(in);
+      var _ = in.takeVarint(); // the floor
+      var _ = in.takeVarint(); // the number of the write
+    }
+    return in.takeVarint();
   }
 }

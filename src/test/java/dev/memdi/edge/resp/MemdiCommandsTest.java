@@ -22,11 +22,13 @@ import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
 import dev.memdi.api.WriteNumber;
+import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
 import dev.memdi.client.protocol.ChangesAnswer;
 import dev.memdi.client.protocol.ChangesQuestion;
 import dev.memdi.client.protocol.ChangesRequest;
 import dev.memdi.client.protocol.ClientAnswer;
+import dev.memdi.client.protocol.ClientMessage;
 import dev.memdi.client.protocol.ClientRequest;
 import dev.memdi.client.protocol.ClusterMap;
 import dev.memdi.client.protocol.NodeAnswer;
@@ -369,6 +371,48 @@ class MemdiCommandsTest {
         .isInstanceOf(Outcome.Refused.class);
     assertThat(ask(new Operation.Steps(List.of(), List.of()))).isInstanceOf(Outcome.Refused.class);
     assertThat(ask("none", new Operation.Get(KEY))).isInstanceOf(Outcome.Refused.class);
+  }
+
+  @Test
+  void requestWithTooManyItemsIsRefusedBeforeItIsDecoded() {
+    // only the count is read, so the steps need not be valid
+    String head = text(new Operation.Steps(List.of(), List.of()), "default");
+    ByteWriter steps = new ByteWriter();
+    steps.putBytes(Bytes.wrap(new byte[4_200_000])); // too many for the largest limit
+    String request = head.substring(0, head.length() - 1) + latin(steps.toBytes());
+    String push = client.call("MEMDI", "DO", request);
+    assertThat(answer(push))
+        .isInstanceOfSatisfying(
+            ClientAnswer.class,
+            answer -> {
+              assertThat(answer.sequence()).isEqualTo(7);
+              assertThat(((Outcome.Refused) answer.outcome()).refusal().message())
+                  .contains("memory for items", "memdi.limits.message");
+            });
+    assertThat(ask(new Operation.Get(KEY))).isInstanceOf(Outcome.Done.class);
+  }
+
+  @Test
+  void sequenceOfANumberedRequestIsReadWithoutItsOperation() {
+    SessionTicket ticket = ticket(client);
+    Request write =
+        new Request(
+                Operation.Delete.of(KEY),
+                Ack.QUORUM,
+                Consistency.LINEARIZABLE,
+                Duration.ofSeconds(30))
+            .with(new WriteNumber(ticket.session(), 500, 300));
+    ByteWriter out = new ByteWriter();
+    new NumberedRequest(new ClientRequest(7, "default", 0, write), ticket).write(out);
+    assertThat(ClientMessage.readSequence(new ByteReader(out.toBytes()))).isEqualTo(7);
+  }
+
+  @Test
+  void commandWithTooManyRequestsDoesNothing() {
+    assertThat(ask(Operation.Set.of(KEY, Bytes.utf8("old")))).isInstanceOf(Outcome.Done.class);
+    String one = text(Operation.Set.of(KEY, Bytes.utf8("changed")), "default");
+    assertThat(client.call("MEMDI", "DO", one.repeat(16_385))).endsWith("at most 16384 requests");
+    assertThat(client.call("GET", KEY.toString())).isEqualTo("old");
   }
 
   @Test

@@ -1,7 +1,6 @@
 package dev.memdi.edge.http.admin;
 
 import dev.memdi.access.Need;
-import dev.memdi.api.Bytes;
 import dev.memdi.cluster.discovery.NodeRegistry;
 import dev.memdi.config.Address;
 import dev.memdi.edge.http.route.Json;
@@ -49,7 +48,10 @@ public final class RegistryRoutes {
         .body()
         .read("the report", LONGEST_BODY)
         .thenApply(body -> {
-          NodeRegistry.Entry entry = entry(body, context.node().caller().origin().address());
+          NodeRegistry.Entry entry =
+              entry(
+                  Json.read(body, context.body().decodeBudget()),
+                  context.node().caller().origin().address());
           if (!context.backend().registry().report(entry, now())) {
             throw new Rejection(ProblemType.BUSY, "too many nodes have reported");
           }
@@ -57,8 +59,7 @@ public final class RegistryRoutes {
         });
   }
 
-  private static NodeRegistry.Entry entry(Bytes body, String client) {
-    JsonFields fields = Json.read(body);
+  private static NodeRegistry.Entry entry(JsonFields fields, String client) {
     String name = fields.text("name");
     String host = fields.optionalText("host").orElse(client);
     long port = fields.integer("port");

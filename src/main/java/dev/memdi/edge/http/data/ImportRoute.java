@@ -1,7 +1,6 @@
 package dev.memdi.edge.http.data;
 
 import dev.memdi.access.Need;
-import dev.memdi.api.Bytes;
 import dev.memdi.api.CommandCall;
 import dev.memdi.api.Database;
 import dev.memdi.api.Operation;
@@ -65,15 +64,20 @@ public final class ImportRoute {
         .body()
         .read("the body", context.limits().message())
         .thenComposeAsync(
-            body -> execute(sending, writes(body, sending.router().shards())),
+            body ->
+                execute(
+                    sending,
+                    writes(
+                        new ByteReader(body, context.body().decodeBudget()),
+                        sending.router().shards())),
             context.backend().executor());
   }
 
-  private static List<Operation> writes(Bytes body, int most) {
+  private static List<Operation> writes(ByteReader in, int most) {
     List<Operation> writes = new ArrayList<>();
     long now = System.currentTimeMillis();
     try {
-      for (ByteReader in = new ByteReader(body); in.remaining() > 0; ) {
+      while (in.remaining() > 0) {
         if (writes.size() == most
             || !(OperationCodec.read(in) instanceof Operation.Steps(var checks, var steps))) {
           throw Rejection.invalid("the body may only have steps, once for each shard");

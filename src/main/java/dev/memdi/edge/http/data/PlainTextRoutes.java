@@ -9,12 +9,11 @@ import dev.memdi.edge.http.route.PercentCoding;
 import dev.memdi.edge.http.route.Rejection;
 import dev.memdi.edge.http.route.RequestContext;
 import dev.memdi.edge.http.route.RequestContext.Sending;
-import dev.memdi.edge.http.route.RequestTarget;
 import dev.memdi.edge.http.route.Responses;
 import dev.memdi.edge.http.route.Route;
-import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
@@ -28,6 +27,8 @@ public final class PlainTextRoutes {
   private static final int ESCAPED = 3;
 
   private static final int NAME = 64;
+
+  private static final int MAX_NAME_BYTES = 64;
 
   private PlainTextRoutes() {}
 
@@ -53,15 +54,35 @@ public final class PlainTextRoutes {
     return (long) ESCAPED * limits.value() + NAME;
   }
 
+  /** Copies only the value. Other fields are an error, which names the first of them. */
   private static Bytes value(Bytes form) {
-    String text = new String(form.array(), StandardCharsets.ISO_8859_1);
-    Map<String, Bytes> fields = RequestTarget.parameters(PercentCoding.escapeRaw(text));
-    Bytes value = fields.get("value");
-    if (value == null || fields.size() != 1) {
-      throw Rejection.invalid(
-          "the form must have exactly one field, 'value', but it has " + fields.keySet());
+    List<String> names = new ArrayList<>();
+    Optional<Bytes> value = Optional.empty();
+    for (int from = 0, to; from < form.length() && names.size() < 2; from = to + 1) {
+      to = find('&', form, from, form.length());
+      if (to > from) {
+        int equals = find('=', form, from, to);
+        Optional<Bytes> name =
+            PercentCoding.decodeForm(form, from, Math.min(equals, from + MAX_NAME_BYTES));
+        names.add(name.map(it -> it.utf8()).orElse("?"));
+        if (names.equals(List.of("value"))) {
+          value = PercentCoding.decodeForm(form, Math.min(equals + 1, to), to);
+        }
+      }
     }
-    return value;
+    if (!names.equals(List.of("value"))) {
+      throw Rejection.invalid("the form must have exactly one field, 'value', but it has " + names);
+    }
+    return value.orElseThrow(() -> Rejection.invalid("parameter 'value' has an invalid escape"));
+  }
+
+  /** The index of the first {@code wanted}, or else {@code to}. */
+  private static int find(char wanted, Bytes form, int from, int to) {
+    int at = from;
+    while (at < to && form.at(at) != wanted) {
+      at++;
+    }
+    return at;
   }
 
   private static CompletionStage<HttpResponse> get(RequestContext context) {

@@ -14,6 +14,7 @@ import dev.memdi.api.Step;
 import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.CollectionPart;
 import dev.memdi.api.codec.CopyStream;
+import dev.memdi.api.codec.DecodeBudget;
 import dev.memdi.api.codec.MalformedBytesException;
 import dev.memdi.api.feature.Feature;
 import dev.memdi.command.registry.ScriptCommand;
@@ -33,7 +34,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
@@ -63,7 +64,7 @@ final class RestoreRoutes {
     return withPage(
         context,
         MAX_STRINGS,
-        page -> {
+        (page, _) -> {
           List<Step> steps = new ArrayList<>();
           CompletionStage<?> planned = CompletableFuture.completedFuture(null);
           for (Result.Entry entry : page) { // in turn, since each read returns whole values
@@ -130,7 +131,7 @@ final class RestoreRoutes {
     return withPage(
         context,
         Integer.MAX_VALUE, // earlier releases send whole pages of a backup
-        page -> {
+        (page, budget) -> {
           if (!page.isEmpty() && !sending.router().has(Feature.COLLECTIONS)) {
             throw new Rejection(ProblemType.IMPOSSIBLE, Feature.COLLECTIONS.refusal().message());
           }
@@ -141,7 +142,7 @@ final class RestoreRoutes {
           List<Step> steps = new ArrayList<>();
           page.stream()
               .filter(entry -> !entry.key().bytes().startsWith(COPIED_FUNCTIONS))
-              .forEach(entry -> addSteps(sending, entry, steps));
+              .forEach(entry -> addSteps(sending, entry, budget, steps));
           CompletionStage<?> written = write(context, sending, steps, conditions);
           return keys.contains(ScriptCommand.LIBRARIES)
               ? written.thenCompose(_ -> deleteCopiesOfFunctions(sending))
@@ -149,8 +150,9 @@ final class RestoreRoutes {
         });
   }
 
-  private static void addSteps(Sending sending, Result.Entry entry, List<Step> steps) {
-    CollectionPart part = CollectionPart.of(entry.value());
+  private static void addSteps(
+      Sending sending, Result.Entry entry, DecodeBudget budget, List<Step> steps) {
+    CollectionPart part = CollectionPart.read(new ByteReader(entry.value(), budget));
     if (part.first()) {
       steps.add(new Step.Make(deletion(sending, entry.key())));
     }
@@ -175,7 +177,7 @@ final class RestoreRoutes {
   private static CompletionStage<HttpResponse> withPage(
       RequestContext context,
       int maxEntries,
-      Function<List<Result.Entry>, CompletionStage<?>> write) {
+      BiFunction<List<Result.Entry>, DecodeBudget, CompletionStage<?>> write) {
     return context
         .body()
         .read("the body", context.limits().message())
@@ -187,8 +189,13 @@ final class RestoreRoutes {
                       ProblemType.TOO_LARGE,
                       "the page has more than %d entries: send it in parts".formatted(maxEntries));
                 }
+                DecodeBudget budget = context.body().decodeBudget();
                 return write
-                    .apply(body.isEmpty() ? List.of() : CopyStream.readPage(new ByteReader(body)))
+                    .apply(
+                        body.isEmpty()
+                            ? List.of()
+                            : CopyStream.readPage(new ByteReader(body, budget)),
+                        budget)
                     .thenApply(_ -> Responses.empty(204));
               } catch (MalformedBytesException e) {
                 throw Rejection.invalid("the body is not a page of a backup: " + e.getMessage());

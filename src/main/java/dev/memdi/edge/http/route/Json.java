@@ -2,13 +2,16 @@ package dev.memdi.edge.http.route;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.memdi.api.Bytes;
+import dev.memdi.api.codec.DecodeBudget;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -25,6 +28,12 @@ import java.util.Optional;
  */
 public final class Json {
   public static final String BASE64 = "Base64";
+
+  /** The tree of a smaller body can't take much memory. */
+  private static final int MAX_UNCOUNTED_BYTES = 4096;
+
+  /** What an object, an array or the name of a field counts. */
+  private static final int STRUCTURE_BYTES = 128;
 
   /** Sets no limit on strings, since the size of the whole body is limited before. */
   private static final JsonMapper MAPPER =
@@ -123,9 +132,12 @@ public final class Json {
   }
 
   /** Parses a body that must be a JSON object. */
-  public static JsonFields read(Bytes body) {
+  public static JsonFields read(Bytes body, DecodeBudget budget) {
     JsonNode node;
     try {
+      if (body.length() > MAX_UNCOUNTED_BYTES) {
+        charge(body, budget);
+      }
       node = MAPPER.readTree(body.array());
     } catch (JsonProcessingException e) {
       String place =
@@ -138,5 +150,16 @@ public final class Json {
       throw new UncheckedIOException(e); // can't happen: the body is in memory
     }
     return JsonFields.of(node, "the body");
+  }
+
+  /** Counts the nodes of the tree before it is built. */
+  private static void charge(Bytes body, DecodeBudget budget) throws IOException {
+    try (JsonParser parser = MAPPER.createParser(body.array())) {
+      for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
+        if (!token.isStructEnd()) {
+          budget.charge(token.isScalarValue() ? DecodeBudget.STRING : STRUCTURE_BYTES);
+        }
+      }
+    }
   }
 }

@@ -1,8 +1,10 @@
 package dev.memdi.edge.http.route;
 
+import static java.util.HexFormat.fromHexDigit;
+import static java.util.HexFormat.isHexDigit;
+
 import dev.memdi.api.Bytes;
-import java.util.Arrays;
-import java.util.HexFormat;
+import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /**
@@ -25,26 +27,38 @@ public final class PercentCoding {
     return decode(text, true);
   }
 
+  /** Decodes a part of a form's body, in which bytes that are not ASCII stand for themselves. */
+  public static Optional<Bytes> decodeForm(Bytes form, int from, int to) {
+    return decode(form.array(), from, to, true);
+  }
+
   private static Optional<Bytes> decode(String text, boolean plusIsSpace) {
-    byte[] bytes = new byte[text.length()];
-    int length = 0;
     for (int i = 0; i < text.length(); i++) {
-      char c = text.charAt(i);
-      if (c == '%') {
-        if (i + 2 >= text.length()
-            || !HexFormat.isHexDigit(text.charAt(i + 1))
-            || !HexFormat.isHexDigit(text.charAt(i + 2))) {
-          return Optional.empty();
-        }
-        bytes[length++] = (byte) HexFormat.fromHexDigits(text, i + 1, i + 3);
-        i += 2;
-      } else if (c > 0x7e) {
+      if (text.charAt(i) > 0x7e) {
         return Optional.empty(); // only ASCII: the encoding of other characters is unknown
-      } else {
-        bytes[length++] = (byte) (plusIsSpace && c == '+' ? ' ' : c);
       }
     }
-    return Optional.of(Bytes.wrap(length == bytes.length ? bytes : Arrays.copyOf(bytes, length)));
+    return decode(text.getBytes(StandardCharsets.ISO_8859_1), 0, text.length(), plusIsSpace);
+  }
+
+  private static Optional<Bytes> decode(byte[] text, int from, int to, boolean plusIsSpace) {
+    int length = 0;
+    for (int i = from; i < to; i += text[i] == '%' ? 3 : 1) {
+      length++;
+    }
+    byte[] bytes = new byte[length];
+    for (int i = from, at = 0; i < to; i++, at++) {
+      byte c = text[i];
+      if (c != '%') {
+        bytes[at] = plusIsSpace && c == '+' ? (byte) ' ' : c;
+      } else if (i + 2 < to && isHexDigit(text[i + 1] & 0xff) && isHexDigit(text[i + 2] & 0xff)) {
+        bytes[at] = (byte) (fromHexDigit(text[i + 1]) << 4 | fromHexDigit(text[i + 2]));
+        i += 2;
+      } else {
+        return Optional.empty();
+      }
+    }
+    return Optional.of(Bytes.wrap(bytes));
   }
 
   /**

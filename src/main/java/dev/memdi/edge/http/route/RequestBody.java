@@ -2,6 +2,7 @@ package dev.memdi.edge.http.route;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.codec.DecodeBudget;
 import dev.memdi.config.RequestDefaults;
 import dev.memdi.routing.memory.InputBudget;
 import java.io.ByteArrayOutputStream;
@@ -30,6 +31,8 @@ public final class RequestBody {
   private static final long DROPPED = 2L << 30;
 
   private static final Duration DROPPING = Duration.ofSeconds(10);
+
+  private static final int UNCOUNTED_ITEMS = 64 * 1024;
 
   private final HttpRequest request;
   private final RequestEntity entity;
@@ -64,16 +67,34 @@ public final class RequestBody {
     return Gzip.unpack(packed, what, limit, this::take);
   }
 
-  private boolean take(int bytes) {
+  /** Limits the items of the body. They count as an upload, if they take more than the body. */
+  public DecodeBudget decodeBudget() {
+    long limit = backend.settings().limits().message();
+    return new DecodeBudget(
+        limit,
+        refusal -> new Rejection(Problem.of(refusal)),
+        total -> {
+          long more = Math.min(total, limit) - held.get();
+          if (more > UNCOUNTED_ITEMS && !take(more)) {
+            throw new Rejection(Problem.noRoom());
+          }
+        });
+  }
+
+  private boolean take(long bytes) {
     if (!backend.uploads().take(bytes)) {
       return false;
     }
     return backend.memory().admits(input, held.addAndGet(bytes));
   }
 
-  private void giveBack() {
-    backend.uploads().giveBack(held.getAndSet(0));
-    input.holds(0);
+  /** Releases the memory of the body and its items. */
+  public void giveBack() {
+    long bytes = held.getAndSet(0);
+    if (bytes > 0) {
+      backend.uploads().giveBack(bytes);
+      input.holds(0);
+    }
   }
 
   /** The body as received; it may be {@code more} bytes longer than the limit. */

@@ -84,7 +84,8 @@ public final class RequestContext {
 
   /** Reads the body, which must be a JSON object. */
   public CompletionStage<JsonFields> json() {
-    return body.read("the body", limits().message()).thenApply(Json::read);
+    return body.read("the body", limits().message())
+        .thenApply(bytes -> Json.read(bytes, body.decodeBudget()));
   }
 
   /** Is triggered when the client has closed its side of the connection. */

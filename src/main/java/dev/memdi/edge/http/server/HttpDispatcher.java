@@ -92,6 +92,7 @@ public final class HttpDispatcher {
     String method = route.map(r -> r.method().value()).orElse(RequestTimers.NO_ROUTE);
     CompletionStage<HttpResponse> whole =
         answer.handle((response, failure) -> {
+          body.giveBack();
           if (failure == null) {
             timers.stop(sample, method, template, RequestTimers.DONE);
             return current(request, response);

@@ -6,11 +6,15 @@ import static dev.memdi.edge.resp.command.CommandRow.server;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Keyspace;
+import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.codec.ByteReader;
+import dev.memdi.api.codec.DecodeBudget;
 import dev.memdi.api.codec.MalformedBytesException;
+import dev.memdi.client.protocol.ClientAnswer;
 import dev.memdi.client.protocol.ClientMessage;
 import dev.memdi.client.protocol.ClusterMap;
+import dev.memdi.client.protocol.NodeAnswer;
 import dev.memdi.client.protocol.NumberedRequest;
 import dev.memdi.client.protocol.RequestOptions;
 import dev.memdi.cluster.admission.SealScope;
@@ -18,6 +22,7 @@ import dev.memdi.command.CommandException;
 import dev.memdi.config.Limits;
 import dev.memdi.config.RequestDefaults;
 import dev.memdi.edge.resp.client.PacedRequests;
+import dev.memdi.edge.resp.client.PushedAnswers;
 import dev.memdi.edge.resp.cluster.RedisNode;
 import dev.memdi.edge.resp.cluster.SlotMap;
 import dev.memdi.edge.resp.command.CommandRow;
@@ -128,7 +133,11 @@ public final class MemdiCommands {
     Bytes bytes = joined(call.words().subList(2, call.size()));
     List<ClientMessage> requests;
     try {
-      requests = ClientMessage.readAll(new ByteReader(bytes));
+      long limit = call.backend().settings().limits().message();
+      var budget = new DecodeBudget(limit, CommandException::new, _ -> {});
+      requests = ClientMessage.readAll(new ByteReader(bytes, budget));
+    } catch (CommandException tooLarge) {
+      return refuse(call, ClientMessage.readSequence(new ByteReader(bytes)), tooLarge.refusal());
     } catch (MalformedBytesException | IllegalArgumentException e) {
       throw new CommandException("ERR malformed request, nothing was done: " + e.getMessage());
     }
@@ -141,6 +150,17 @@ public final class MemdiCommands {
         call,
         patience,
         () -> seals.isKnown() || patience == 0 ? whenUsersAreKnown(call, start) : start.get());
+  }
+
+  /** A client sends a large request alone. After an error reply, it would reconnect and retry. */
+  private static Plan refuse(Call call, long sequence, Refusal refusal) {
+    return new Plan.Now(() -> {
+      PushedAnswers answers = call.client().answers();
+      answers.owe();
+      NodeAnswer answer = new ClientAnswer(sequence, false, new Outcome.Refused(refusal));
+      answers.end(answers.begin(0, false), false, answer);
+      return NONE;
+    });
   }
 
   private static Plan whenUsersAreKnown(Call call, Supplier<Plan> rest) {
