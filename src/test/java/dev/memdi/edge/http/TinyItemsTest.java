@@ -53,6 +53,14 @@ class TinyItemsTest extends HttpEdgeFixture {
   }
 
   @Test
+  void stringThatNoValueCanBeIsRefusedBeforeItIsDecoded() {
+    post("/mget", "{\"other\": \"\\\"" + "x".repeat(1 << 20) + "\"}")
+        .isProblem(413, "too-large", "refused", "memdi.limits.value");
+    post("/mget", "{\"other\": \"" + "\\u0041".repeat(200_000) + "\"}")
+        .isProblem(400, "invalid", "refused", "'keys' is missing");
+  }
+
+  @Test
   void partsOfAPageShareOneBudget() {
     assertRefused(postPage(70_000, 1));
     assertRefused(postPage(100, 3_500));

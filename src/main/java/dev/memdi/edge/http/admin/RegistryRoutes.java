@@ -50,7 +50,7 @@ public final class RegistryRoutes {
         .thenApply(body -> {
           NodeRegistry.Entry entry =
               entry(
-                  Json.read(body, context.body().decodeBudget()),
+                  Json.read(body, context.body().decodeBudget(), context.limits()),
                   context.node().caller().origin().address());
           if (!context.backend().registry().report(entry, now())) {
             throw new Rejection(ProblemType.BUSY, "too many nodes have reported");

@@ -12,6 +12,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.codec.DecodeBudget;
+import dev.memdi.config.Limits;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -34,6 +35,9 @@ public final class Json {
 
   /** What an object, an array or the name of a field counts. */
   private static final int STRUCTURE_BYTES = 128;
+
+  /** Shorter strings are decoded with any limit, since not all of them are values. */
+  private static final int MIN_STRING_LIMIT = 1 << 20;
 
   /** Sets no limit on strings, since the size of the whole body is limited before. */
   private static final JsonMapper MAPPER =
@@ -132,11 +136,11 @@ public final class Json {
   }
 
   /** Parses a body that must be a JSON object. */
-  public static JsonFields read(Bytes body, DecodeBudget budget) {
+  public static JsonFields read(Bytes body, DecodeBudget budget, Limits limits) {
     JsonNode node;
     try {
       if (body.length() > MAX_UNCOUNTED_BYTES) {
-        charge(body, budget);
+        charge(body, budget, limits);
       }
       node = MAPPER.readTree(body.array());
     } catch (JsonProcessingException e) {
@@ -152,14 +156,33 @@ public final class Json {
     return JsonFields.of(node, "the body");
   }
 
-  /** Counts the nodes of the tree before it is built. */
-  private static void charge(Bytes body, DecodeBudget budget) throws IOException {
+  /** Counts the nodes of the tree before it is built, and refuses a string that no value can be. */
+  private static void charge(Bytes body, DecodeBudget budget, Limits limits) throws IOException {
+    long longest = Math.max(MIN_STRING_LIMIT, limits.value() * 4L / 3 + 4); // in base64
     try (JsonParser parser = MAPPER.createParser(body.array())) {
       for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
+        if (token == JsonToken.VALUE_STRING
+            && body.length() > longest
+            && length(body, parser.currentTokenLocation().getByteOffset()) > longest) {
+          throw new Rejection(Problem.tooLong("the value", limits.value()));
+        }
         if (!token.isStructEnd()) {
           budget.charge(token.isScalarValue() ? DecodeBudget.STRING : STRUCTURE_BYTES);
         }
       }
     }
+  }
+
+  /**
+   * The length of the string at {@code quote}, with one byte for each escape. The parser would need
+   * two bytes of heap for each. A body that is not UTF-8 has no offsets, which counts as 0.
+   */
+  private static int length(Bytes body, long quote) {
+    byte[] json = body.array();
+    int length = 0;
+    for (int at = (int) quote + 1; quote >= 0 && at < json.length && json[at] != '"'; length++) {
+      at += json[at] != '\\' ? 1 : at + 1 < json.length && json[at + 1] == 'u' ? 6 : 2;
+    }
+    return length;
   }
 }

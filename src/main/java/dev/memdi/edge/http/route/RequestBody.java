@@ -180,7 +180,7 @@ public final class RequestBody {
     private final String what;
     private final long limit;
     private final long more;
-    private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    private ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     private Optional<Problem> problem = Optional.empty();
     private long dropped;
 
@@ -216,7 +216,9 @@ public final class RequestBody {
       if (problem.isPresent()) {
         throw new Rejection(problem.get());
       }
-      return Bytes.wrap(bytes.toByteArray());
+      Bytes whole = Bytes.wrap(bytes.toByteArray());
+      bytes = new ByteArrayOutputStream(0); // this object outlives the decoding of the body
+      return whole;
     }
   }
 }

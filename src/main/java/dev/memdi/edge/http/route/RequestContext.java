@@ -85,7 +85,7 @@ public final class RequestContext {
   /** Reads the body, which must be a JSON object. */
   public CompletionStage<JsonFields> json() {
     return body.read("the body", limits().message())
-        .thenApply(bytes -> Json.read(bytes, body.decodeBudget()));
+        .thenApply(bytes -> Json.read(bytes, body.decodeBudget(), limits()));
   }
 
   /** Is triggered when the client has closed its side of the connection. */
