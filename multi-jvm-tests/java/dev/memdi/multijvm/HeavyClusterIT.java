@@ -41,6 +41,10 @@ class HeavyClusterIT {
         assertThat(write(cluster, 3, _ -> new String[] {"MSET", "{t}1", value, "{t}2", value}))
             .allMatch(reply -> reply.contains("memdi.limits.") || reply.contains("try again"));
         write(cluster, 6, i -> new String[] {"SET", "k" + i, value});
+        write(cluster, 3, i -> new String[] {"SADD", "k" + i, value});
+        for (int bytes : new int[] {16_000_000, 13_500_000, 9_000_000}) {
+          write(cluster, 3, i -> new String[] {"ZINCRBY", "k" + i, "1", value.substring(0, bytes)});
+        }
         for (int bytes : new int[] {10_500_000, 8_000_000, 5_400_000, 3_600_000}) {
           String part = value.substring(0, bytes);
           write(cluster, 3, i -> new String[] {"MSET", "{" + i + "}1", part, "{" + i + "}2", part});

@@ -10,10 +10,13 @@ import org.junit.jupiter.api.io.TempDir;
 /** No command ends a node with a small heap: see {@link HeavyCommands}. */
 @Tag("long")
 class HeavyCommandsIT {
+  /** A slice has time for only a part of the table. Its seed chooses which. */
+  private static final int STRIDE = System.getProperty("slice") == null ? 1 : 4;
+
   @Test
   void noCommandEndsANode(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder) throws Exception {
     try (SmallHeaps cluster = new SmallHeaps(1, Map.of(), folder)) {
-      new HeavyCommands(cluster).run(1);
+      new HeavyCommands(cluster).run(STRIDE);
     }
   }
 }

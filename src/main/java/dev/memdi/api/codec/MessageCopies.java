@@ -2,6 +2,7 @@ package dev.memdi.api.codec;
 
 import dev.memdi.api.Operation;
 import dev.memdi.api.Refusal;
+import dev.memdi.api.Step;
 import dev.memdi.api.WriteBounds;
 import java.util.Optional;
 
@@ -25,15 +26,21 @@ public final class MessageCopies {
    * The copies that count for a large write. None count for one value that memdi 0.2 could store,
    * so that a restore can always write it.
    *
-   * @param oversized whether it is larger than a request of that release. Only these get a margin.
+   * @param oversized whether it is larger than a request of that release.
    */
   public static int of(Operation.Write write, long bytes, boolean oversized) {
     if (write instanceof Operation.Exec) {
       return COORDINATED;
-    } else if (oversized) {
+    } else if (oversized || hasCommand(write)) {
       return COUNT;
     }
     return bytes > EARLIER_VALUE ? AT_ONCE : 0;
+  }
+
+  /** A command's function makes further copies: a sorted set stores each member twice. */
+  private static boolean hasCommand(Operation.Write write) {
+    return write instanceof Operation.Steps all
+        && all.steps().stream().anyMatch(Step.Call.class::isInstance);
   }
 
   /**

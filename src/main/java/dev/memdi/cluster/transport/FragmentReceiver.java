@@ -14,6 +14,9 @@ final class FragmentReceiver {
   /** More than a sender waits, so that no late fragment begins its message again. */
   private static final int SILENT_TICKS = 2 * FragmentSender.SILENT_TICKS;
 
+  /** Garbage can make a heap look full, and two nodes can wait for each other. */
+  static final int MAX_HEAP_TICKS = 32;
+
   private record Source(ActorPath sender, long id) {}
 
   private static final class Arrival {
@@ -22,6 +25,7 @@ final class FragmentReceiver {
     byte @Nullable [] message;
     int received;
     int silentTicks;
+    int heapTicks = -1; // since it began to wait for the heap
     boolean decoding;
     boolean ended;
 
@@ -93,7 +97,7 @@ final class FragmentReceiver {
           length,
           header.from().path().address());
       end(arrival);
-    } else if (hasRoom(arrival)) {
+    } else if (hasRoom(arrival) && !waitsForHeap(arrival)) {
       arrival.message = new byte[length];
     }
     return arrival;
@@ -115,6 +119,17 @@ final class FragmentReceiver {
     return held == 0 || held + arrival.length <= heap / (isSmall(arrival) ? 8 : 16);
   }
 
+  /**
+   * A delivered message lives on in logs, queues and further transfers. Only the real heap shows
+   * when those copies are gone. A replica can't refuse an entry, so it delays the next one.
+   */
+  private boolean waitsForHeap(Arrival arrival) {
+    boolean waits =
+        !isSmall(arrival) && arrival.heapTicks < MAX_HEAP_TICKS && !host.hasHeapFor(arrival.length);
+    arrival.heapTicks = waits ? Math.max(0, arrival.heapTicks) : arrival.heapTicks;
+    return waits;
+  }
+
   private boolean isSmall(Arrival arrival) {
     return arrival.length <= heap / 64;
   }
@@ -131,6 +146,7 @@ final class FragmentReceiver {
     arrivals
         .values()
         .removeIf(arrival -> {
+          arrival.heapTicks += arrival.heapTicks < 0 ? 0 : 1;
           if (++arrival.silentTicks > FragmentSender.SILENT_TICKS && !arrival.decoding) {
             end(arrival);
           }

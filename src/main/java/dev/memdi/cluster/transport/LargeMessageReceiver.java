@@ -169,6 +169,11 @@ public final class LargeMessageReceiver {
     }
 
     @Override
+    public boolean hasHeapFor(int length) {
+      return transfers.hasHeapFor(length);
+    }
+
+    @Override
     public void count(ActorRef<?> to, long more) {
       transfers.count(to, more);
     }

@@ -2,6 +2,7 @@ package dev.memdi.cluster.transport;
 
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongPredicate;
 import org.apache.pekko.actor.ActorPath;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -27,6 +28,7 @@ public final class Transfers implements Extension {
   private final Map<ActorPath, Long> bytesByReceiver = new ConcurrentHashMap<>();
   private volatile @Nullable ActorRef<LargeMessageReceiver.Command> actor;
   private volatile boolean allowed;
+  private volatile LongPredicate hasHeapFor = _ -> true;
 
   private Transfers(ActorSystem<?> system) {
     this.system = system;
@@ -39,6 +41,15 @@ public final class Transfers implements Extension {
   /** Sets whether all nodes can join fragments. */
   public void allow(boolean allNodesCan) {
     allowed = allNodesCan;
+  }
+
+  /** Sets the test whether the heap has room for the copies of a message of a given length. */
+  public void receiveIf(LongPredicate test) {
+    hasHeapFor = test;
+  }
+
+  boolean hasHeapFor(long length) {
+    return hasHeapFor.test(length);
   }
 
   void runBy(ActorRef<LargeMessageReceiver.Command> started) {

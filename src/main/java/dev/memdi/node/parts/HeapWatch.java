@@ -3,6 +3,8 @@ package dev.memdi.node.parts;
 import com.sun.management.GarbageCollectionNotificationInfo;
 import com.sun.management.HotSpotDiagnosticMXBean;
 import dev.memdi.api.Clock;
+import dev.memdi.api.codec.MessageCopies;
+import dev.memdi.cluster.transport.Transfers;
 import dev.memdi.routing.memory.HeapGuard;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
@@ -21,12 +23,12 @@ import javax.management.NotificationListener;
 import javax.management.openmbean.CompositeData;
 import org.apache.pekko.actor.typed.ActorSystem;
 
-/** Reports the JVM's garbage collections to a {@link HeapGuard}. */
+/** Reports the JVM's heap to the {@link HeapGuard}, and to the receiver of large messages. */
 public final class HeapWatch implements NotificationListener {
-  private static final Duration MIN_REST = Duration.ofSeconds(5);
+  private static final Duration MIN_REST = Duration.ofMillis(500);
 
   /** A collection takes CPU time, so the rest after it is this many times as long. */
-  private static final int REST_FACTOR = 20;
+  private static final int REST_FACTOR = 4;
 
   /** These collect nothing of the old generation, or only its empty regions. */
   private static final Set<String> LEAVE_OLD_GARBAGE =
@@ -34,11 +36,11 @@ public final class HeapWatch implements NotificationListener {
 
   private final HeapGuard guard;
   private final Clock clock;
-  private final List<String> pools =
+  private final List<MemoryPoolMXBean> pools =
       ManagementFactory.getMemoryPoolMXBeans().stream()
           .filter(pool -> pool.getType() == MemoryType.HEAP)
-          .map(MemoryPoolMXBean::getName)
-          .filter(name -> !name.contains("Eden")) // the pauses of a marking do not empty it
+          .filter(
+              pool -> !pool.getName().contains("Eden")) // the pauses of a marking do not empty it
           .toList();
   private final AtomicBoolean collecting = new AtomicBoolean();
   private volatile long restsUntil;
@@ -52,7 +54,11 @@ public final class HeapWatch implements NotificationListener {
   /** Watches until the actor system has stopped. */
   public static void start(ActorSystem<?> system, HeapGuard guard, Clock clock) {
     HeapWatch watch = new HeapWatch(guard, clock);
-    guard.start(clock::nanos, collectsConcurrently() ? watch::collectSoon : () -> {});
+    boolean concurrent = collectsConcurrently();
+    guard.start(clock::nanos, concurrent ? watch::collectSoon : () -> {});
+    if (concurrent) { // else garbage would delay each large message
+      Transfers.of(system).receiveIf(watch::hasRoomForCopies);
+    }
     for (Object collector : ManagementFactory.getGarbageCollectorMXBeans()) {
       if (collector instanceof NotificationEmitter emitter) {
         emitter.addNotificationListener(watch, null, null);
@@ -83,7 +89,7 @@ public final class HeapWatch implements NotificationListener {
     var collection =
         GarbageCollectionNotificationInfo.from((CompositeData) notification.getUserData());
     Map<String, MemoryUsage> after = collection.getGcInfo().getMemoryUsageAfterGc();
-    long used = pools.stream().mapToLong(it -> used(after, it)).sum();
+    long used = pools.stream().mapToLong(it -> used(after, it.getName())).sum();
     long max = Runtime.getRuntime().maxMemory();
     if (used == 0) {
       return; // the pauses of ZGC and Shenandoah report nothing
@@ -97,6 +103,15 @@ public final class HeapWatch implements NotificationListener {
   private static long used(Map<String, MemoryUsage> all, String pool) {
     MemoryUsage usage = all.get(pool);
     return usage == null ? 0 : usage.getUsed();
+  }
+
+  private boolean hasRoomForCopies(long bytes) {
+    long used = pools.stream().mapToLong(pool -> pool.getUsage().getUsed()).sum();
+    boolean fits = used + (MessageCopies.AT_ONCE + 1) * bytes <= Runtime.getRuntime().maxMemory();
+    if (!fits) {
+      collectSoon();
+    }
+    return fits;
   }
 
   private void collectSoon() {

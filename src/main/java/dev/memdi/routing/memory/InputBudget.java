@@ -76,11 +76,14 @@ public final class InputBudget {
     return bytes > limit / 16;
   }
 
-  /** Large writes take turns, so only the largest needs room for its copies. */
+  /**
+   * Large writes take turns, so only the largest needs room for its copies. Those of other nodes'
+   * writes get room for two more.
+   */
   private boolean lacksRoomForCopies(long others) {
     long inFlight = writes.inFlight();
     long largest = large.stream().mapToLong(part -> part.request).max().orElse(0);
-    long copies = Math.max((MessageCopies.AT_ONCE - 1) * largest, writes.copies());
+    long copies = Math.max((MessageCopies.AT_ONCE + 1) * largest, writes.copies());
     return others + inFlight > limit / 8 && copies > 0 && held.get() + copies > writes.room();
   }
 

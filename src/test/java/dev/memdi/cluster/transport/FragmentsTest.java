@@ -25,6 +25,7 @@ class FragmentsTest {
   private final Deque<Fragment> network = new ArrayDeque<>();
   private final List<byte[]> delivered = new ArrayList<>();
   private Predicate<Fragment> loses = _ -> false;
+  private boolean hasHeap = true;
   private long underWay;
   private long sentBytes;
 
@@ -53,6 +54,11 @@ class FragmentsTest {
         public void deliver(Fragment.Header header, byte[] message, Runnable then) {
           delivered.add(message);
           then.run();
+        }
+
+        @Override
+        public boolean hasHeapFor(int length) {
+          return hasHeap;
         }
 
         @Override
@@ -116,6 +122,22 @@ class FragmentsTest {
     byte[] small = send(third, 100);
     runToTheEnd(100);
     assertThat(delivered).containsExactly(small, largest, large);
+  }
+
+  @Test
+  void largeMessageWaitsForTheRealHeapButNotForEver() {
+    hasHeap = false;
+    byte[] large = send(one, 200);
+    byte[] small = send(other, 100);
+    for (int i = 1; i < FragmentReceiver.MAX_HEAP_TICKS; i++) {
+      carry(1000);
+      sender.tick();
+      receiver.tick();
+    }
+    assertThat(delivered).containsExactly(small);
+
+    runToTheEnd(10);
+    assertThat(delivered).containsExactly(small, large);
   }
 
   @Test

@@ -11,7 +11,7 @@ class BudgetsTest {
 
   @Test
   void requestsLeaveRoomForTheCopiesOfTheLargest() {
-    InputBudget budget = new InputBudget(64 * MIB, 16 * KIB, new WriteBudget(() -> 100 * MIB));
+    InputBudget budget = new InputBudget(64 * MIB, 16 * KIB, new WriteBudget(() -> 132 * MIB));
     InputBudget.Part large = budget.part();
     InputBudget.Part other = budget.part();
     large.holds(30 * MIB);
