@@ -177,6 +177,17 @@ class HeavyConnectionsIT {
     assertThat(results).containsAnyOf("done", "200", "201", "204");
   }
 
+  @Test
+  void jsonWithWideTextIsRefusedIfItsCopiesDoNotFit() throws Exception {
+    cluster.fill(SmallHeaps.Fill.FULL);
+    for (int bytes : new int[] {16_000_000, 7_500_000}) {
+      String body = "{\"keys\": [\"€" + "x".repeat(bytes) + "\"]}";
+
+      assertThat(node.send("POST", "/mget", BodyPublishers.ofString(body)).body())
+          .contains(bytes > 8_000_000 ? "memdi.limits.command-memory" : "memdi.limits.key");
+    }
+  }
+
   private String setInJava(int number, byte[] value) {
     try (MemdiClient client = MemdiClient.connect("memdi://127.0.0.1:" + node.respPort())) {
       return client

@@ -43,14 +43,20 @@ class ClientsOfAllNodesTest {
   @Test
   void aListOverTheLimitIsRefusedAndNotCutShort() {
     List<RawRespClient> named =
-        Stream.generate(() -> RespNode.sharedThree().raw(0)).limit(5).toList();
+        Stream.generate(() -> RespNode.sharedThree().raw(0)).limit(100).toList();
     try {
-      named.forEach(client -> client.call("CLIENT", "SETNAME", "n".repeat(1 << 20)));
+      named.forEach(client -> name(client, "n".repeat(16_000)));
       assertThat(a.call("CLIENT", "LIST")).startsWith("-ERR").contains("memdi.limits.message");
     } finally {
-      named.forEach(client -> client.call("CLIENT", "SETNAME", "")); // the nodes are shared
+      named.forEach(client -> name(client, "")); // the nodes are shared
       named.forEach(RawRespClient::close);
     }
+  }
+
+  private static void name(RawRespClient client, String name) {
+    assertThat(client.call("CLIENT", "SETNAME", name)).isEqualTo("+OK");
+    assertThat(client.call("CLIENT", "SETINFO", "LIB-NAME", name)).isEqualTo("+OK");
+    assertThat(client.call("CLIENT", "SETINFO", "LIB-VER", name)).isEqualTo("+OK");
   }
 
   @Test

@@ -11,6 +11,7 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.memdi.api.Bytes;
+import dev.memdi.api.Refusal;
 import dev.memdi.api.codec.DecodeBudget;
 import dev.memdi.config.Limits;
 import java.io.ByteArrayOutputStream;
@@ -32,6 +33,9 @@ public final class Json {
 
   /** The tree of a smaller body can't take much memory. */
   private static final int MAX_UNCOUNTED_BYTES = 4096;
+
+  /** The parser's buffer, its builder, the string and its encoding, in sizes of the body. */
+  private static final int COPIES_OF_WIDE_TEXT = 10;
 
   /** What an object, an array or the name of a field counts. */
   private static final int STRUCTURE_BYTES = 128;
@@ -133,6 +137,26 @@ public final class Json {
 
   public static String base64(Bytes bytes) {
     return Base64.getEncoder().encodeToString(bytes.array());
+  }
+
+  /**
+   * Refuses a body whose text would not fit into that much heap. One character beyond Latin-1
+   * doubles the size of each copy of its string.
+   */
+  static void checkHeap(Bytes body, long room) {
+    long needed = (long) COPIES_OF_WIDE_TEXT * body.length();
+    if (needed > room && mayHaveWideText(body)) {
+      throw new Rejection(Problem.of(new Refusal.TooLarge(Refusal.TooLarge.MEMORY, needed, room)));
+    }
+  }
+
+  private static boolean mayHaveWideText(Bytes body) {
+    for (int i = 0; i < body.length() - 1; i++) {
+      if ((body.at(i) & 0x80) != 0 || (body.at(i) == '\\' && body.at(i + 1) == 'u')) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Parses a body that must be a JSON object. */

@@ -85,7 +85,10 @@ public final class RequestContext {
   /** Reads the body, which must be a JSON object. */
   public CompletionStage<JsonFields> json() {
     return body.read("the body", limits().message())
-        .thenApply(bytes -> Json.read(bytes, body.decodeBudget(), limits()));
+        .thenApply(bytes -> {
+          Json.checkHeap(bytes, backend().memory().roomForRequests());
+          return Json.read(bytes, body.decodeBudget(), limits());
+        });
   }
 
   /** Is triggered when the client has closed its side of the connection. */

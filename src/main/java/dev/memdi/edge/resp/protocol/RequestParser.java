@@ -176,12 +176,17 @@ final class RequestParser {
   /** The memory of the words of an incomplete request. */
   long parsed() {
     long arrived = bulk == NONE ? weight : weight - bulk + gathered;
-    return error != null ? 0 : arrived + (long) WORD_BYTES * words.size();
+    return error != null ? 0 : arrived + overhead();
   }
 
   /** Like {@link #parsed}, with the whole announced length of the current word. */
   long announced() {
-    return error != null ? 0 : weight + (long) WORD_BYTES * words.size();
+    return error != null ? 0 : weight + overhead();
+  }
+
+  /** That of a few words is left out, so that {@code CLIENT LIST} shows what Redis shows. */
+  private long overhead() {
+    return (long) WORD_BYTES * Math.max(0, words.size() - USUAL_WORDS);
   }
 
   /** Reads the start of a request; false if it needs more input. */
