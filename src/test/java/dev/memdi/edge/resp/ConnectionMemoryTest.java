@@ -2,6 +2,7 @@ package dev.memdi.edge.resp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.client.protocol.ClusterMap;
 import dev.memdi.edge.resp.ExampleRequests.Example;
 import dev.memdi.edge.resp.client.Client;
 import dev.memdi.edge.resp.dispatch.RespBackend;
@@ -138,6 +139,17 @@ class ConnectionMemoryTest {
       assertThat(other.call("PSUBSCRIBE", large)).endsWith(":1]");
     }
     Await.until("the release", () -> Await.unless(memory.state().held() == 0, "some is held"));
+  }
+
+  /** Otherwise the client would wait for ever, if it took the error for the reply to a PING. */
+  @Test
+  void skippedRequestEndsTheConnectionOfAJavaClient() {
+    try (RawRespClient client = node.raw(0)) {
+      client.call("MEMDI", "HELLO", "" + ClusterMap.VERSION_WITH_EVICTIONS);
+
+      assertThat(client.call("MEMDI", "DO", "x".repeat(2 << 20))).contains("over the limit");
+      assertThat(client.read()).isEqualTo("closed");
+    }
   }
 
   @Test

@@ -136,6 +136,10 @@ public final class CommandDispatcher {
       Client client,
       RuntimeException e,
       String line) {
+    if (request.error() != null && client.isJavaClient()) {
+      // The error names no request, and the client may take it for the reply to a later PING.
+      client.closeSoon();
+    }
     Transaction open = client.transaction().orElse(null);
     if (open != null) {
       open.abort();
