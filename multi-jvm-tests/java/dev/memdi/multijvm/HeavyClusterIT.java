@@ -1,25 +1,18 @@
 package dev.memdi.multijvm;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
-import java.util.Random;
-import java.util.function.IntFunction;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** No request ends one of three nodes with small heaps, also if it comes through all at once. */
+/** No command ends one of three nodes with small heaps, also if it comes through all at once. */
 @Tag("long")
-@Execution(ExecutionMode.SAME_THREAD)
 class HeavyClusterIT {
   /** The seed chooses one of that many commands. {@code -Dheavy.stride=1} tries all. */
-  private static final int STRIDE = Integer.getInteger("heavy.stride", 8);
+  private static final int STRIDE =
+      Integer.getInteger("heavy.stride", System.getProperty("slice") == null ? 8 : 24);
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   private Path folder;
@@ -29,38 +22,5 @@ class HeavyClusterIT {
     try (SmallHeaps cluster = new SmallHeaps(3, Map.of(), folder)) {
       new HeavyCommands(cluster).run(STRIDE);
     }
-  }
-
-  /** Random bytes, since the log and the commits compress others. */
-  @Test
-  void largestWritesEndNoNode() throws Exception {
-    String value = new String(new Random(1).ints(16_000_000, '!', '~').toArray(), 0, 16_000_000);
-    try (SmallHeaps cluster = new SmallHeaps(3, Map.of(), folder)) {
-      for (SmallHeaps.Fill fill : List.of(SmallHeaps.Fill.TWO_THIRDS, SmallHeaps.Fill.FULL)) {
-        cluster.fill(fill);
-        assertThat(write(cluster, 3, _ -> new String[] {"MSET", "{t}1", value, "{t}2", value}))
-            .allMatch(reply -> reply.contains("memdi.limits.") || reply.contains("try again"));
-        write(cluster, 6, i -> new String[] {"SET", "k" + i, value});
-        write(cluster, 3, i -> new String[] {"SADD", "k" + i, value});
-        for (int bytes : new int[] {16_000_000, 13_500_000, 9_000_000}) {
-          write(cluster, 3, i -> new String[] {"ZINCRBY", "k" + i, "1", value.substring(0, bytes)});
-        }
-        for (int bytes : new int[] {10_500_000, 8_000_000, 5_400_000, 3_600_000}) {
-          String part = value.substring(0, bytes);
-          write(cluster, 3, i -> new String[] {"MSET", "{" + i + "}1", part, "{" + i + "}2", part});
-          write(cluster, 3, i -> new String[] {"MSET", "a" + i, part, "b" + i, part});
-        }
-      }
-    }
-  }
-
-  private static List<String> write(SmallHeaps cluster, int clients, IntFunction<String[]> request)
-      throws Exception {
-    List<String> replies =
-        SmallHeaps.atOnce(clients, i -> HeavyCommands.send(cluster, i, request.apply(i), false));
-    System.out.println(replies);
-    cluster.assertAlive(request.apply(0)[0] + " " + request.apply(0)[1]);
-    HeavyCommands.emptyDatabase(cluster);
-    return replies;
   }
 }

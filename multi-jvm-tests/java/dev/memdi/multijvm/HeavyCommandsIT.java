@@ -11,7 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class HeavyCommandsIT {
   /** A slice has time for only a part of the table. Its seed chooses which. */
-  private static final int STRIDE = System.getProperty("slice") == null ? 1 : 4;
+  private static final int STRIDE = System.getProperty("slice") == null ? 1 : 6;
 
   @Test
   void noCommandEndsANode(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder) throws Exception {

@@ -1,9 +1,12 @@
 package dev.memdi.api.codec;
 
+import dev.memdi.api.CommandCall;
+import dev.memdi.api.ElementEdit;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Step;
 import dev.memdi.api.WriteBounds;
+import java.util.List;
 import java.util.Optional;
 
 /** The heap that a large message takes while it is encoded, sent and decoded. */
@@ -20,6 +23,14 @@ public final class MessageCopies {
   /** The largest value of memdi 0.2 with its key. */
   private static final long EARLIER_VALUE = 17 << 20;
 
+  /**
+   * Unlike a string, an element is not stored in pieces. Each snapshot copies it whole, and a
+   * sorted set stores it twice.
+   */
+  private static final int WITH_LARGE_ELEMENT = 16;
+
+  private static final int LARGE_ELEMENT = 1 << 20;
+
   private MessageCopies() {}
 
   /**
@@ -29,18 +40,27 @@ public final class MessageCopies {
    * @param oversized whether it is larger than a request of that release.
    */
   public static int of(Operation.Write write, long bytes, boolean oversized) {
-    if (write instanceof Operation.Exec) {
+    Operation inner = write instanceof Operation.Exec exec ? exec.steps() : write;
+    List<Step> steps = inner instanceof Operation.Steps all ? all.steps() : List.of();
+    if (steps.stream().anyMatch(MessageCopies::hasLargeElement)) {
+      return WITH_LARGE_ELEMENT;
+    } else if (write instanceof Operation.Exec) {
       return COORDINATED;
-    } else if (oversized || hasCommand(write)) {
-      return COUNT;
+    } else if (oversized || steps.stream().anyMatch(Step.Call.class::isInstance)) {
+      return COUNT; // a command's function makes further copies
     }
     return bytes > EARLIER_VALUE ? AT_ONCE : 0;
   }
 
-  /** A command's function makes further copies: a sorted set stores each member twice. */
-  private static boolean hasCommand(Operation.Write write) {
-    return write instanceof Operation.Steps all
-        && all.steps().stream().anyMatch(Step.Call.class::isInstance);
+  private static boolean hasLargeElement(Step step) {
+    return switch (step) {
+      case Step.Call(CommandCall call, _) ->
+          call.words().stream().anyMatch(word -> word.length() > LARGE_ELEMENT);
+      case Step.Alter alter when alter.edit() instanceof ElementEdit.Put put ->
+          put.elements().stream()
+              .anyMatch(it -> it.name().length() + it.value().length() > LARGE_ELEMENT);
+      default -> false;
+    };
   }
 
   /**

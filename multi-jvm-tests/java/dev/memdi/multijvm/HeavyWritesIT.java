@@ -1,0 +1,55 @@
+package dev.memdi.multijvm;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.function.IntFunction;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * The largest writes end none of three nodes with small heaps, if they come through all at once.
+ */
+@Tag("long")
+class HeavyWritesIT {
+  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+  private Path folder;
+
+  /** Random bytes, since the log and the commits compress others. */
+  @Test
+  void largestWritesEndNoNode() throws Exception {
+    String value = new String(new Random(1).ints(16_000_000, '!', '~').toArray(), 0, 16_000_000);
+    try (SmallHeaps cluster = new SmallHeaps(3, Map.of(), folder)) {
+      for (SmallHeaps.Fill fill : List.of(SmallHeaps.Fill.TWO_THIRDS, SmallHeaps.Fill.FULL)) {
+        cluster.fill(fill);
+        assertThat(write(cluster, 3, _ -> new String[] {"MSET", "{t}1", value, "{t}2", value}))
+            .allMatch(reply -> reply.contains("memdi.limits.") || reply.contains("try again"));
+        write(cluster, 6, i -> new String[] {"SET", "k" + i, value});
+        for (int bytes : new int[] {16_000_000, 6_800_000}) {
+          write(cluster, 3, i -> new String[] {"SADD", "k" + i, value.substring(0, bytes)});
+          write(cluster, 3, i -> new String[] {"ZINCRBY", "k" + i, "1", value.substring(0, bytes)});
+        }
+        for (int bytes : new int[] {10_500_000, 8_000_000, 5_400_000, 3_600_000}) {
+          String part = value.substring(0, bytes);
+          write(cluster, 3, i -> new String[] {"MSET", "{" + i + "}1", part, "{" + i + "}2", part});
+          write(cluster, 3, i -> new String[] {"MSET", "a" + i, part, "b" + i, part});
+        }
+      }
+    }
+  }
+
+  private static List<String> write(SmallHeaps cluster, int clients, IntFunction<String[]> request)
+      throws Exception {
+    List<String> replies =
+        SmallHeaps.atOnce(clients, i -> HeavyCommands.send(cluster, i, request.apply(i), false));
+    System.out.println(replies);
+    cluster.assertAlive(request.apply(0)[0] + " " + request.apply(0)[1]);
+    HeavyCommands.emptyDatabase(cluster);
+    return replies;
+  }
+}
