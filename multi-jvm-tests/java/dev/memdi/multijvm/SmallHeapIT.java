@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.Ports;
 import dev.memdi.edge.resp.RawRespClient;
-import dev.memdi.routing.memory.HeapGuard;
 import dev.memdi.testing.Await;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -211,7 +210,7 @@ class SmallHeapIT {
 
   private static void worksOrNamesItsLimit(String what, String reply) {
     if (reply.startsWith("-")) {
-      assertThat(reply).as(what).containsAnyOf("-OOM", "memdi.limits.", HeapGuard.FULL.message());
+      assertThat(reply).as(what).containsAnyOf("-OOM", "memdi.limits.");
     }
   }
 }

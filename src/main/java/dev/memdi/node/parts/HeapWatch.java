@@ -13,9 +13,10 @@ import java.lang.management.MemoryUsage;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import javax.management.ListenerNotFoundException;
 import javax.management.Notification;
 import javax.management.NotificationEmitter;
@@ -26,23 +27,20 @@ import org.apache.pekko.actor.typed.ActorSystem;
 /** Reports the JVM's heap to the {@link HeapGuard}, and to the receiver of large messages. */
 public final class HeapWatch implements NotificationListener {
   private static final Duration MIN_REST = Duration.ofMillis(500);
+  private static final Duration MAX_REST = Duration.ofSeconds(30);
+  private static final int MIXED_COLLECTIONS = 12;
 
   /** A collection takes CPU time, so the rest after it is this many times as long. */
   private static final int REST_FACTOR = 4;
-
-  /** These collect nothing of the old generation, or only its empty regions. */
-  private static final Set<String> LEAVE_OLD_GARBAGE =
-      Set.of("Copy", "PS Scavenge", "G1 Concurrent GC", "ZGC Minor Cycles");
 
   private final HeapGuard guard;
   private final Clock clock;
   private final List<MemoryPoolMXBean> pools =
       ManagementFactory.getMemoryPoolMXBeans().stream()
           .filter(pool -> pool.getType() == MemoryType.HEAP)
-          .filter(
-              pool -> !pool.getName().contains("Eden")) // the pauses of a marking do not empty it
           .toList();
   private final AtomicBoolean collecting = new AtomicBoolean();
+  private final AtomicLong collections = new AtomicLong(MIXED_COLLECTIONS); // since its own last
   private volatile long restsUntil;
 
   private HeapWatch(HeapGuard guard, Clock clock) {
@@ -55,7 +53,7 @@ public final class HeapWatch implements NotificationListener {
   public static void start(ActorSystem<?> system, HeapGuard guard, Clock clock) {
     HeapWatch watch = new HeapWatch(guard, clock);
     boolean concurrent = collectsConcurrently();
-    guard.start(clock::nanos, concurrent ? watch::collectSoon : () -> {});
+    guard.start(clock::nanos, concurrent ? watch::collectUnlessRecent : () -> {});
     if (concurrent) { // else garbage would delay each large message
       Transfers.of(system).receiveIf(watch::hasRoomForCopies);
     }
@@ -73,7 +71,8 @@ public final class HeapWatch implements NotificationListener {
     Predicate<String> isOn = flag -> Boolean.parseBoolean(jvm.getVMOption(flag).getValue());
     return jvm != null
         && (isOn.test("UseZGC")
-            || (isOn.test("UseG1GC") && isOn.test("ExplicitGCInvokesConcurrent")));
+            || (isOn.test("UseG1GC") && isOn.test("ExplicitGCInvokesConcurrent")))
+        && !isOn.test("DisableExplicitGC");
   }
 
   private void leave(NotificationEmitter emitter) {
@@ -89,14 +88,19 @@ public final class HeapWatch implements NotificationListener {
     var collection =
         GarbageCollectionNotificationInfo.from((CompositeData) notification.getUserData());
     Map<String, MemoryUsage> after = collection.getGcInfo().getMemoryUsageAfterGc();
-    long used = pools.stream().mapToLong(it -> used(after, it.getName())).sum();
+    boolean complete = collection.getGcAction().equals("end of major GC");
+    long used =
+        (complete ? pools.stream() : outsideEden())
+            .mapToLong(it -> used(after, it.getName()))
+            .sum();
+    collections.incrementAndGet();
     long max = Runtime.getRuntime().maxMemory();
     if (used == 0) {
       return; // the pauses of ZGC and Shenandoah report nothing
-    } else if (LEAVE_OLD_GARBAGE.contains(collection.getGcName())) {
-      guard.bounded(used, max);
+    } else if (complete) {
+      guard.collected(used, max, true);
     } else {
-      guard.collected(used, max, collection.getGcAction().equals("end of major GC"));
+      guard.bounded(used, max);
     }
   }
 
@@ -105,13 +109,29 @@ public final class HeapWatch implements NotificationListener {
     return usage == null ? 0 : usage.getUsed();
   }
 
+  /** The pauses of a marking do not empty the eden. */
+  private Stream<MemoryPoolMXBean> outsideEden() {
+    return pools.stream().filter(pool -> !pool.getName().contains("Eden"));
+  }
+
+  private long usedNow() {
+    return outsideEden().mapToLong(pool -> pool.getUsage().getUsed()).sum();
+  }
+
   private boolean hasRoomForCopies(long bytes) {
-    long used = pools.stream().mapToLong(pool -> pool.getUsage().getUsed()).sum();
-    boolean fits = used + (MessageCopies.AT_ONCE + 1) * bytes <= Runtime.getRuntime().maxMemory();
+    boolean fits =
+        usedNow() + (MessageCopies.AT_ONCE + 1) * bytes <= Runtime.getRuntime().maxMemory();
     if (!fits) {
       collectSoon();
     }
     return fits;
+  }
+
+  /** G1 frees scattered garbage in the collections after a marking. A new one cancels these. */
+  private void collectUnlessRecent() {
+    if (collections.get() >= MIXED_COLLECTIONS || clock.nanos() - restsUntil > MAX_REST.toNanos()) {
+      collectSoon();
+    }
   }
 
   private void collectSoon() {
@@ -124,6 +144,8 @@ public final class HeapWatch implements NotificationListener {
     long begun = clock.nanos();
     System.gc();
     long ended = clock.nanos();
+    collections.set(0);
+    guard.collected(usedNow(), Runtime.getRuntime().maxMemory(), false);
     restsUntil = ended + Math.max(MIN_REST.toNanos(), REST_FACTOR * (ended - begun));
     collecting.set(false);
   }

@@ -24,11 +24,11 @@ public final class HeapGuard {
   public static final Refusal FULL = new Refusal.Busy("this node's heap");
 
   /** Smaller requests are never refused, so that clients can still read and delete. */
-  private static final int SMALL = 64 << 10;
+  public static final int SMALL = 64 << 10;
 
   private static final double NEARLY_FULL = 0.9;
 
-  /** A partial collection leaves garbage, so it needs this level twice to close connections. */
+  /** A concurrent collection leaves garbage, so it needs this level twice to close connections. */
   private static final double CRITICAL = 0.95;
 
   /** Connections are closed until their memory would bring the heap down to this level. */
@@ -86,9 +86,9 @@ public final class HeapGuard {
   }
 
   /**
-   * Takes the heap's use after a collection.
+   * Takes the heap's use after a collection of all generations.
    *
-   * @param complete whether the collection has removed all garbage
+   * @param complete whether it has stopped the process, and so removed all garbage
    */
   public synchronized void collected(long used, long max, boolean complete) {
     Reading before = nearlyFull;
@@ -104,9 +104,17 @@ public final class HeapGuard {
     }
   }
 
-  /** Takes a reading that may be mostly garbage. It can only show that the heap has room. */
+  /**
+   * Takes a reading that may be mostly garbage. A low one shows that the heap has room, and a high
+   * one asks for a collection, and renews an earlier finding.
+   */
   public synchronized void bounded(long used, long max) {
-    nearlyFull = used > NEARLY_FULL * max ? nearlyFull : null;
+    if (used > NEARLY_FULL * max) {
+      collect.run();
+      nearlyFull = nearlyFull == null ? null : new Reading(used, max, nanos.getAsLong());
+    } else {
+      nearlyFull = null;
+    }
   }
 
   public boolean isNearlyFull() {

@@ -53,6 +53,7 @@ class HeapGuardTest {
   void readingWithOldGarbageCanOnlyEndTheRefusals() {
     guard.bounded(990 * MIB, HEAP);
     assertThat(guard.refuses(MIB)).isFalse();
+    assertThat(collections).as("only a collection tells garbage from data").isEqualTo(1);
 
     guard.collected(920 * MIB, HEAP, false);
     guard.bounded(910 * MIB, HEAP);
@@ -85,7 +86,7 @@ class HeapGuardTest {
   }
 
   @Test
-  void partialCollectionsCloseConnectionsOnlyIfTheHeapStaysCritical() {
+  void concurrentCollectionsCloseConnectionsOnlyIfTheHeapStaysCritical() {
     connect("first", 200, false);
     connect("second", 190, false);
     guard.collected(940 * MIB, HEAP, false);
