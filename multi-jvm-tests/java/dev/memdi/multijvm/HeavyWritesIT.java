@@ -2,6 +2,7 @@ package dev.memdi.multijvm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.edge.resp.RawRespClient;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +41,27 @@ class HeavyWritesIT {
           write(cluster, 3, i -> new String[] {"MSET", "a" + i, part, "b" + i, part});
         }
       }
+    }
+  }
+
+  /** The field is written while the node is empty, and would be refused beside the other data. */
+  @Test
+  void largeFieldIsRestoredBesideOtherData() throws Exception {
+    String value = new String(new Random(1).ints(11_000_000, '!', '~').toArray(), 0, 11_000_000);
+    String backup = folder.resolve("backup").toString();
+    try (SmallHeaps cluster = new SmallHeaps(1, Map.of(), folder);
+        RawRespClient client = cluster.client(0).withoutTimeout()) {
+      Node node = cluster.nodes.getFirst();
+      assertThat(client.call("HSET", "h", "f", value)).isEqualTo(":1");
+      assertThat(Commands.memdi(node, "backup", backup).exitCode()).isZero();
+      assertThat(client.call("DEL", "h")).isEqualTo(":1");
+      cluster.fill(SmallHeaps.Fill.TWO_THIRDS);
+      assertThat(client.call("HSET", "h", "f", value)).contains("memdi.limits.command-memory");
+
+      Commands.Said restored = Commands.memdi(node, "restore", "--into-existing", backup);
+
+      assertThat(restored.exitCode()).as("%s", restored).isZero();
+      assertThat(client.call("HSTRLEN", "h", "f")).isEqualTo(":" + value.length());
     }
   }
 

@@ -50,7 +50,7 @@ final class CommitSize {
     if (size > message) {
       throw new Exceeded(new Refusal.TooLarge("the transaction", size, message));
     }
-    Optional<Refusal> refusal = MessageCopies.refusal(bounds, size, freeBytes);
+    Optional<Refusal> refusal = MessageCopies.refusal(bounds, size, freeBytes, MessageCopies.COUNT);
     if (size > alwaysAllowed && refusal.isPresent()) {
       throw new Exceeded(refusal.get());
     }

@@ -22,6 +22,9 @@ public record PacedCallback(boolean divisible, Consumer<Outcome> whenDone)
 
   /** Returns a callback that stands in for {@code original}, and is treated like it. */
   public static Consumer<Outcome> like(Consumer<Outcome> original, Consumer<Outcome> wrapper) {
+    if (original instanceof Restoring) {
+      return new Restoring(wrapper);
+    }
     Consumer<Outcome> own = Abandonable.like(original, wrapper);
     return original instanceof PacedCallback paced ? new PacedCallback(paced.divisible, own) : own;
   }

@@ -132,6 +132,10 @@ final class PendingOperation {
     return paused && session == OWN && Abandonable.isAbandoned(whenDone);
   }
 
+  boolean isRestoring() {
+    return whenDone instanceof Restoring;
+  }
+
   boolean isDivisible() {
     return PacedCallback.isDivisible(whenDone);
   }

@@ -234,7 +234,7 @@ final class PendingRequests {
 
   /** The writes of Redis clients count as input instead, and wait for their turn. */
   private static boolean isBudgeted(PendingOperation pending) {
-    return pending.bytes > WriteBudget.SMALL
+    return pending.bytes > HeapGuard.SMALL
         && pending.request.operation() instanceof Operation.Write
         && !pending.request.patient()
         && !isOfCoordinator(pending.request);
@@ -253,13 +253,18 @@ final class PendingRequests {
   }
 
   private Optional<Refusal> refuseCopies(PendingOperation pending) {
-    return pending.large && pending.request.operation() instanceof Operation.Write write
-        ? MessageCopies.refusal(
-            limits.bounds(level),
-            pending.bytes,
-            memory.freeForData(),
-            MessageCopies.of(write, pending.bytes, pending.oversized))
-        : Optional.empty();
+    // A refusal would lose the popped elements that such a write returns.
+    boolean holdsElements = pending.request.timeout().equals(FOREVER) && !pending.oversized;
+    if (!pending.large
+        || holdsElements
+        || !(pending.request.operation() instanceof Operation.Write write)) {
+      return Optional.empty();
+    }
+    int copies =
+        Math.max(
+            MessageCopies.bySize(pending.bytes, pending.oversized),
+            pending.isRestoring() ? 0 : MessageCopies.byKind(write));
+    return MessageCopies.refusal(limits.bounds(level), pending.bytes, memory.freeForData(), copies);
   }
 
   private Optional<Refusal> fitToLevel(PendingOperation pending) {

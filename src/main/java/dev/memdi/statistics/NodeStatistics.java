@@ -6,6 +6,7 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Request;
 import dev.memdi.routing.ForwardingRouter;
 import dev.memdi.routing.Latencies;
+import dev.memdi.routing.PacedCallback;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.Routers;
 import java.time.Duration;
@@ -189,9 +190,11 @@ public final class NodeStatistics implements Extension {
   private Consumer<Outcome> counting(Protocol protocol, Request request, Consumer<Outcome> then) {
     RequestTally tally = new RequestTally(this, protocol);
     tally.close(); // so the request counts before its client has the answer
-    return outcome -> {
-      tally.answered(request.operation(), outcome);
-      then.accept(outcome);
-    };
+    return PacedCallback.like(
+        then,
+        outcome -> {
+          tally.answered(request.operation(), outcome);
+          then.accept(outcome);
+        });
   }
 }

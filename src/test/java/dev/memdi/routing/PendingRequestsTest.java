@@ -9,8 +9,11 @@ import dev.memdi.api.Assurance;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.ClientSession;
 import dev.memdi.api.ClusterView;
+import dev.memdi.api.CollectionType;
 import dev.memdi.api.Condition;
 import dev.memdi.api.Consistency;
+import dev.memdi.api.Element;
+import dev.memdi.api.ElementEdit;
 import dev.memdi.api.Expiry;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
@@ -427,6 +430,21 @@ class PendingRequestsTest {
             new ClusterView(List.of(ClusterLimitsTest.node(ClusterView.Node.LATEST))));
     assertThat(session.add(setOf(5 << 20), 0, PacedCallback.of(_ -> {}))).isEmpty();
     return session;
+  }
+
+  @Test
+  void largeElementIsRefusedUnlessItIsRestoredOrReturned() {
+    PendingRequests session = withLargeWrite();
+    Element field = new Element(Bytes.utf8("f"), Bytes.wrap(new byte[9 << 20]));
+    Step put =
+        new Step.Alter(
+            Key.utf8("k"), CollectionType.HASH, new ElementEdit.Put(List.of(field), true));
+    Request write = pop().of(new Operation.Steps(List.of(), List.of(put)));
+
+    assertThat(session.add(write, 0, _ -> {})).get().isInstanceOf(Refusal.TooLarge.class);
+    assertThat(session.add(write, 0, PacedCallback.like(new Restoring(_ -> {}), _ -> {})))
+        .isEmpty();
+    assertThat(session.add(write.within(PendingRequests.FOREVER), 0, _ -> {})).isEmpty();
   }
 
   @Test

@@ -39,17 +39,20 @@ public final class MessageCopies {
    *
    * @param oversized whether it is larger than a request of that release.
    */
-  public static int of(Operation.Write write, long bytes, boolean oversized) {
+  public static int bySize(long bytes, boolean oversized) {
+    return oversized ? COUNT : bytes > EARLIER_VALUE ? AT_ONCE : 0;
+  }
+
+  /** The copies that count for a large write whose execution makes further ones. */
+  public static int byKind(Operation.Write write) {
     Operation inner = write instanceof Operation.Exec exec ? exec.steps() : write;
     List<Step> steps = inner instanceof Operation.Steps all ? all.steps() : List.of();
     if (steps.stream().anyMatch(MessageCopies::hasLargeElement)) {
       return WITH_LARGE_ELEMENT;
     } else if (write instanceof Operation.Exec) {
       return COORDINATED;
-    } else if (oversized || steps.stream().anyMatch(Step.Call.class::isInstance)) {
-      return COUNT; // a command's function makes further copies
     }
-    return bytes > EARLIER_VALUE ? AT_ONCE : 0;
+    return steps.stream().anyMatch(Step.Call.class::isInstance) ? COUNT : 0;
   }
 
   private static boolean hasLargeElement(Step step) {
@@ -69,11 +72,6 @@ public final class MessageCopies {
    *
    * @param freeBytes the unused memory for data, which the copies may take for a moment
    */
-  public static Optional<Refusal> refusal(WriteBounds bounds, long bytes, long freeBytes) {
-    return refusal(bounds, bytes, freeBytes, COUNT);
-  }
-
-  /** Like {@link #refusal(WriteBounds, long, long)}, for that number of copies. */
   public static Optional<Refusal> refusal(
       WriteBounds bounds, long bytes, long freeBytes, int copies) {
     long heap = bounds.memory() + freeBytes;

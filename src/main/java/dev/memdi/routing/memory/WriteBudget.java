@@ -11,9 +11,6 @@ import java.util.function.LongSupplier;
 public final class WriteBudget {
   public static final Refusal FULL = new Refusal.Busy("this node's memory for large writes");
 
-  /** Smaller writes do not count, so they never take the lock. */
-  public static final int SMALL = 64 << 10;
-
   /** A write that waits for its commit is in the heap as a request and as a log entry. */
   private static final int WAITING_COPIES = 2;
 

@@ -64,25 +64,27 @@ record Conditions(Optional<EntityTags> match, Optional<EntityTags> noneMatch) {
    */
   CompletionStage<Outcome.Done> submit(
       RequestContext.Sending sending, Function<Condition, Operation> write) {
+    return submit(condition -> sending.submit(write.apply(condition)));
+  }
+
+  /** Like {@link #submit(RequestContext.Sending, Function)}, for a caller that sends the write. */
+  CompletionStage<Outcome.Done> submit(Function<Condition, CompletionStage<Outcome.Done>> write) {
     return match.isEmpty() && noneMatch.isEmpty()
-        ? sending.submit(write.apply(Condition.ALWAYS))
-        : attempt(sending, write, first(), ATTEMPTS);
+        ? write.apply(Condition.ALWAYS)
+        : attempt(write, first(), ATTEMPTS);
   }
 
   private CompletionStage<Outcome.Done> attempt(
-      RequestContext.Sending sending,
-      Function<Condition, Operation> write,
-      Condition now,
-      int left) {
-    return sending
-        .submit(write.apply(now))
+      Function<Condition, CompletionStage<Outcome.Done>> write, Condition now, int left) {
+    return write
+        .apply(now)
         .exceptionallyCompose(failure -> {
           Optional<Revision> current = revision(failure).filter(this::allow);
           if (current.isEmpty()) {
             return CompletableFuture.failedFuture(failure);
           }
           return left > 1
-              ? attempt(sending, write, at(current.get()), left - 1)
+              ? attempt(write, at(current.get()), left - 1)
               : CompletableFuture.failedFuture(
                   new Rejection(Problem.of(new Refusal.Busy("the queue of writes to this key"))));
         });

@@ -20,6 +20,7 @@ import dev.memdi.edge.http.route.RequestContext;
 import dev.memdi.edge.http.route.Responses;
 import dev.memdi.edge.http.route.Route;
 import dev.memdi.json.ImportLimitsJson;
+import dev.memdi.routing.Restoring;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -109,7 +110,7 @@ public final class ImportRoute {
     List<CompletableFuture<Outcome>> outcomes = new ArrayList<>();
     for (Operation write : writes) {
       outcomes.add(new CompletableFuture<>());
-      sending.router().submit(sending.request(write), outcomes.getLast()::complete);
+      sending.router().submit(sending.request(write), new Restoring(outcomes.getLast()::complete));
     }
     return CompletableFuture.allOf(outcomes.toArray(CompletableFuture[]::new))
         .thenApply(_ -> {

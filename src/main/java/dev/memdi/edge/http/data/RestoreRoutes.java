@@ -184,19 +184,15 @@ final class RestoreRoutes {
         .thenComposeAsync(
             (Bytes body) -> {
               try {
-                if (!body.isEmpty() && CopyStream.pageSize(body) > maxEntries) {
+                DecodeBudget budget = context.body().decodeBudget();
+                List<Result.Entry> page =
+                    body.isEmpty() ? List.of() : CopyStream.readPage(new ByteReader(body, budget));
+                if (page.size() > maxEntries) {
                   throw new Rejection(
                       ProblemType.TOO_LARGE,
                       "the page has more than %d entries: send it in parts".formatted(maxEntries));
                 }
-                DecodeBudget budget = context.body().decodeBudget();
-                return write
-                    .apply(
-                        body.isEmpty()
-                            ? List.of()
-                            : CopyStream.readPage(new ByteReader(body, budget)),
-                        budget)
-                    .thenApply(_ -> Responses.empty(204));
+                return write.apply(page, budget).thenApply(_ -> Responses.empty(204));
               } catch (MalformedBytesException e) {
                 throw Rejection.invalid("the body is not a page of a backup: " + e.getMessage());
               }
@@ -226,7 +222,7 @@ final class RestoreRoutes {
         writes.stream()
             .map(write ->
                 conditions
-                    .submit(sending, condition -> onlyIf(condition, write))
+                    .submit(condition -> sending.restore(onlyIf(condition, write)))
                     .thenAccept(done -> check(context, done))
                     .toCompletableFuture())
             .toArray(CompletableFuture[]::new));

@@ -17,6 +17,7 @@ import dev.memdi.config.Durations;
 import dev.memdi.config.Limits;
 import dev.memdi.config.RequestDefaults;
 import dev.memdi.routing.Administration;
+import dev.memdi.routing.Restoring;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.guard.GuardedRouter;
 import dev.memdi.routing.guard.SizeCheck;
@@ -370,6 +371,13 @@ public final class RequestContext {
     public CompletionStage<Outcome.Done> submit(Operation operation) {
       CompletableFuture<Outcome.Done> done = new CompletableFuture<>();
       router.submit(request(operation), completing(done));
+      return done;
+    }
+
+    /** Like {@link #submit}, for a write of a restore. */
+    public CompletionStage<Outcome.Done> restore(Operation write) {
+      CompletableFuture<Outcome.Done> done = new CompletableFuture<>();
+      router.submit(request(write), new Restoring(completing(done)));
       return done;
     }
 
