@@ -21,6 +21,12 @@ import java.util.stream.Stream;
  */
 public record ScriptReport(
     Optional<List<Key>> reads, List<Command> commands, List<Change> changes) {
+  /** For each of the three parts of a report. */
+  public static final int MAX_BYTES = 64 << 10;
+
+  /** What a key or an argument counts beside its bytes. */
+  public static final int ITEM_BYTES = 32;
+
   public record Command(int database, List<Bytes> words) {
     /** The note that stands for further commands. */
     public static Command omitted(int database, long count) {
@@ -66,6 +72,11 @@ public record ScriptReport(
           : new Step.Script.Allowed(
               allowed.read(), allowed.write(), allowed.publish(), allowed.commands() + word);
     }
+  }
+
+  public boolean mayLackChanges() {
+    return changes.stream().mapToLong(it -> ITEM_BYTES + it.key.bytes().length()).sum()
+        >= MAX_BYTES;
   }
 
   public Result attachTo(Result reply, Detail detail) {

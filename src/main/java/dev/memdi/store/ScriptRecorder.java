@@ -1,5 +1,8 @@
 package dev.memdi.store;
 
+import static dev.memdi.command.ScriptReport.ITEM_BYTES;
+import static dev.memdi.command.ScriptReport.MAX_BYTES;
+
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Database;
 import dev.memdi.api.Key;
@@ -20,11 +23,6 @@ import java.util.function.ToIntFunction;
 
 /** Collects the {@link ScriptReport} of one run, within bounds. */
 final class ScriptRecorder {
-  /** For each of the three parts of a report. */
-  private static final int MAX_BYTES = 64 << 10;
-
-  private static final int ITEM_BYTES = 32;
-
   private final Detail detail;
   private final Set<Key> reads = new LinkedHashSet<>();
   private final Map<Key, Integer> causes = new LinkedHashMap<>();

@@ -37,6 +37,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -58,8 +59,10 @@ final class CommandPipeline {
   /** A batch takes no more requests when its immediate replies have this many bytes. */
   private static final int LARGE = 256 << 10;
 
-  /** Beyond this, messages no longer wait for the reply of a script. */
+  /** Beyond these, messages no longer wait for the reply of a script. */
   private static final int MAX_DEFERRED_BYTES = 4 << 20;
+
+  private static final int MAX_DEFERRED_MILLIS = 1000;
 
   private final RespBackend backend;
   private final Client client;
@@ -115,6 +118,7 @@ final class CommandPipeline {
   /** The connection has closed. A batch that is under way returns the popped elements itself. */
   void closed() {
     if (!busy) {
+      inbox.executed();
       pops.fail(List.of());
     }
     resumeBatch();
@@ -239,6 +243,10 @@ final class CommandPipeline {
   boolean defer(Reply message) {
     ReplyWriter out = deferred;
     if (out != null) {
+      if (out.length() == 0) {
+        Runnable send = () -> sendDeferred(out);
+        var _ = context.executor().schedule(send, MAX_DEFERRED_MILLIS, TimeUnit.MILLISECONDS);
+      }
       message.write(out);
       if (out.length() > MAX_DEFERRED_BYTES) {
         sendDeferred();
@@ -248,11 +256,23 @@ final class CommandPipeline {
   }
 
   private void deferMessagesIfScript(Optional<Command> found) {
-    if (deferred == null
-        && found
-            .filter(it -> it.isIn(Category.SCRIPTING) || it.name().equals("exec"))
-            .isPresent()) {
+    if (deferred == null && found.filter(this::runsScript).isPresent()) {
       deferred = new ReplyWriter(client.version());
+    }
+  }
+
+  private boolean runsScript(Command command) {
+    return command.name().equals("exec")
+        ? client.transaction().stream()
+            .flatMap(open -> open.commands().stream())
+            .flatMap(queued -> backend.commands().named(queued.name()).stream())
+            .anyMatch(queued -> queued.isIn(Category.SCRIPTING))
+        : command.isIn(Category.SCRIPTING);
+  }
+
+  private void sendDeferred(ReplyWriter expected) {
+    if (expected.equals(deferred)) {
+      sendDeferred();
     }
   }
 
@@ -561,6 +581,7 @@ final class CommandPipeline {
   }
 
   private void finishBatch(ReplyWriter out, List<Supplier<Reply>> waiting, int requests) {
+    inbox.executed();
     if (!busy) {
       pops.fail(waiting);
       return; // giveUp() has answered it

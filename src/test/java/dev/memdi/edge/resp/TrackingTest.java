@@ -106,9 +106,20 @@ class TrackingTest {
     assertThat(reader.call("EVAL", script, "3", "{t}a", "{t}b", "{t}c")).isEqualTo("none");
     call(writer, "MSET {t}a 2 {t}b 2 {t}c 2");
     assertThat(received()).containsExactly(invalidate("{t}b"));
+    call(reader, "GET {t}c");
     assertThat(reader.call("EVAL", "for i = 1, 3000 do redis.call('get', i) end return 1", "0"))
         .isEqualTo(":1");
     assertThat(reader.read()).as("too many keys to report").isEqualTo("[invalidate, nil]");
+    assertThat(received()).as("some caches ignore the null").contains(invalidate("{t}c"));
+  }
+
+  @Test
+  void scriptWithTooManyChangesToReportInvalidatesAllKeysOfItsClient() {
+    track("");
+    call(reader, "GET untouched");
+    assertThat(reader.call("EVAL", "for i = 1, 3000 do redis.call('set', i, 1) end return 1", "0"))
+        .isEqualTo(":1");
+    assertThat(reader.read()).isEqualTo(invalidate("untouched"));
   }
 
   @Test
@@ -208,6 +219,7 @@ class TrackingTest {
     assertThat(call(reader, "EXEC")).isEqualTo("[:2, :1]");
     assertThat(received()).isEmpty();
     writer.call("EVAL", "redis.call('incr', '{t}a')", "0");
+    call(writer, "GET {t}a"); // waits until its shard has applied the commit
     assertThat(received()).containsExactly(invalidate("{t}a"));
   }
 

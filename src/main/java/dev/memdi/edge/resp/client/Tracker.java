@@ -20,7 +20,6 @@ import dev.memdi.edge.resp.protocol.ReplyWriter;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -65,6 +64,7 @@ public final class Tracker {
   private long prefixBytes;
   private long unsentBytes;
   private boolean sendsAll; // the null that invalidates all keys is unsent
+  private boolean flushed; // that null stands for a flush
   private int unsentTicks;
   private Grants grants;
   private Set<Option> options = Set.of();
@@ -72,7 +72,6 @@ public final class Tracker {
   private volatile boolean broken;
   private boolean caching; // CLIENT CACHING applies to the next command
   private boolean busy; // replies are outstanding
-  private final Set<Bytes> writing = new HashSet<>(); // the names that these commands write
   private boolean awaitsChanges; // before the next batch
   private boolean hasWaited;
   private long batchBegan; // the table's clock at the first of their commands
@@ -156,8 +155,7 @@ public final class Tracker {
       return ScriptCommand.runs(script) ? trackScript(keyed, script, wanted, since) : plan;
     }
     if (!readOnly) {
-      return trackWrite(
-          !mayBlock && has(Option.NOLOOP) ? own.note(keyed, client) : keyed, mayBlock);
+      return trackWrite(!mayBlock && has(Option.NOLOOP) ? own.note(keyed, client) : keyed);
     }
     if (!wanted) {
       return plan;
@@ -174,10 +172,7 @@ public final class Tracker {
   }
 
   /** A cache must not serve the old value after the reply, so this does not wait for the feed. */
-  private Plan trackWrite(Plan.Keyed plan, boolean mayBlock) {
-    if (!mayBlock) {
-      plan.steps().forEach(step -> forEachWritten(step, writing::add));
-    }
+  private Plan trackWrite(Plan.Keyed plan) {
     return new Plan.Keyed(
         plan.steps(),
         answers -> {
@@ -204,7 +199,6 @@ public final class Tracker {
   }
 
   private Plan trackScript(Plan.Keyed plan, Step.Script script, boolean wanted, long since) {
-    forEachWritten(script, writing::add);
     Detail detail = client.router().has(Feature.SCRIPT_TRACES) ? Detail.CHANGES : Detail.READS;
     return Plan.one(
         detail.request(script),
@@ -216,12 +210,17 @@ public final class Tracker {
               own.add(change.key(), new Write(change.revision(), change.causes()));
             }
           }
-          if (wanted && report.reads().isPresent()) {
-            report.reads().get().forEach(key -> read(key, since, 0));
-          } else if (wanted) {
+          if (detail == Detail.READS) { // a node of memdi 0.3 reports no changes
+            forEachWritten(script, name -> table.written(name, this));
+          }
+          boolean lacksReads = wanted && report.reads().isEmpty();
+          if (lacksReads || report.mayLackChanges()) {
             synchronized (table) {
-              invalidateAll(true);
+              invalidateAll(lacksReads);
             }
+          }
+          if (wanted) {
+            report.reads().orElse(List.of()).forEach(key -> read(key, since, 0));
           }
           return plan.reply().apply(answers);
         });
@@ -281,6 +280,11 @@ public final class Tracker {
     }
   }
 
+  void flushed() {
+    invalidateAll(true);
+    flushed = true;
+  }
+
   private boolean hasUnsent() {
     return sendsAll || !unsent.isEmpty();
   }
@@ -309,7 +313,7 @@ public final class Tracker {
    * must lead to {@link #afterBatch}.
    */
   public boolean admitsBatch(Runnable whenReported) {
-    if (awaitsChanges || hasWaited) { // only once, or constant writes would starve the client
+    if (hasWaited) { // only once, or constant writes would starve the client
       hasWaited = awaitsChanges;
       return !hasWaited;
     }
@@ -328,7 +332,6 @@ public final class Tracker {
   public @Nullable Reply afterBatch() {
     busy = false;
     awaitsChanges = false;
-    writing.clear();
     synchronized (table) {
       return hasUnsent() ? out -> send(out, true) : null;
     }
@@ -364,11 +367,8 @@ public final class Tracker {
   private List<ReplyValue> take() {
     synchronized (table) {
       Map<@Nullable Bytes, List<ReplyValue>> groups = new LinkedHashMap<>();
-      Map<Bytes, Write> afterReply = new LinkedHashMap<>();
       unsent.forEach((name, write) -> {
-        if (writing.contains(name)) {
-          afterReply.put(name, write);
-        } else if (!has(Option.NOLOOP) || !own.remove(name, write)) {
+        if (!has(Option.NOLOOP) || !own.remove(name, write)) {
           table.remove(name, this);
           groups
               .computeIfAbsent(has(Option.BCAST) ? prefixOf(name) : name, _ -> new ArrayList<>())
@@ -376,10 +376,11 @@ public final class Tracker {
         }
       });
       List<ReplyValue> messages = new ArrayList<>(sendsAll ? List.of(ReplyValue.NULL) : List.of());
-      if (!sendsAll || client.stats().library().startsWith("Lettuce")) { // it ignores the null
+      if (!flushed || client.stats().library().startsWith("Lettuce")) { // it ignores the null
         groups.values().forEach(names -> messages.add(ReplyValue.array(names)));
       }
-      unsent = afterReply;
+      unsent = new LinkedHashMap<>();
+      flushed = false;
       unsentBytes = 0;
       unsentTicks = 0;
       sendsAll = false;

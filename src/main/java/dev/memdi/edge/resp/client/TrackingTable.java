@@ -167,7 +167,7 @@ final class TrackingTable {
   @SuppressWarnings("NonAtomicVolatileUpdate") // only written under the lock
   synchronized void invalidateAll(boolean flushed) {
     allChangedAt = ++clock;
-    trackers.forEach(tracker -> tracker.invalidateAll(flushed));
+    trackers.forEach(flushed ? Tracker::flushed : tracker -> tracker.invalidateAll(false));
   }
 
   void add(Bytes name, Tracker tracker, long seen) {

@@ -254,9 +254,13 @@ public final class RequestQueue {
     return !pausing && waiting.getPlain() <= maxWaiting / 2;
   }
 
+  /** The requests that were taken from the queue have ended, and no longer count. */
+  public void executed() {
+    setTaken(0);
+  }
+
   /** Resumes parsing after the requests that were taken from the queue are executed. */
   public void resume() {
-    setTaken(0);
     pausing = false;
     if (behind && hasRoom()) {
       parse();
@@ -286,12 +290,11 @@ public final class RequestQueue {
     return Optional.ofNullable(protocolError);
   }
 
-  /** Drops all waiting requests and all later input. */
+  /** Drops all waiting requests and all later input. Those in flight count until they end. */
   public void close() {
     closed = true;
     deferred = false;
     queue.clear();
-    setTaken(0);
     waiting.setOpaque(0);
     unread.clear();
     behind = false; // later input is read and dropped

@@ -78,6 +78,7 @@ class RequestQueueTest {
     for (int i = 0; i < 8; i++) {
       assertThat(stranger.protocolError()).as("it may still authenticate").isEmpty();
       stranger.removeFirst();
+      stranger.executed();
       stranger.resume();
     }
 
@@ -109,7 +110,9 @@ class RequestQueueTest {
     first.append(Unpooled.copiedBuffer("v".repeat(40_000) + "\r\n", US_ASCII));
     first.removeFirst();
     assertThat(uploading().unparsed()).as("while the first is being executed").isZero();
-    first.resume();
+    first.close();
+    assertThat(uploading().unparsed()).as("also if its client has gone").isZero();
+    first.executed();
     RequestQueue later = uploading();
     assertThat(later.unparsed()).isEqualTo(60_000);
 
