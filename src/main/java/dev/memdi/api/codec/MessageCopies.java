@@ -57,7 +57,7 @@ public final class MessageCopies {
 
   private static boolean hasLargeElement(Step step) {
     return switch (step) {
-      case Step.Call(CommandCall call, _) ->
+      case Step.Call(CommandCall call, boolean writes) ->
           call.words().stream().anyMatch(word -> word.length() > LARGE_ELEMENT);
       case Step.Alter alter when alter.edit() instanceof ElementEdit.Put put ->
           put.elements().stream()

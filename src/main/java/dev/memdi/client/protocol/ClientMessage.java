@@ -49,9 +49,9 @@ public sealed interface ClientMessage
   /** Reads only the sequence number of the next message. */
   static long readSequence(ByteReader in) {
     if (in.takeByte() == NumberedRequest.KIND) {
-      var _ = SessionTicket.read(in);
-      var _ = in.takeVarint(); // the floor
-      var _ = in.takeVarint(); // the number of the write
+      SessionTicket.read(in);
+      in.takeVarint(); // the floor
+      in.takeVarint(); // the number of the write
     }
     return in.takeVarint();
   }
