@@ -147,6 +147,11 @@ public final class CopyStream {
     return out.toBytes();
   }
 
+  /** The number of entries that {@link #pageBytes} encoded, without decoding them. */
+  public static int pageSize(Bytes page) {
+    return ResultCodec.readPageSize(new ByteReader(page));
+  }
+
   /** Decodes entries that {@link #pageBytes} encoded. */
   public static List<Result.Entry> readPage(ByteReader in) {
     if (!(ResultCodec.read(in) instanceof Result.Page page) || page.entries().isEmpty()) {

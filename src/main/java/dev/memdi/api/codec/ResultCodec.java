@@ -33,6 +33,15 @@ public final class ResultCodec {
 
   private ResultCodec() {}
 
+  /** Reads only the number of entries of a {@link Result.Page}. */
+  static int readPageSize(ByteReader in) {
+    if (in.takeByte() != PAGE) {
+      throw new MalformedBytesException("expected a page");
+    }
+    var _ = in.takeBoolean();
+    return in.takeCount("entries");
+  }
+
   public static void write(Result result, ByteWriter out) {
     write(result, out, DEEPEST);
   }

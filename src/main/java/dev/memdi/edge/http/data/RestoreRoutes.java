@@ -184,14 +184,14 @@ final class RestoreRoutes {
         .thenComposeAsync(
             (Bytes body) -> {
               try {
-                DecodeBudget budget = context.body().decodeBudget();
-                List<Result.Entry> page =
-                    body.isEmpty() ? List.of() : CopyStream.readPage(new ByteReader(body, budget));
-                if (page.size() > maxEntries) {
+                if (!body.isEmpty() && CopyStream.pageSize(body) > maxEntries) {
                   throw new Rejection(
                       ProblemType.TOO_LARGE,
                       "the page has more than %d entries: send it in parts".formatted(maxEntries));
                 }
+                DecodeBudget budget = context.body().decodeBudget();
+                List<Result.Entry> page =
+                    body.isEmpty() ? List.of() : CopyStream.readPage(new ByteReader(body, budget));
                 return write.apply(page, budget).thenApply(_ -> Responses.empty(204));
               } catch (MalformedBytesException e) {
                 throw Rejection.invalid("the body is not a page of a backup: " + e.getMessage());
