@@ -429,12 +429,18 @@
       <version>${spring.version}</version>
       <scope>provided</scope>
     </dependency>
-
+    <!-- Only tests that use the JUnit extension of the test kit have these two. -->
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter-api</artifactId>
+      <scope>provided</scope>
+    </dependency>
     <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-actor-testkit-typed_${scala.binary.version}</artifactId>
-      <scope>test</scope>
+      <scope>provided</scope>
     </dependency>
+
     <dependency>
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-persistence-testkit_${scala.binary.version}</artifactId>
