@@ -52,9 +52,11 @@ import dev.memdi.tls.Tls;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.net.InetSocketAddress;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
@@ -90,6 +92,7 @@ public final class Memdi implements Extension {
   private final Channels channels;
   private final LeaderDirectory placement;
   private final StatusBoard board;
+  private final Map<String, Optional<InetSocketAddress>> served = new TreeMap<>();
   private final PrometheusMeterRegistry meters =
       new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
 
@@ -213,9 +216,21 @@ public final class Memdi implements Extension {
 
   /**
    * Serves HTTP until the actor system stops, if it is enabled in the settings. Returns the address
-   * that it listens on. Fails if the address cannot be used.
+   * that it listens on. Fails if the address cannot be used. A second call returns the same
+   * address, except with port 0, where each call opens another port.
    */
   public Optional<InetSocketAddress> serveHttp() {
+    return serveOnce("http", settings.node().http().port(), this::openHttp);
+  }
+
+  private Optional<InetSocketAddress> serveOnce(
+      String protocol, int port, Supplier<Optional<InetSocketAddress>> open) {
+    synchronized (served) {
+      return port == 0 ? open.get() : served.computeIfAbsent(protocol, _ -> open.get());
+    }
+  }
+
+  private Optional<InetSocketAddress> openHttp() {
     NodeAccess.check(OpenPorts.http(settings.node()), access, settings);
     return settings.node().http().enabled()
         ? Optional.of(
@@ -234,6 +249,10 @@ public final class Memdi implements Extension {
 
   /** Serves the Redis protocol, in the same way as {@link #serveHttp}. */
   public Optional<InetSocketAddress> serveResp() {
+    return serveOnce("resp", settings.node().resp().port(), this::openResp);
+  }
+
+  private Optional<InetSocketAddress> openResp() {
     NodeAccess.check(OpenPorts.resp(settings.node()), access, settings);
     return settings.node().resp().enabled()
         ? Optional.of(startResp().listen(system).toCompletableFuture().join())
@@ -262,6 +281,10 @@ public final class Memdi implements Extension {
    * @throws CannotStartException names the libraries that the application has to add
    */
   public Optional<InetSocketAddress> serveGrpc() {
+    return serveOnce("grpc", settings.node().grpc().port(), this::openGrpc);
+  }
+
+  private Optional<InetSocketAddress> openGrpc() {
     if (!settings.node().grpc().enabled()) {
       return Optional.empty();
     }
