@@ -27,6 +27,7 @@ final class Connector {
   private final long pendingBytes;
   private final ActorRef<PeerLinks.Command> links;
   private final Tls tls;
+  private final LinkGate gate;
   private final Executor resolving; // resolves host names, which may take long
 
   Connector(
@@ -41,6 +42,7 @@ final class Connector {
     this.pendingBytes = pendingBytes;
     this.links = links;
     this.tls = Tls.of(system);
+    this.gate = LinkGate.of(system);
     this.resolving = system.dispatchers().lookup(DispatcherSelector.blocking());
   }
 
@@ -62,6 +64,7 @@ final class Connector {
                   @Override
                   protected void initChannel(Channel channel) {
                     tls.protectListening(channel);
+                    gate.addTo(channel);
                     channel
                         .pipeline()
                         .addLast(new LinkHandshake.Server(Connector.this, self, token));
@@ -106,6 +109,7 @@ final class Connector {
                   @Override
                   protected void initChannel(Channel channel) {
                     tls.protectConnecting(channel);
+                    gate.addTo(channel);
                     channel.pipeline().addLast(new LinkHandshake.Client(Connector.this, hello));
                   }
                 })

@@ -2,28 +2,30 @@ package dev.memdi.testkit;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import com.typesafe.config.ConfigValueFactory;
 import dev.memdi.KeyValues;
 import dev.memdi.Memdi;
 import dev.memdi.api.Key;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.Status;
+import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
- * A memdi cluster in this JVM, for tests. Its nodes are real: actor systems that connect over
- * loopback, on free ports. HTTP is off.
+ * A memdi cluster in this JVM, for tests with any framework. With JUnit, use {@link MemdiCluster}.
+ * The nodes are real: actor systems that connect over loopback, on free ports.
  *
  * <pre>{@code
  * try (MemdiTestKit cluster = MemdiTestKit.start(3)) {
@@ -33,6 +35,9 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
  * }
  * }</pre>
  *
+ * <p>The nodes read {@code application.conf}, but ignore its directories, ports and seeds. Their
+ * temporary directories are deleted by {@link #close}.
+ *
  * <p>Nodes are numbered from 0. Not thread-safe.
  */
 public final class MemdiTestKit implements AutoCloseable {
@@ -40,33 +45,19 @@ public final class MemdiTestKit implements AutoCloseable {
   private static final int USUAL_REPLICAS = 3;
 
   private final IntFunction<Config> settings;
-  private final int expect;
-  private final List<Node> nodes = new ArrayList<>();
+  private final boolean fullyEquipped;
+  private final Consumer<Memdi> onStart;
+  private final List<TestNode> nodes = new ArrayList<>();
+  private final Set<Protocol> requested = EnumSet.noneOf(Protocol.class);
 
-  /** A node that is running or stopped. It keeps its name and address when it restarts. */
-  private static final class Node {
-    private final String name;
-    private String address = "127.0.0.1:0";
-    private Optional<Memdi> life = Optional.empty();
-
-    Node(String name) {
-      this.name = name;
-    }
-
-    Memdi running() {
-      return life.orElseThrow(() -> new IllegalStateException(name + " does not run"));
-    }
-  }
-
-  private MemdiTestKit(int count, IntFunction<Config> settings) {
-    if (count < 1) {
-      throw new IllegalArgumentException("a cluster has at least one node: " + count);
-    }
+  /**
+   * @param fullyEquipped see {@link Sandbox#configure}
+   * @param onStart runs each time that a node has become ready
+   */
+  MemdiTestKit(IntFunction<Config> settings, boolean fullyEquipped, Consumer<Memdi> onStart) {
     this.settings = settings;
-    this.expect = Math.min(count, USUAL_REPLICAS);
-    for (int i = 0; i < count; i++) {
-      nodes.add(new Node("node-" + i));
-    }
+    this.fullyEquipped = fullyEquipped;
+    this.onStart = onStart;
   }
 
   /**
@@ -78,22 +69,36 @@ public final class MemdiTestKit implements AutoCloseable {
 
   /**
    * Starts a cluster with other settings on every node, such as {@code memdi.cluster.shards = 1}.
-   * The test kit itself sets names, addresses and seeds.
+   * The test kit itself sets names, addresses and seeds. Directories and client ports in {@code
+   * settings} are used as given.
    */
   public static MemdiTestKit start(int nodes, Config settings) {
     return start(nodes, _ -> settings);
   }
 
-  /** Starts a cluster with different settings for each node, such as the port of HTTP. */
+  /**
+   * Starts a cluster with different settings for each node, such as the port of HTTP. An enabled
+   * client port with its own number opens whenever its node starts.
+   */
   public static MemdiTestKit start(int nodes, IntFunction<Config> settings) {
-    MemdiTestKit kit = new MemdiTestKit(nodes, settings);
+    MemdiTestKit kit = new MemdiTestKit(settings, /* fullyEquipped= */ false, _ -> {});
+    kit.startNodes(nodes);
+    return kit;
+  }
+
+  /** The first start. A failure leaves nothing running. */
+  void startNodes(int count) {
+    if (count < 1) {
+      throw new IllegalArgumentException("a cluster has at least one node: " + count);
+    }
     QuietLogs.unlessConfigured();
     try {
-      kit.nodes.forEach(kit::launch);
-      kit.nodes.forEach(kit::awaitReady);
-      return kit;
-    } catch (RuntimeException e) {
-      kit.close();
+      for (int i = 0; i < count; i++) {
+        nodes.add(new TestNode("node-" + i));
+      }
+      launch(nodes);
+    } catch (Throwable e) { // also a failed assertion in onStart, and Pekko's checked exceptions
+      close();
       throw e;
     }
   }
@@ -104,7 +109,7 @@ public final class MemdiTestKit implements AutoCloseable {
 
   /** Returns a node, which must be running. */
   public Memdi node(int index) {
-    return nodes.get(index).running();
+    return nodes.get(index).memdi();
   }
 
   /** Returns the store of a node, for its default keyspace. */
@@ -112,23 +117,52 @@ public final class MemdiTestKit implements AutoCloseable {
     return node(index).keyValues();
   }
 
-  /** Returns the node that leads the shard of {@code key}. Waits while there is no leader. */
-  public int leaderOf(Key key) {
-    Memdi any = runningNodes().getFirst().running();
-    int shard = any.routers().byDefault().shardOf(key);
-    long begun = System.nanoTime();
-    Optional<NodeId> leader = leaderOf(shard, any);
-    while (leader.isEmpty()) {
-      if (System.nanoTime() - begun > TIMEOUT.toNanos()) {
-        throw new IllegalStateException("shard " + shard + " has no leader after " + TIMEOUT);
-      }
-      leader = leaderOf(shard, any);
-    }
-    return nodes.stream().map(node -> node.name).toList().indexOf(leader.get().name());
+  /**
+   * Returns a node's address for Redis clients, such as {@code redis://127.0.0.1:12345}. The first
+   * call opens the port on all nodes. It reopens with the same number after a restart.
+   *
+   * @throws IllegalStateException unless {@code memdi.node.resp.enabled} is on
+   */
+  public URI redisUri(int index) {
+    return uri(index, Protocol.RESP, "redis");
   }
 
-  private static Optional<NodeId> leaderOf(int shard, Memdi toldBy) {
-    return await(toldBy.administration().cluster()).shards().get(shard).leader();
+  /**
+   * Returns a node's address for HTTP clients, in the same way as {@link #redisUri}.
+   *
+   * @throws IllegalStateException unless the kit's settings enable HTTP or set its port
+   */
+  public URI httpUri(int index) {
+    return uri(index, Protocol.HTTP, "http");
+  }
+
+  /** All nodes open the port, because clients discover the other nodes through the first. */
+  private synchronized URI uri(int index, Protocol protocol, String scheme) {
+    requested.add(protocol);
+    runningNodes().forEach(node -> node.serve(protocol));
+    return nodes.get(index).uri(protocol, scheme);
+  }
+
+  /**
+   * Returns the node that leads the shard of {@code key}. Waits while there is no leader, or while
+   * the leader is isolated from the other running nodes.
+   */
+  public int leaderOf(Key key) {
+    List<TestNode> connected = runningNodes().stream().filter(node -> !node.isIsolated()).toList();
+    List<TestNode> candidates = connected.isEmpty() ? runningNodes() : connected;
+    Memdi any = candidates.getFirst().memdi();
+    int shard = any.routers().byDefault().shardOf(key);
+    long begun = System.nanoTime();
+    while (System.nanoTime() - begun < TIMEOUT.toNanos()) {
+      Optional<String> leader =
+          await(any.administration().cluster()).shards().get(shard).leader().map(NodeId::name);
+      for (TestNode node : candidates) {
+        if (leader.equals(Optional.of(node.name))) {
+          return nodes.indexOf(node);
+        }
+      }
+    }
+    throw new IllegalStateException("shard " + shard + " has no leader after " + TIMEOUT);
   }
 
   /** Stops a node as planned: it transfers its leaderships and leaves the cluster first. */
@@ -136,80 +170,108 @@ public final class MemdiTestKit implements AutoCloseable {
     ActorSystem<?> system = node(index).system();
     await(CoordinatedShutdown.get(system).runAll(CoordinatedShutdown.unknownReason()));
     await(system.getWhenTerminated());
-    nodes.get(index).life = Optional.empty();
+    nodes.get(index).end();
   }
 
   /** Ends a node without notice to the others, as if its process had been killed. */
   public void kill(int index) {
-    end(nodes.get(index));
+    nodes.get(index).end();
   }
 
-  /** Restarts a stopped or killed node with its old name and address, and its data on disk. */
+  /**
+   * Restarts a node that has ended, with its old name and ports, and its data on disk. Waits until
+   * it is ready, for which it needs a majority.
+   */
   public void restart(int index) {
-    Node node = nodes.get(index);
-    if (node.life.isPresent()) {
-      throw new IllegalStateException(node.name + " runs");
+    TestNode node = nodes.get(index);
+    if (node.isRunning()) {
+      throw new IllegalStateException(node.name + " runs: stop or kill it before a restart");
     }
-    launch(node);
-    awaitReady(node);
+    launch(List.of(node));
   }
 
-  /** Ends all nodes, as {@link #kill} does. */
+  /** Kills the running nodes, and then restarts all nodes together, as after a power failure. */
+  public void restartAll() {
+    killAll();
+    launch(nodes);
+  }
+
+  /**
+   * Cuts a node off from all others, until {@link #heal} or its restart. Messages are dropped in
+   * both directions, also those of the application's actors. Clients still reach the node.
+   */
+  public void isolate(int index) {
+    nodes.get(index).setIsolated(true, nodes);
+  }
+
+  /** Ends the isolation of all nodes. Does not wait until they have caught up. */
+  public void heal() {
+    runningNodes().stream()
+        .filter(TestNode::isIsolated)
+        .forEach(node -> node.setIsolated(false, nodes));
+  }
+
+  /** Ends all nodes, as {@link #kill} does, and deletes their temporary directories. */
   @Override
   public void close() {
-    runningNodes().forEach(node -> node.running().system().terminate()); // side by side
-    runningNodes().forEach(MemdiTestKit::end);
-  }
-
-  private static void end(Node node) {
-    ActorSystem<?> system = node.running().system();
-    node.life = Optional.empty();
-    system.terminate();
-    await(system.getWhenTerminated());
-  }
-
-  private List<Node> runningNodes() {
-    return nodes.stream().filter(node -> node.life.isPresent()).toList();
-  }
-
-  private void launch(Node node) {
-    Config config = Memdi.configure(config(node));
-    ActorSystem<Void> system = ActorSystem.create(Behaviors.<Void>empty(), "memdi", config);
     try {
-      Memdi memdi = Memdi.get(system);
-      node.address = memdi.address();
-      node.life = Optional.of(memdi);
-    } catch (RuntimeException e) { // the system holds the port and the data directory
-      system.terminate();
-      await(system.getWhenTerminated());
-      throw e;
+      killAll();
+    } finally {
+      nodes.forEach(node -> node.sandbox.close());
     }
   }
 
-  private Config config(Node node) {
-    List<String> seeds = runningNodes().stream().map(other -> other.address).toList();
-    int port = Integer.parseInt(node.address.substring(node.address.indexOf(':') + 1));
-    return ConfigValueFactory.fromMap(Map.of("name", node.name, "http", Map.of("enabled", false)))
-        .atPath("memdi.node")
-        .withFallback(
-            ConfigValueFactory.fromMap(Map.of("host", "127.0.0.1", "port", port, "seeds", seeds))
-                .atPath("memdi.cluster"))
-        .withFallback(settings.apply(nodes.indexOf(node)))
+  private void killAll() {
+    List<TestNode> running = runningNodes();
+    running.forEach(node -> node.memdi().system().terminate()); // side by side
+    running.forEach(TestNode::end);
+  }
+
+  private List<TestNode> runningNodes() {
+    return nodes.stream().filter(TestNode::isRunning).toList();
+  }
+
+  private void launch(List<TestNode> starting) {
+    for (TestNode node : starting) {
+      node.launch(settingsOf(node), runningNodes(), fullyEquipped);
+    }
+    starting.forEach(MemdiTestKit::awaitReady);
+    for (TestNode node : starting) {
+      for (Protocol protocol : Protocol.values()) {
+        if (requested.contains(protocol) || hasOwnPort(node, protocol)) {
+          node.serve(protocol);
+        }
+      }
+    }
+    starting.forEach(node -> onStart.accept(node.memdi()));
+  }
+
+  private Config settingsOf(TestNode node) {
+    int expect = Math.min(nodes.size(), USUAL_REPLICAS);
+    return settings
+        .apply(nodes.indexOf(node))
         .withFallback(ConfigFactory.parseString("memdi.cluster.expect = " + expect))
         .withFallback(ConfigFactory.parseResources(MemdiTestKit.class, "testkit.conf"));
   }
 
-  private void awaitReady(Node node) {
+  /** If several nodes were given the same port, the test chooses the node that opens it. */
+  private boolean hasOwnPort(TestNode node, Protocol protocol) {
+    OptionalInt port = node.explicitPort(protocol);
+    return port.isPresent()
+        && nodes.stream().filter(other -> other.explicitPort(protocol).equals(port)).count() == 1;
+  }
+
+  private static void awaitReady(TestNode node) {
     try {
-      await(node.running().whenReady());
+      await(node.memdi().whenReady());
     } catch (CompletionException e) {
-      Status.Node status = await(node.running().administration().node());
+      Status.Node status = await(node.memdi().administration().node());
       throw new IllegalStateException(
           "%s is not ready after %s: %s".formatted(node.name, TIMEOUT, status.readiness()), e);
     }
   }
 
-  private static <T> T await(CompletionStage<T> stage) {
+  static <T> T await(CompletionStage<T> stage) {
     return stage
         .toCompletableFuture()
         .copy()

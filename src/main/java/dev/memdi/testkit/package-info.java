@@ -1,6 +1,8 @@
 /**
- * A cluster inside one JVM, for tests of applications that embed memdi. Its nodes can be stopped,
- * killed and restarted. {@link dev.memdi.testkit.EngineContract} checks a storage engine.
+ * A cluster inside one JVM, for tests. Its nodes can be stopped, killed, restarted and isolated.
+ * {@link dev.memdi.testkit.MemdiCluster} is its JUnit extension, and the only class that needs
+ * JUnit or Pekko's actor test kit. {@link dev.memdi.testkit.EngineContract} checks a storage
+ * engine.
  *
  * <pre>
  *   MemdiTestKit ─┬─ node 0   each node is an actor system with its own Memdi;

@@ -216,7 +216,7 @@ record PackageImports(String name, List<String> mayImport) {
               "table",
               "engine",
               "tls"),
-          row("testkit", ROOT, "api", "engine", "routing"));
+          row("testkit", ROOT, "api", "engine", "link", "routing"));
 
   static List<PackageImports> all() {
     String[] names = TABLE.stream().map(PackageImports::name).toArray(String[]::new);

@@ -32,6 +32,7 @@ final class TagRules {
                   "dev.memdi.Memdi.get",
                   "dev.memdi.Memdi.start",
                   "dev.memdi.testkit.MemdiTestKit.start",
+                  "dev.memdi.testkit.MemdiCluster.ofNodes",
                   "dev.memdi.cluster.RealNode.<init>"))
           .because("real nodes stall beside other tests");
 
