@@ -147,11 +147,13 @@
             <include>dev/memdi/Lock.java</include>
             <include>dev/memdi/MemdiClient.java</include>
             <include>dev/memdi/NearCache.java</include>
+            <include>dev/memdi/PubSub.java</include>
             <include>dev/memdi/QuorumGet.java</include>
             <include>dev/memdi/RefusedException.java</include>
             <include>dev/memdi/Sets.java</include>
             <include>dev/memdi/SortedSets.java</include>
             <include>dev/memdi/Streams.java</include>
+            <include>dev/memdi/Subscription.java</include>
             <include>dev/memdi/TextHashes.java</include>
             <include>dev/memdi/TextSets.java</include>
             <include>dev/memdi/Texts.java</include>

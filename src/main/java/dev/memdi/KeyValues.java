@@ -21,6 +21,8 @@ import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
 import dev.memdi.api.Step;
 import dev.memdi.client.Backend;
+import dev.memdi.client.CommandRoute;
+import dev.memdi.client.RedisConnections;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -133,16 +135,30 @@ public final class KeyValues {
     return new Streams(this);
   }
 
+  /** Returns the channels of the cluster, to publish and subscribe. */
+  public PubSub pubSub() {
+    return new PubSub(this);
+  }
+
+  RedisConnections redis() {
+    return backend.redis();
+  }
+
   /** Runs a Redis command whose words are text; see {@link #call(List)}. */
   public CompletionStage<ReplyValue> call(String... words) {
     return call(Stream.of(words).map(Bytes::utf8).toList());
   }
 
   /**
-   * Runs a Redis command on any keys, in a keyspace with leaders. An error of the command is a
-   * refusal with a {@link Refusal.Invalid#commandError}, or the usual one for a wrong type. A
-   * blocking command waits until its own timeout. A script that fails by itself keeps its earlier
-   * writes, so its error is no refusal but a {@link ReplyValue.Failure}.
+   * Runs any Redis command that needs no state of a connection. The others, such as {@code MULTI}
+   * and {@code SUBSCRIBE}, are refused with the name of the method to use. Commands on keys need a
+   * keyspace with leaders. Commands about a node, such as {@code INFO}, go to the embedded node, or
+   * to one that the client chooses.
+   *
+   * <p>An error of the command is a refusal with a {@link Refusal.Invalid#commandError}, or the
+   * usual one for a wrong type or a missing permission. A blocking command waits until its own
+   * timeout. A script that fails by itself keeps its earlier writes, so its error is no refusal but
+   * a {@link ReplyValue.Failure}.
    */
   public CompletionStage<ReplyValue> call(List<Bytes> words) {
     return begin(words).result();
@@ -156,11 +172,17 @@ public final class KeyValues {
   <T> Wait<T> begin(List<Bytes> words, boolean reads, Function<ReplyValue, T> reader) {
     CompletableFuture<Outcome> outcome = new CompletableFuture<>();
     Runnable cancel = () -> {};
-    if (words.size() < 2) {
-      outcome.complete(
-          new Outcome.Refused(Refusal.Invalid.ofCommand("ERR a command needs a name and a key")));
+    Optional<String> error = CommandRoute.error(words);
+    if (error.isPresent()) {
+      outcome.complete(new Outcome.Refused(Refusal.Invalid.ofCommand(error.get())));
     } else {
-      cancel = backend.call(words, reads, this::request, outcome::complete);
+      switch (CommandRoute.of(words)) {
+        case SHARDS -> cancel = backend.call(words, reads, this::request, outcome::complete);
+        case MESSAGES -> redis().call(words, effectiveTimeout(), outcome::complete);
+        case SERVER ->
+            redis()
+                .call(backend.keyspace(), ack, read, words, effectiveTimeout(), outcome::complete);
+      }
     }
     return new Wait<>(outcome.thenCompose(KeyValues::reply), reader, cancel);
   }
@@ -232,7 +254,12 @@ public final class KeyValues {
         new Operation.Set(key, value, new Expiry.After(ttl), condition), Result.Written.class);
   }
 
-  /** Replaces the value {@code expected} by {@code replacement} and keeps the key's TTL. */
+  /**
+   * Replaces the value {@code expected} by {@code replacement} and keeps the key's TTL. If the key
+   * has another value or none, <b>the stage fails</b> with a {@link RefusedException} for {@link
+   * Refusal.ConditionFailed}, like that of {@link #setIf}. {@link Texts#compareAndSet} returns
+   * false instead.
+   */
   public CompletionStage<Result.Written> compareAndSet(Key key, Bytes expected, Bytes replacement) {
     return done(
         new Operation.Set(key, replacement, Expiry.KEEP, new Condition.Holds(expected)),

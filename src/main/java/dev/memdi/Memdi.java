@@ -7,6 +7,7 @@ import dev.memdi.admin.AdministratorClient;
 import dev.memdi.admin.EdgeFindings;
 import dev.memdi.admin.RedisGateway;
 import dev.memdi.api.NodeId;
+import dev.memdi.client.RedisConnections;
 import dev.memdi.cluster.Members;
 import dev.memdi.cluster.NodeRole;
 import dev.memdi.config.LiveSettings;
@@ -21,6 +22,7 @@ import dev.memdi.metrics.StatusBoard;
 import dev.memdi.node.NodeGuardian;
 import dev.memdi.node.NodeStart;
 import dev.memdi.node.embedded.EmbeddedBackend;
+import dev.memdi.node.embedded.GatewayConnector;
 import dev.memdi.node.embedded.PendingWatchPolls;
 import dev.memdi.node.engine.DiskGuard;
 import dev.memdi.node.engine.NodeEngines;
@@ -53,9 +55,12 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.net.InetSocketAddress;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -87,6 +92,8 @@ public final class Memdi implements Extension {
   private final NodeId id;
   private final Routers routers;
   private final PendingWatchPolls questions;
+  private final RedisConnections redis;
+  private final Queue<RespEdge> respWithoutPort = new ConcurrentLinkedQueue<>(); // at most one
   private final Administration administration;
   private final Access access;
   private final Channels channels;
@@ -145,6 +152,7 @@ public final class Memdi implements Extension {
             .andInternal(board::keyspaceOf);
     this.questions = new PendingWatchPolls(routers);
     var _ = system.getWhenTerminated().thenRun(questions::end);
+    this.redis = GatewayConnector.connections(system, settings);
     parts
         .catalog()
         .ifPresent(catalog -> PlacementMeters.register(board::node, catalog::assignments, meters));
@@ -165,7 +173,7 @@ public final class Memdi implements Extension {
       @Override
       public Memdi createExtension(ActorSystem<?> system) {
         Memdi memdi = new Memdi(system, safety, storeRules);
-        RedisGateway.of(system).startOnDemand(memdi::startResp); // if the Redis port is closed
+        RedisGateway.of(system).startOnDemand(() -> memdi.respWithoutPort.add(memdi.startResp()));
         return memdi;
       }
     };
@@ -255,7 +263,11 @@ public final class Memdi implements Extension {
   private Optional<InetSocketAddress> openResp() {
     NodeAccess.check(OpenPorts.resp(settings.node()), access, settings);
     return settings.node().resp().enabled()
-        ? Optional.of(startResp().listen(system).toCompletableFuture().join())
+        ? Optional.of(
+            Objects.requireNonNullElseGet(respWithoutPort.poll(), this::startResp)
+                .listen(system)
+                .toCompletableFuture()
+                .join())
         : Optional.empty();
   }
 
@@ -329,8 +341,7 @@ public final class Memdi implements Extension {
   }
 
   private KeyValues keyValues(Router router) {
-
-    return new KeyValues(new EmbeddedBackend(live, router, administration, questions));
+    return new KeyValues(new EmbeddedBackend(live, router, administration, questions, redis));
   }
 
   /** The routers of all keyspaces, for code that serves clients. */

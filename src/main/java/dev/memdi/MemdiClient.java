@@ -73,7 +73,7 @@ public final class MemdiClient implements AutoCloseable {
     return keyValues().texts().watch(prefix, change, gap);
   }
 
-  /** Closes all connections, and ends all watches. Pending requests fail. */
+  /** Closes all connections, and ends all watches and subscriptions. Pending requests fail. */
   @Override
   public void close() {
     client.close();

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -136,7 +137,10 @@ public final class Texts {
     return holds(store.setIf(Condition.ABSENT, Key.utf8(key), Bytes.utf8(value), ttl));
   }
 
-  /** Replaces the value {@code expected}. Returns false if the key has another value or none. */
+  /**
+   * Replaces the value {@code expected} and keeps the key's TTL. Returns false if the key has
+   * another value or none, where the stage of {@link KeyValues#compareAndSet} fails.
+   */
   public boolean compareAndSet(String key, String expected, String replacement) {
     return holds(store.compareAndSet(Key.utf8(key), Bytes.utf8(expected), Bytes.utf8(replacement)));
   }
@@ -185,12 +189,45 @@ public final class Texts {
             gap));
   }
 
+  /** Publishes a message; see {@link PubSub#publish}. */
+  public long publish(String channel, String message) {
+    return await(store.pubSub().publish(Bytes.utf8(channel), Bytes.utf8(message)));
+  }
+
+  /**
+   * Subscribes to a channel; see {@link PubSub#subscribe}. Waits until every later message is
+   * reported. Bytes that are not UTF-8 become U+FFFD.
+   */
+  public Subscription subscribe(String channel, Consumer<String> listener, Runnable lost) {
+    Consumer<PubSub.Message> decoded = message -> listener.accept(message.body().utf8());
+    return begun(
+        store.pubSub().subscribe(List.of(Bytes.utf8(channel)), decoded, lost), Subscription::close);
+  }
+
+  /**
+   * Subscribes like {@link #subscribe} to the channels that match a glob pattern.
+   *
+   * @param listener gets the channel and the message
+   */
+  public Subscription subscribeToPattern(
+      String pattern, BiConsumer<String, String> listener, Runnable lost) {
+    Consumer<PubSub.Message> decoded =
+        message -> listener.accept(message.channel().utf8(), message.body().utf8());
+    return begun(
+        store.pubSub().subscribeToPatterns(List.of(Bytes.utf8(pattern)), decoded, lost),
+        Subscription::close);
+  }
+
   /** Waits until a watch has begun. */
   static Watch begun(CompletionStage<Watch> watch) {
+    return begun(watch, Watch::close);
+  }
+
+  private static <T> T begun(CompletionStage<T> stage, Consumer<T> close) {
     try {
-      return await(watch);
+      return await(stage);
     } catch (UnknownOutcomeException e) { // interrupted: nobody else could close it
-      var ignored = watch.thenAccept(Watch::close);
+      var ignored = stage.thenAccept(close);
       throw e;
     }
   }

@@ -5,6 +5,7 @@ import dev.memdi.api.Copies;
 import dev.memdi.api.Key;
 import dev.memdi.api.Refusal;
 import dev.memdi.client.Backend;
+import dev.memdi.client.RedisConnections;
 import dev.memdi.client.protocol.ChangesQuestion;
 import java.time.Duration;
 import java.util.function.Consumer;
@@ -14,6 +15,16 @@ abstract class NoOtherReads implements Backend {
   @Override
   public int shards() {
     return 1;
+  }
+
+  @Override
+  public String keyspace() {
+    return "default";
+  }
+
+  @Override
+  public RedisConnections redis() {
+    throw new UnsupportedOperationException("this keyspace has no Redis server");
   }
 
   @Override

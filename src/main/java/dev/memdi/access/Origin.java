@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Where a request comes from.
  *
- * @param protocol {@code http} or {@code resp}
+ * @param protocol such as {@code http} or {@code resp}
  * @param address the client's IP address, without the port
  * @param isScript whether it is a command within a script of that client
  */

@@ -9,7 +9,7 @@ import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 import org.jspecify.annotations.Nullable;
 
-/** Lets the HTTP server of an actor system reach its Redis server, which may start later. */
+/** Lets HTTP and the Java API reach the Redis server of their node, which may start later. */
 public final class RedisGateway implements Extension {
   private static final ExtensionId<RedisGateway> ID =
       new ExtensionId<>() {
@@ -19,15 +19,23 @@ public final class RedisGateway implements Extension {
         }
       };
 
+  /** A connection without a socket. Thread-safe. */
+  public interface Connection {
+    /** Sends more requests. It does not wait, so the caller bounds those without a reply. */
+    void send(Bytes requests);
+
+    void close();
+  }
+
   /** Opens connections for callers that have already signed in. */
   public interface Server {
     /**
-     * Opens a connection, sends the requests, and returns what closes the connection.
+     * Opens a connection, and sends the first requests.
      *
      * @param replies gets the bytes of the replies; returns false to close the connection
      * @param whenClosed runs after the last reply
      */
-    Runnable connect(
+    Connection connect(
         Caller caller,
         String keyspace,
         int database,

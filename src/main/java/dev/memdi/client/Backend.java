@@ -53,6 +53,12 @@ public interface Backend {
 
   int shards();
 
+  /** The name of the keyspace. */
+  String keyspace();
+
+  /** The connections for what no shard serves. All keyspaces share them. */
+  RedisConnections redis();
+
   /**
    * Long-polls for changes, and calls exactly one of the two callbacks. Without any changes, the
    * answer comes after some seconds, also if there is no node to answer. The number of the shard in

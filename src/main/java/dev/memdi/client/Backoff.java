@@ -21,4 +21,12 @@ record Backoff(long until, long next) {
     long pause = now - until > LONGEST ? SHORTEST : next;
     return new Backoff(now + pause, Math.min(LONGEST, 2 * pause));
   }
+
+  /** Sleeps after a failed attempt, and returns the backoff for the next one. */
+  Backoff pause() throws InterruptedException {
+    long now = System.nanoTime();
+    Backoff longer = longer(now);
+    Thread.sleep(Duration.ofNanos(longer.until - now));
+    return longer;
+  }
 }

@@ -42,6 +42,7 @@ public final class ClusterClient implements AutoCloseable {
   private final ClientUrl url;
   private final String home;
   private final Dialer dialer;
+  private final RedisConnections redis;
   private final ClusterMaps maps = new ClusterMaps();
   private final WriteSessions sessions =
       new WriteSessions(System::currentTimeMillis, System.nanoTime());
@@ -53,6 +54,13 @@ public final class ClusterClient implements AutoCloseable {
     this.url = url;
     this.home = first.map().keyspace();
     this.dialer = new Dialer(url, tls, this::opened);
+    List<NodeAddress> seeds = new ArrayList<>(url.seeds());
+    Collections.shuffle(seeds);
+    this.redis =
+        new RedisConnections(failures -> {
+          List<NodeAddress> all = addresses(seeds);
+          return NodeSocket.openForRedis(all.get(Math.floorMod(failures, all.size())), url, tls);
+        });
     opened(first);
   }
 
@@ -156,6 +164,16 @@ public final class ClusterClient implements AutoCloseable {
       execute(
           new PendingRequest(
               keyspace, ClientRequest.ANY, request, Optional.empty(), answered, begun));
+    }
+
+    @Override
+    public String keyspace() {
+      return keyspace;
+    }
+
+    @Override
+    public RedisConnections redis() {
+      return redis;
     }
 
     @Override
@@ -282,9 +300,7 @@ public final class ClusterClient implements AutoCloseable {
     connections.tick(now);
     Optional<NodeConnection> any = connections.any();
     if (any.isEmpty()) {
-      Set<NodeAddress> all = new LinkedHashSet<>(url.seeds());
-      all.addAll(maps.addresses());
-      all.forEach(dialer::dial);
+      addresses(url.seeds()).forEach(dialer::dial);
     } else if (connections.count() == 1) {
       maps.spare(connections).ifPresent(dialer::dial);
     }
@@ -308,6 +324,13 @@ public final class ClusterClient implements AutoCloseable {
     }
   }
 
+  /** The seeds, and then the other nodes. */
+  private List<NodeAddress> addresses(List<NodeAddress> seeds) {
+    Set<NodeAddress> all = new LinkedHashSet<>(seeds);
+    all.addAll(maps.addresses());
+    return List.copyOf(all);
+  }
+
   private void learnIfMap(RespMessage reply) {
     try {
       learn(NodeSocket.mapOf(reply));
@@ -320,6 +343,7 @@ public final class ClusterClient implements AutoCloseable {
   public void close() {
     closed = true;
     connections.close(CLOSED);
+    redis.close(CLOSED);
     refuseUnrouted();
   }
 }

@@ -5,6 +5,7 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.codec.MalformedBytesException;
 import dev.memdi.client.protocol.ClusterMap;
 import java.io.BufferedOutputStream;
+import java.io.Closeable;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -22,7 +23,7 @@ import javax.net.ssl.SSLSocket;
 /**
  * A socket to a node that has accepted the client. One thread may write while another one reads.
  */
-final class NodeSocket {
+public final class NodeSocket {
   private static final int TIMEOUT_MILLIS = (int) Duration.ofSeconds(2).toMillis();
 
   /** A node hashes a password slowly, and after the other attempts from the same address. */
@@ -34,24 +35,50 @@ final class NodeSocket {
   private static final String GENERATED_SECRET = "mdi_";
   private static final byte[] END = {'\r', '\n'};
 
-  private final Socket plain;
+  private final Closeable plain;
   private final OutputStream out;
   private final TimedInput input;
   private final RespReader in;
 
   /**
    * @param plain the socket below TLS
-   * @param socket the same one if there is no TLS
    */
-  private NodeSocket(Socket plain, Socket socket) throws IOException {
+  private NodeSocket(Closeable plain, InputStream from, OutputStream to) {
     this.plain = plain;
-    this.out = new BufferedOutputStream(socket.getOutputStream(), 64 * 1024);
-    this.input = new TimedInput(socket.getInputStream());
+    this.out = new BufferedOutputStream(to, 64 * 1024);
+    this.input = new TimedInput(from);
     this.in = new RespReader(input);
   }
 
   /** A new socket, and the map of the node's default keyspace. */
   record Opened(NodeSocket socket, ClusterMap map) {}
+
+  /** The part of a handshake that follows the authentication. */
+  private interface Handshake<T> {
+    T finish(NodeSocket socket) throws IOException, NotConnectedException;
+  }
+
+  /** Begins a connection to a node in this JVM. {@code end} must also end a pending read. */
+  public static NodeSocket over(InputStream replies, OutputStream requests, Closeable end)
+      throws IOException, NotConnectedException {
+    NodeSocket node = new NodeSocket(end, replies, requests);
+    try {
+      node.request(List.of("HELLO", "3"));
+      return node;
+    } catch (IOException | NotConnectedException | RuntimeException e) {
+      node.close();
+      throw e;
+    }
+  }
+
+  /**
+   * Connects like {@link #open}, but as any Redis client: a node that is cut off from the others
+   * refuses its commands.
+   */
+  static NodeSocket openForRedis(NodeAddress address, ClientUrl url, SSLContext tls)
+      throws IOException, NotConnectedException {
+    return connect(address, url, tls, node -> node);
+  }
 
   /**
    * Connects and signs in.
@@ -60,15 +87,33 @@ final class NodeSocket {
    */
   static Opened open(NodeAddress address, ClientUrl url, SSLContext tls)
       throws IOException, NotConnectedException {
+    return connect(
+        address,
+        url,
+        tls,
+        node -> new Opened(node, mapOf(node.request(mapCommand(Optional.empty())))));
+  }
+
+  private static <T> T connect(
+      NodeAddress address, ClientUrl url, SSLContext tls, Handshake<T> handshake)
+      throws IOException, NotConnectedException {
     Socket socket = new Socket();
     try {
       socket.setTcpNoDelay(true);
       socket.setSoTimeout(TIMEOUT_MILLIS);
       socket.connect(new InetSocketAddress(address.host(), address.port()), TIMEOUT_MILLIS);
-      NodeSocket node = new NodeSocket(socket, url.tls() ? secured(socket, address, tls) : socket);
-      ClusterMap map = node.handshake(url);
+      Socket upper = url.tls() ? secured(socket, address, tls) : socket;
+      NodeSocket node = new NodeSocket(socket, upper.getInputStream(), upper.getOutputStream());
+      if (!url.user().isEmpty() && !url.secret().startsWith(GENERATED_SECRET)) {
+        socket.setSoTimeout(PASSWORD_TIMEOUT_MILLIS);
+      }
+      node.request(
+          url.user().isEmpty()
+              ? List.of("HELLO", "3")
+              : List.of("HELLO", "3", "AUTH", url.user(), url.secret()));
+      T opened = handshake.finish(node);
       socket.setSoTimeout(0);
-      return new Opened(node, map);
+      return opened;
     } catch (IOException | NotConnectedException | RuntimeException e) {
       socket.close();
       throw e;
@@ -87,36 +132,21 @@ final class NodeSocket {
     return secure;
   }
 
-  private ClusterMap handshake(ClientUrl url) throws IOException, NotConnectedException {
-    if (!url.user().isEmpty() && !url.secret().startsWith(GENERATED_SECRET)) {
-      plain.setSoTimeout(PASSWORD_TIMEOUT_MILLIS);
-    }
-    command(
-        url.user().isEmpty()
-            ? List.of("HELLO", "3")
-            : List.of("HELLO", "3", "AUTH", url.user(), url.secret()));
+  private RespMessage request(List<String> words) throws IOException, NotConnectedException {
+    command(words);
     flush();
-    accepted(in.next());
-    command(mapCommand(Optional.empty()));
-    flush();
-    return mapOf(accepted(in.next()));
+    return accepted(in.next());
   }
 
   /** Throws for an error reply. A denial holds for all nodes; other errors only for this one. */
-  private static RespMessage accepted(RespMessage reply) throws IOException, NotConnectedException {
+  static RespMessage accepted(RespMessage reply) throws IOException, NotConnectedException {
     if (reply instanceof RespMessage.Failure failure) {
-      if (isDenial(failure.line())) {
-        throw new NotConnectedException(Refusal.Invalid.denied(failure.line()));
+      if (failure.isDenial()) {
+        throw new NotConnectedException(failure.refusal());
       }
       throw new IOException(failure.line());
     }
     return reply;
-  }
-
-  private static boolean isDenial(String line) {
-    return line.startsWith("WRONGPASS ")
-        || line.startsWith("NOAUTH ")
-        || line.startsWith("NOPERM ");
   }
 
   /** The command that requests the map of a keyspace, or of the node's default keyspace. */
@@ -136,11 +166,12 @@ final class NodeSocket {
         throw new NotConnectedException(new Refusal.Invalid(String.valueOf(e.getMessage())));
       }
     }
-    String line = reply instanceof RespMessage.Failure failure ? failure.line() : "no map";
+    RespMessage.Failure failure =
+        reply instanceof RespMessage.Failure error ? error : new RespMessage.Failure("no map");
     throw new NotConnectedException(
-        isDenial(line)
-            ? Refusal.Invalid.denied(line)
-            : new Refusal.Invalid(line.replaceFirst("^ERR ", "")));
+        failure.isDenial()
+            ? failure.refusal()
+            : new Refusal.Invalid(failure.line().replaceFirst("^ERR ", "")));
   }
 
   /** Sends requests in words of at most {@code longestWord} bytes. */
@@ -158,9 +189,12 @@ final class NodeSocket {
   }
 
   void command(List<String> words) throws IOException {
+    write(words.stream().map(Bytes::utf8).toList());
+  }
+
+  void write(List<Bytes> words) throws IOException {
     line('*', words.size());
-    for (String text : words) {
-      Bytes bytes = Bytes.utf8(text);
+    for (Bytes bytes : words) {
       word(bytes.array(), 0, bytes.length());
     }
   }

@@ -1,18 +1,59 @@
 package dev.memdi.client;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.Refusal;
+import dev.memdi.api.RefusalKind;
+import dev.memdi.api.ReplyValue;
 import java.util.List;
 
 /** A message of a node in version 3 of the Redis protocol. */
 sealed interface RespMessage {
-  /** An error reply. */
-  record Failure(String line) implements RespMessage {}
+  ReplyValue value();
 
-  record Bulk(Bytes bytes) implements RespMessage {}
+  /** An error reply. */
+  record Failure(String line) implements RespMessage {
+    @Override
+    public ReplyValue value() {
+      return new ReplyValue.Failure(line);
+    }
+
+    /** Whether the user may not do this, at any node. */
+    boolean isDenial() {
+      return line.startsWith("WRONGPASS ")
+          || line.startsWith("NOAUTH ")
+          || line.startsWith("NOPERM ");
+    }
+
+    /** Whether this node can't serve at the moment, while another one may. */
+    boolean isOfNode() {
+      return line.startsWith("LOADING ") || line.startsWith("CLUSTERDOWN ");
+    }
+
+    Refusal refusal() {
+      if (isDenial()) {
+        return Refusal.Invalid.denied(line.replaceFirst("^NOPERM access denied: ", ""));
+      }
+      return line.startsWith("WRONGTYPE ")
+          ? RefusalKind.WRONG_TYPE.with(": " + line)
+          : Refusal.Invalid.ofCommand(line);
+    }
+  }
+
+  record Bulk(Bytes bytes) implements RespMessage {
+    @Override
+    public ReplyValue value() {
+      return new ReplyValue.Bulk(bytes);
+    }
+  }
 
   /** A message that answers no command, with those of its elements that are bulk strings. */
-  record Push(List<Bytes> words) implements RespMessage {}
+  record Push(List<Bytes> words) implements RespMessage {
+    @Override
+    public ReplyValue value() {
+      return ReplyValue.array(words.stream().map(ReplyValue::bulk).toList());
+    }
+  }
 
-  /** Any other reply; its content is of no interest here. */
-  record Other() implements RespMessage {}
+  /** Any other reply. */
+  record Other(ReplyValue value) implements RespMessage {}
 }

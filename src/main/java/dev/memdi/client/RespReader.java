@@ -1,6 +1,7 @@
 package dev.memdi.client;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.ReplyValue;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -24,15 +25,35 @@ final class RespReader {
 
   /** Waits for the next message. */
   RespMessage next() throws IOException {
+    return next(1);
+  }
+
+  private RespMessage next(int depth) throws IOException {
+    if (depth > ReplyValue.DEEPEST) {
+      throw new IOException("a reply is nested too deeply");
+    }
     int kind = read();
     String line = line();
     return switch (kind) {
       case '-' -> new RespMessage.Failure(line);
-      case '$', '=' -> bulk(number(line));
-      case '>' -> new RespMessage.Push(bulks(number(line)));
-      case '*', '~' -> skip(number(line));
-      case '%' -> skip(2L * number(line));
-      case '+', ':', '_', '#', ',', '(' -> new RespMessage.Other();
+      case '$' -> bulk(number(line));
+      case '>' -> new RespMessage.Push(bulks(number(line), depth));
+      default -> new RespMessage.Other(value(kind, line, depth));
+    };
+  }
+
+  private ReplyValue value(int kind, String line, int depth) throws IOException {
+    return switch (kind) {
+      case '+' -> new ReplyValue.Simple(line);
+      case ':' -> ReplyValue.integer(integer(line));
+      case '_' -> ReplyValue.NULL;
+      case '#' -> new ReplyValue.Bool(line.equals("t"));
+      case ',' -> new ReplyValue.Real(Bytes.utf8(line));
+      case '(' -> new ReplyValue.BigNumber(Bytes.utf8(line));
+      case '=' -> verbatim(bulk(number(line)));
+      case '*' -> ReplyValue.array(items(number(line), depth));
+      case '~' -> ReplyValue.set(items(number(line), depth));
+      case '%' -> ReplyValue.map(items(2L * number(line), depth));
       default ->
           throw new IOException(
               kind == 'H' && line.startsWith("TTP/")
@@ -41,18 +62,26 @@ final class RespReader {
     };
   }
 
-  private RespMessage skip(long elements) throws IOException {
-    for (long i = 0; i < elements; i++) {
-      next();
+  private static ReplyValue verbatim(RespMessage text) throws IOException {
+    if (text instanceof RespMessage.Bulk(Bytes bytes) && bytes.length() >= 4) {
+      return new ReplyValue.Verbatim(Bytes.copyOf(bytes.array(), 0, 3), bytes.from(4));
     }
-    return new RespMessage.Other();
+    throw new IOException("a verbatim string has no format");
+  }
+
+  private List<ReplyValue> items(long count, int depth) throws IOException {
+    List<ReplyValue> items = new ArrayList<>();
+    while (items.size() < count) {
+      items.add(next(depth + 1).value());
+    }
+    return items;
   }
 
   /** Reads that many elements, and keeps the bulk strings. */
-  private List<Bytes> bulks(int count) throws IOException {
+  private List<Bytes> bulks(int count, int depth) throws IOException {
     List<Bytes> words = new ArrayList<>();
     for (int i = 0; i < count; i++) {
-      if (next() instanceof RespMessage.Bulk bulk) {
+      if (next(depth + 1) instanceof RespMessage.Bulk bulk) {
         words.add(bulk.bytes());
       }
     }
@@ -61,7 +90,7 @@ final class RespReader {
 
   private RespMessage bulk(int length) throws IOException {
     if (length < 0) {
-      return new RespMessage.Other();
+      return new RespMessage.Other(ReplyValue.NULL);
     }
     byte[] bytes = new byte[length];
     int copied = Math.min(length, to - from);
@@ -81,6 +110,14 @@ final class RespReader {
       return Integer.parseInt(line);
     } catch (NumberFormatException e) {
       throw new IOException("expected a length, not '" + line + "'", e);
+    }
+  }
+
+  private static long integer(String line) throws IOException {
+    try {
+      return Long.parseLong(line);
+    } catch (NumberFormatException e) {
+      throw new IOException("expected an integer, not '" + line + "'", e);
     }
   }
 

@@ -8,6 +8,9 @@
  *                  │  └─ RetryRules: may it be sent again? ◄── lost connection, silence
  *                  └──────────── outcome ◄──────────────────── push
  * </pre>
+ *
+ * <p>Messages, subscriptions and the commands that no shard runs use {@code RedisConnections}
+ * instead. An embedded node uses that class too, without sockets.
  */
 @NullMarked
 package dev.memdi.client;

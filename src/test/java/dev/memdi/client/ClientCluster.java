@@ -52,7 +52,7 @@ public record ClientCluster(MemdiTestKit nodes, List<Integer> ports, List<Relay>
   }
 
   /** A client that has only the address of one node. */
-  MemdiClient client(int node) {
+  public MemdiClient client(int node) {
     return MemdiClient.connect("memdi://127.0.0.1:" + ports.get(node));
   }
 

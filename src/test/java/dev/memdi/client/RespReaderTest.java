@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.ReplyValue;
 import java.io.ByteArrayInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -22,12 +23,29 @@ class RespReaderTest {
   void messagesFollowOneAnother() throws IOException {
     RespReader in =
         reader("%1\r\n+a\r\n*1\r\n:1\r\n-ERR no\r\n>2\r\n$1\r\na\r\n$0\r\n\r\n$2\r\n\r\n\r\n_\r\n");
-    assertThat(in.next()).isEqualTo(new RespMessage.Other());
+    assertThat(in.next().value())
+        .isEqualTo(
+            ReplyValue.map(
+                List.of(new ReplyValue.Simple("a"), ReplyValue.array(ReplyValue.integer(1)))));
     assertThat(in.next()).isEqualTo(new RespMessage.Failure("ERR no"));
     assertThat(in.next()).isEqualTo(new RespMessage.Push(List.of(Bytes.utf8("a"), Bytes.EMPTY)));
     assertThat(in.next()).isEqualTo(new RespMessage.Bulk(Bytes.utf8("\r\n")));
-    assertThat(in.next()).isEqualTo(new RespMessage.Other());
+    assertThat(in.next()).isEqualTo(new RespMessage.Other(ReplyValue.NULL));
     assertThatThrownBy(in::next).isInstanceOf(EOFException.class);
+  }
+
+  @Test
+  void eachTypeOfReplyKeepsItsValue() throws IOException {
+    assertThat(reader("~5\r\n#t\r\n,1.5\r\n(12\r\n=6\r\ntxt:hi\r\n-ERR no\r\n").next().value())
+        .isEqualTo(
+            ReplyValue.set(
+                List.of(
+                    new ReplyValue.Bool(true),
+                    new ReplyValue.Real(Bytes.utf8("1.5")),
+                    new ReplyValue.BigNumber(Bytes.utf8("12")),
+                    new ReplyValue.Verbatim(Bytes.utf8("txt"), Bytes.utf8("hi")),
+                    new ReplyValue.Failure("ERR no"))));
+    assertThatThrownBy(reader("*1\r\n".repeat(100_000))::next).hasMessageContaining("too deeply");
   }
 
   @Test
@@ -37,7 +55,17 @@ class RespReaderTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"HTTP/1.1 400\r\n", "$x\r\n", "$1\r\nab\r\n", "$5\r\nab", "+a\rb", "$2"})
+  @ValueSource(
+      strings = {
+        "HTTP/1.1 400\r\n",
+        "$x\r\n",
+        "$1\r\nab\r\n",
+        "$5\r\nab",
+        "+a\rb",
+        "$2",
+        ":x\r\n",
+        "=1\r\na\r\n"
+      })
   void anythingElseIsAnError(String text) {
     assertThatThrownBy(reader(text)::next).isInstanceOf(IOException.class);
   }

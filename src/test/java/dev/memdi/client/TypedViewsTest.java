@@ -250,7 +250,6 @@ class TypedViewsTest {
     isRefused(store.call("GET", key), "holds a list");
     isRefused(store.call("NOTHING", key), "unknown command");
     isRefused(store.call("BLMPOP", "0", "9", key, "LEFT"), "syntax error");
-    isRefused(store.call("PING"), "needs a name and a key");
     isRefused(place.store("carts").lists().addLast(Key.utf8(key), A), "can't merge");
   }
 

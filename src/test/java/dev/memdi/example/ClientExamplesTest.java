@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.memdi.KeyValues;
+import dev.memdi.MemdiClient;
 import dev.memdi.SortedSets;
 import dev.memdi.Texts;
 import dev.memdi.api.Ack;
@@ -80,6 +81,17 @@ class ClientExamplesTest {
     try (var _ = OrderLog.follow(cluster.keyValues(0), log::add)) {
       cluster.keyValues(1).texts().set("order:1", "paid");
       assertThat(log.take()).isEqualTo("order:1 is paid");
+    }
+  }
+
+  @Test
+  @Timeout(60)
+  void chatMessageReachesAnotherNode() throws InterruptedException {
+    BlockingQueue<String> screen = new LinkedBlockingQueue<>();
+    try (MemdiClient client = SharedClusters.threeNodes().client(1);
+        var _ = new Chat(cluster.keyValues(0)).join("lobby", screen::add)) {
+      new Chat(client.keyValues()).say("lobby", "hello");
+      assertThat(screen.take()).isEqualTo("hello");
     }
   }
 

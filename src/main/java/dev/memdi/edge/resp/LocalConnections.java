@@ -14,6 +14,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPromise;
 import io.netty.channel.DefaultEventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.SimpleChannelInboundHandler;
@@ -40,7 +41,7 @@ final class LocalConnections implements RedisGateway.Server {
   }
 
   @Override
-  public Runnable connect(
+  public RedisGateway.Connection connect(
       Caller caller,
       String keyspace,
       int database,
@@ -48,7 +49,7 @@ final class LocalConnections implements RedisGateway.Server {
       Predicate<byte[]> replies,
       Runnable closed) {
     Channel client = new LocalChannel();
-    client.pipeline().addLast(new Reader(requests, replies));
+    client.pipeline().addLast(new Reader(replies));
     var _ = thread.register(client);
     ChannelFuture bound =
         new ServerBootstrap()
@@ -58,19 +59,37 @@ final class LocalConnections implements RedisGateway.Server {
                 new Connection(
                     backend, _ -> GuardedNode.signedIn(node, caller), keyspace, database))
             .bind(LocalAddress.ANY);
-    bound.addListener(_ ->
-        client
-            .connect(bound.isSuccess() ? bound.channel().localAddress() : LocalAddress.ANY)
-            .addListener(ChannelFutureListener.CLOSE_ON_FAILURE));
+    ChannelPromise connected = client.newPromise();
+    connected.addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
+    bound.addListener(_ -> {
+      var _ =
+          client.connect(
+              bound.isSuccess() ? bound.channel().localAddress() : LocalAddress.ANY, connected);
+    });
     client
         .closeFuture()
         .addListener(_ -> {
           var _ = bound.channel().close();
           closed.run();
         });
-    return () -> {
-      var _ = client.close();
-    };
+    RedisGateway.Connection connection = new LocalConnection(connected);
+    connection.send(requests);
+    return connection;
+  }
+
+  private record LocalConnection(ChannelFuture connected) implements RedisGateway.Connection {
+    /** Netty calls listeners in the order in which they were added. */
+    @Override
+    public void send(Bytes requests) {
+      connected.addListener(_ -> {
+        var _ = connected.channel().writeAndFlush(Unpooled.wrappedBuffer(requests.array()));
+      });
+    }
+
+    @Override
+    public void close() {
+      var _ = connected.channel().close();
+    }
   }
 
   void stop() {
@@ -97,17 +116,10 @@ final class LocalConnections implements RedisGateway.Server {
   }
 
   private static final class Reader extends SimpleChannelInboundHandler<ByteBuf> {
-    private final Bytes requests;
     private final Predicate<byte[]> replies;
 
-    Reader(Bytes requests, Predicate<byte[]> replies) {
-      this.requests = requests;
+    Reader(Predicate<byte[]> replies) {
       this.replies = replies;
-    }
-
-    @Override
-    public void channelActive(ChannelHandlerContext context) {
-      var _ = context.writeAndFlush(Unpooled.wrappedBuffer(requests.array()));
     }
 
     @Override

@@ -10,6 +10,7 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.client.Backend;
+import dev.memdi.client.RedisConnections;
 import dev.memdi.client.protocol.ChangesQuestion;
 import dev.memdi.config.LiveSettings;
 import dev.memdi.config.RequestDefaults;
@@ -28,8 +29,17 @@ import java.util.function.Function;
 
 /** A keyspace of a node in this JVM. */
 public record EmbeddedBackend(
-    LiveSettings live, Router router, Administration administration, PendingWatchPolls questions)
+    LiveSettings live,
+    Router router,
+    Administration administration,
+    PendingWatchPolls questions,
+    RedisConnections redis)
     implements Backend {
+  @Override
+  public String keyspace() {
+    return router.keyspace().name();
+  }
+
   @Override
   public Request withDefaults(Operation operation) {
     RequestDefaults defaults = live.requests(router.keyspace());

@@ -78,7 +78,7 @@ class LocalConnectionsTest {
     other.close();
   }
 
-  private Runnable connect(String requests) {
+  private RedisGateway.Connection connect(String requests) {
     return RedisGateway.of(node.system())
         .server()
         .orElseThrow()
@@ -104,9 +104,9 @@ class LocalConnectionsTest {
 
   @Test
   void waitingCommandEndsWithItsConnection() {
-    Runnable close = connect("BLPOP list 0\r\n");
+    RedisGateway.Connection connection = connect("BLPOP list 0\r\n");
     Await.value("a wait", () -> other.call("INFO"), info -> info.contains("blocked_clients:1"));
-    close.run();
+    connection.close();
     Await.value("its end", () -> other.call("INFO"), info -> info.contains("connected_clients:1"));
   }
 

@@ -74,12 +74,13 @@ public final class RespRoute {
             .watchTermination((BoundedSourceQueue<ByteString> queue, CompletionStage<Done> end) -> {
               Runnable close =
                   server.connect(
-                      context.node().caller(),
-                      keyspace,
-                      database,
-                      requests,
-                      bytes -> offer(queue, bytes, room),
-                      () -> complete(queue));
+                          context.node().caller(),
+                          keyspace,
+                          database,
+                          requests,
+                          bytes -> offer(queue, bytes, room),
+                          () -> complete(queue))
+                      ::close;
               Runnable ofServer = context.backend().ending().whenTriggered(close);
               Runnable ofClient = client.whenTriggered(close);
               return end.whenComplete((_, _) -> {

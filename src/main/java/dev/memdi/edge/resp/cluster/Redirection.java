@@ -44,8 +44,11 @@ public final class Redirection {
    * @param reads whether the command only reads, so that a replica may serve it
    */
   public void check(List<Bytes> keys, Client client, boolean reads) {
-    // the web console can't follow a redirection
-    if (!on || keys.isEmpty() || client.node().caller().origin().protocol().equals("http")) {
+    // the web console and the Java API can't follow a redirection
+    if (!on
+        || keys.isEmpty()
+        || client.isJavaClient()
+        || client.node().caller().origin().protocol().equals("http")) {
       return;
     }
     int slot = HashSlot.of(new Key(keys.getFirst()));

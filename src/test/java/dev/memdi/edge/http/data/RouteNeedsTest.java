@@ -10,6 +10,7 @@ import dev.memdi.access.Verb;
 import dev.memdi.admin.RedisGateway;
 import dev.memdi.api.Ack;
 import dev.memdi.api.Assurance;
+import dev.memdi.api.Bytes;
 import dev.memdi.api.CollectionType;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.ReplyValue;
@@ -188,7 +189,13 @@ class RouteNeedsTest extends HttpEdgeFixture {
     RedisGateway.of(system())
         .register((_, _, _, _, _, closed) -> {
           closed.run();
-          return () -> {};
+          return new RedisGateway.Connection() {
+            @Override
+            public void send(Bytes requests) {}
+
+            @Override
+            public void close() {}
+          };
         });
   }
 
