@@ -97,10 +97,17 @@ final class ImportRules {
           .and()
           .haveNameNotMatching(
               "dev\\.memdi\\.(Main|node\\.(logging\\.\\w+|PekkoAdviceFilter)|testkit\\.QuietLogs"
+                  + "|testkit\\.MemdiCluster"
                   + "|jcache\\.SpringBootCacheType)(\\$.*)?")
           .should()
           .dependOnClassesThat()
-          .resideInAnyPackage("ch.qos..", "picocli..", "org.jline..", "org.springframework..")
+          .resideInAnyPackage(
+              "ch.qos..",
+              "picocli..",
+              "org.jline..",
+              "org.springframework..",
+              "org.junit..",
+              "org.apache.pekko.actor.testkit..")
           .because("applications don't get these libraries with memdi");
 
   static final ArchRule GRPC_ONLY_IN_ITS_EDGE =

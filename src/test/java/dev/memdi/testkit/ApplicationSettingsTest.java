@@ -34,6 +34,8 @@ class ApplicationSettingsTest {
       memdi.node.http.port = %3$d
       memdi.cluster { port = %4$d, durability = sync, registries = ["127.0.0.1:%3$d"] }
       memdi-journal.directory = "%1$s/journal"
+      memdi-cluster-journal.url = "memdi://127.0.0.1:%2$d"
+      pekko.actor.provider = local
       pekko.cluster.seed-nodes = ["pekko://shop@127.0.0.1:%4$d"]
       """;
 
@@ -53,6 +55,7 @@ class ApplicationSettingsTest {
 
       Config config = cluster.node(0).system().settings().config();
       assertThat(config.getString("shop.currency")).isEqualTo("EUR");
+      assertThat(config.getString("memdi-cluster-journal.url")).isEmpty();
       data = Path.of(config.getString("memdi.node.data"));
       assertThat(data).isNotEmptyDirectory();
     }
