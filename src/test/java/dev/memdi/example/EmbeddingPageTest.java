@@ -39,7 +39,8 @@ class EmbeddingPageTest {
         "java-client.md",
         "java-collections.md",
         "java-locks.md",
-        "java-maps.md"
+        "java-maps.md",
+        "testing.md"
       })
   void thePageShowsTheExampleAsItIsTested(String name) throws IOException {
     Path file = Path.of("docs", name);
