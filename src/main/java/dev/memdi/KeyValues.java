@@ -12,6 +12,7 @@ import dev.memdi.api.ElementEdit;
 import dev.memdi.api.ElementQuery;
 import dev.memdi.api.Expiry;
 import dev.memdi.api.Key;
+import dev.memdi.api.KeyspaceInfo;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
@@ -85,6 +86,11 @@ public final class KeyValues {
   Duration effectiveTimeout() {
     return timeout.orElseGet(
         () -> backend.withDefaults(new Operation.Count(Bytes.EMPTY)).timeout());
+  }
+
+  /** Returns how the keyspace keeps its data. A client's answer may be a minute old. */
+  public KeyspaceInfo info() {
+    return backend.info();
   }
 
   /** Returns a view of this store whose methods take text, and wait for their result. */

@@ -13,6 +13,8 @@ import dev.memdi.api.Revision;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
@@ -38,6 +40,8 @@ public final class Lock implements AutoCloseable {
   private volatile long doubtfulUntil;
   private volatile long heldUntil;
   private volatile boolean over;
+  private volatile boolean closed;
+  private final CountDownLatch ended = new CountDownLatch(1); // it is closed, or another has it
 
   private Lock(KeyValues store, Key key, Duration lease) {
     if (lease.compareTo(SHORTEST) < 0) {
@@ -108,6 +112,35 @@ public final class Lock implements AutoCloseable {
     return !over && heldUntil - System.nanoTime() > 0;
   }
 
+  /**
+   * Runs {@code callback} once on another thread if this holder loses the lock, but not after
+   * {@link #close}. The holder then gives up when a tenth of the lease is left, so the callback
+   * comes before another holder can have the lock. It comes later only if this JVM pauses, or if
+   * somebody deletes the key.
+   */
+  public void onLoss(Runnable callback) {
+    Thread.ofVirtual()
+        .name("memdi-lock")
+        .start(() -> {
+          awaitLoss();
+          over = true;
+          if (!closed) {
+            callback.run();
+          }
+        });
+  }
+
+  private void awaitLoss() {
+    try {
+      long left;
+      do {
+        left = heldUntil - lease.toNanos() / 10 - System.nanoTime();
+      } while (left > 0 && !ended.await(left, TimeUnit.NANOSECONDS));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
   /** Writes the key for another lease; returns false if the condition does not hold. */
   private boolean write(Condition condition) {
     long begun = System.nanoTime();
@@ -167,6 +200,7 @@ public final class Lock implements AutoCloseable {
     try {
       if (isHeld() && !write(new Condition.AtRevision(revision)) && !adopt()) {
         over = true; // somebody else has it, or has deleted the key
+        ended.countDown();
       }
       return true;
     } catch (RefusedException | UnknownOutcomeException e) {
@@ -189,7 +223,9 @@ public final class Lock implements AutoCloseable {
   /** Releases the lock. If no node can be reached, the lock expires. */
   @Override
   public void close() {
+    closed = true;
     over = true;
+    ended.countDown();
     writing.lock(); // lets a renewal end, which would change the revision
     try {
       if (!delete(revision)) {

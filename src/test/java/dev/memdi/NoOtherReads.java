@@ -3,6 +3,7 @@ package dev.memdi;
 import dev.memdi.api.Changes;
 import dev.memdi.api.Copies;
 import dev.memdi.api.Key;
+import dev.memdi.api.KeyspaceInfo;
 import dev.memdi.api.Refusal;
 import dev.memdi.client.Backend;
 import dev.memdi.client.RedisConnections;
@@ -12,6 +13,11 @@ import java.util.function.Consumer;
 
 /** A keyspace of a test that needs requests only. */
 abstract class NoOtherReads implements Backend {
+  @Override
+  public KeyspaceInfo info() {
+    throw new UnsupportedOperationException();
+  }
+
   @Override
   public int shards() {
     return 1;

@@ -4,6 +4,7 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Changes;
 import dev.memdi.api.Copies;
 import dev.memdi.api.Key;
+import dev.memdi.api.KeyspaceInfo;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
@@ -58,6 +59,8 @@ public interface Backend {
 
   /** The connections for what no shard serves. All keyspaces share them. */
   RedisConnections redis();
+
+  KeyspaceInfo info();
 
   /**
    * Long-polls for changes, and calls exactly one of the two callbacks. Without any changes, the

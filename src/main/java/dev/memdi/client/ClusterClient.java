@@ -4,6 +4,7 @@ import dev.memdi.api.Ack;
 import dev.memdi.api.Changes;
 import dev.memdi.api.Copies;
 import dev.memdi.api.Key;
+import dev.memdi.api.KeyspaceInfo;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
@@ -122,6 +123,16 @@ public final class ClusterClient implements AutoCloseable {
     @Override
     public Request withDefaults(Operation operation) {
       return maps.of(keyspace).defaults().with(operation);
+    }
+
+    @Override
+    public KeyspaceInfo info() {
+      ClusterMap map = maps.of(keyspace);
+      return new KeyspaceInfo(
+          map.leaderless(),
+          map.defaults().ack(),
+          map.storage().map(ClusterMap.Storage::durability),
+          map.storage().map(ClusterMap.Storage::eviction));
     }
 
     @Override

@@ -121,7 +121,8 @@ final class FixedAnswerNode implements AutoCloseable {
         List.of(""),
         ClusterMap.LEADERLESS,
         Optional.empty(),
-        true);
+        true,
+        Optional.empty());
   }
 
   @Override

@@ -83,7 +83,8 @@ final class SilentNode implements AutoCloseable {
                 List.of("silent"),
                 0,
                 Optional.empty(),
-                false)
+                false,
+                Optional.empty())
             .toBytes();
     out.write(("$" + map.length() + "\r\n").getBytes(StandardCharsets.US_ASCII));
     out.write(map.array(), 0, map.length());

@@ -24,7 +24,18 @@ class WriteSessionsTest {
   private void offer(long session, Duration now) {
     SessionTicket ticket = new SessionTicket(session, 1);
     sessions.offered(
-        new ClusterMap("", OPTIONS, 1, 1, "a", List.of(), List.of(), 3, Optional.of(ticket), false),
+        new ClusterMap(
+            "",
+            OPTIONS,
+            1,
+            1,
+            "a",
+            List.of(),
+            List.of(),
+            3,
+            Optional.of(ticket),
+            false,
+            Optional.empty()),
         now.toNanos());
   }
 
@@ -66,7 +77,18 @@ class WriteSessionsTest {
 
   private void offerNone(List<String> leaders, boolean leaderless) {
     sessions.offered(
-        new ClusterMap("", OPTIONS, 1, 1, "a", List.of(), leaders, 4, Optional.empty(), leaderless),
+        new ClusterMap(
+            "",
+            OPTIONS,
+            1,
+            1,
+            "a",
+            List.of(),
+            leaders,
+            4,
+            Optional.empty(),
+            leaderless,
+            Optional.empty()),
         0);
   }
 

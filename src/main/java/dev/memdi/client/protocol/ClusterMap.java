@@ -1,12 +1,15 @@
 package dev.memdi.client.protocol;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.Durability;
+import dev.memdi.api.EvictionPolicy;
 import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
 import dev.memdi.api.codec.MalformedBytesException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * A keyspace and the nodes that serve it, as one node knows them.
@@ -21,6 +24,7 @@ import java.util.Optional;
  * @param ticket a session for the client, if it can have one
  * @param leaderless whether each node serves all keys of the keyspace, and does not know numbered
  *     writes
+ * @param storage empty from a node of release 0.3 or earlier
  */
 public record ClusterMap(
     String keyspace,
@@ -32,7 +36,8 @@ public record ClusterMap(
     List<String> leaders,
     int level,
     Optional<SessionTicket> ticket,
-    boolean leaderless) {
+    boolean leaderless,
+    Optional<Storage> storage) {
   /** The version of the protocol. Client and node need the same one. */
   public static final int VERSION = 1;
 
@@ -65,6 +70,19 @@ public record ClusterMap(
 
   /** The address of a node for clients. */
   public record Node(String name, String host, int port) {}
+
+  /** How the keyspace keeps its data. */
+  public record Storage(Durability durability, EvictionPolicy eviction) {
+    /** Empty if a later version has sent a name that this one does not know. */
+    private static Optional<Storage> read(ByteReader in) {
+      String durability = in.takeText();
+      Optional<EvictionPolicy> eviction = EvictionPolicy.of(in.takeText());
+      return Stream.of(Durability.values())
+          .filter(known -> known.name().equals(durability))
+          .findFirst()
+          .flatMap(known -> eviction.map(policy -> new Storage(known, policy)));
+    }
+  }
 
   public ClusterMap {
     nodes = List.copyOf(nodes);
@@ -99,6 +117,10 @@ public record ClusterMap(
     if (level >= LEADERLESS) {
       out.putBoolean(leaderless);
     }
+    if (level >= LONG_COMMANDS && storage.isPresent()) {
+      out.putText(storage.get().durability.name());
+      out.putText(storage.get().eviction.text());
+    }
     return out.toBytes();
   }
 
@@ -131,6 +153,8 @@ public record ClusterMap(
             ? Optional.of(SessionTicket.read(in))
             : Optional.empty();
     boolean leaderless = level >= LEADERLESS && in.takeBoolean();
+    Optional<Storage> storage =
+        level >= LONG_COMMANDS && in.remaining() > 0 ? Storage.read(in) : Optional.empty();
     return new ClusterMap(
         keyspace,
         defaults,
@@ -141,6 +165,7 @@ public record ClusterMap(
         leaders,
         level,
         ticket,
-        leaderless);
+        leaderless,
+        storage);
   }
 }

@@ -5,6 +5,8 @@ import dev.memdi.api.Changes;
 import dev.memdi.api.Copies;
 import dev.memdi.api.Database;
 import dev.memdi.api.Key;
+import dev.memdi.api.Keyspace;
+import dev.memdi.api.KeyspaceInfo;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
@@ -95,6 +97,16 @@ public record EmbeddedBackend(
         .ifPresentOrElse(
             whenRefused,
             () -> new QuorumRead(key, all, timeout).start(administration, router, whenDone));
+  }
+
+  @Override
+  public KeyspaceInfo info() {
+    Keyspace keyspace = router.keyspace();
+    return new KeyspaceInfo(
+        keyspace.isLeaderless(),
+        live.requests(keyspace).ack(),
+        Optional.of(keyspace.durability()),
+        Optional.of(live.eviction(keyspace)));
   }
 
   @Override

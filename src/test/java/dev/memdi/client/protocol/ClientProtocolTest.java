@@ -9,6 +9,8 @@ import dev.memdi.api.Changes;
 import dev.memdi.api.Condition;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Copies;
+import dev.memdi.api.Durability;
+import dev.memdi.api.EvictionPolicy;
 import dev.memdi.api.Expiry;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
@@ -75,24 +77,69 @@ class ClientProtocolTest {
             List.of("a", "", "b"),
             ClusterMap.WATCHES,
             Optional.empty(),
-            false);
+            false,
+            Optional.empty());
     assertThat(ClusterMap.of(map.toBytes())).isEqualTo(map);
     Bytes later = map.toBytes().concat(Bytes.utf8("what a later version adds"));
     assertThat(ClusterMap.of(later)).isEqualTo(map);
   }
 
   @Test
+  void mapTellsHowItsKeyspaceKeepsData() {
+    var storage = new ClusterMap.Storage(Durability.SYNC, EvictionPolicy.ALLKEYS_LRU);
+    for (Optional<ClusterMap.Storage> told :
+        List.of(Optional.of(storage), Optional.<ClusterMap.Storage>empty())) {
+      ClusterMap map =
+          new ClusterMap(
+              "",
+              OPTIONS,
+              1,
+              1,
+              "a",
+              List.of(),
+              List.of(),
+              ClusterMap.LONG_COMMANDS,
+              Optional.empty(),
+              false,
+              told);
+      assertThat(ClusterMap.of(map.toBytes())).isEqualTo(map);
+    }
+  }
+
+  @Test
   void mapOffersASession() {
     SessionTicket ticket = new SessionTicket(-7, 8);
     ClusterMap map =
-        new ClusterMap("", OPTIONS, 1, 1, "a", List.of(), List.of(), 3, Optional.of(ticket), false);
+        new ClusterMap(
+            "",
+            OPTIONS,
+            1,
+            1,
+            "a",
+            List.of(),
+            List.of(),
+            3,
+            Optional.of(ticket),
+            false,
+            Optional.empty());
     assertThat(ClusterMap.of(map.toBytes())).isEqualTo(map);
   }
 
   @Test
   void mapTellsWhetherThereAreLeaders() {
     ClusterMap map =
-        new ClusterMap("", OPTIONS, 1, 1, "a", List.of(), List.of(""), 4, Optional.empty(), true);
+        new ClusterMap(
+            "",
+            OPTIONS,
+            1,
+            1,
+            "a",
+            List.of(),
+            List.of(""),
+            4,
+            Optional.empty(),
+            true,
+            Optional.empty());
     assertThat(ClusterMap.of(map.toBytes())).isEqualTo(map);
   }
 
@@ -137,7 +184,18 @@ class ClientProtocolTest {
   @Test
   void earlierNodeHasNoLevel() {
     ClusterMap map =
-        new ClusterMap("", OPTIONS, 1, 1, "a", List.of(), List.of("a"), 1, Optional.empty(), false);
+        new ClusterMap(
+            "",
+            OPTIONS,
+            1,
+            1,
+            "a",
+            List.of(),
+            List.of("a"),
+            1,
+            Optional.empty(),
+            false,
+            Optional.empty());
     byte[] bytes = map.toBytes().array();
     Bytes earlier = Bytes.wrap(Arrays.copyOf(bytes, map.toBytes().length() - 1));
     assertThat(ClusterMap.of(earlier).level()).isZero();

@@ -33,6 +33,7 @@ import dev.memdi.routing.guard.GuardedRouter;
 import dev.memdi.statistics.NodeStatistics.Protocol;
 import dev.memdi.statistics.RequestTally;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
@@ -119,7 +120,10 @@ public final class MemdiCommands {
             .toList(),
         ClusterMap.LONG_COMMANDS,
         call.client().node().offerSession(call.backend().sessions()),
-        keyspace.isLeaderless());
+        keyspace.isLeaderless(),
+        Optional.of(
+            new ClusterMap.Storage(
+                keyspace.durability(), call.backend().live().eviction(keyspace))));
   }
 
   private static ClusterMap.Node node(RedisNode node) {
