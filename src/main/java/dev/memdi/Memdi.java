@@ -8,12 +8,15 @@ import dev.memdi.admin.EdgeFindings;
 import dev.memdi.admin.RedisGateway;
 import dev.memdi.api.NodeId;
 import dev.memdi.client.RedisConnections;
+
+import dev.memdi.api.Status;
 import dev.memdi.cluster.Members;
 import dev.memdi.cluster.NodeRole;
 import dev.memdi.config.LiveSettings;
 import dev.memdi.config.Settings;
 import dev.memdi.edge.grpc.GrpcEdge;
 import dev.memdi.edge.http.HttpEdge;
+import dev.memdi.edge.http.MountedRoutes;
 import dev.memdi.edge.resp.RespEdge;
 import dev.memdi.link.LoopExecutor;
 import dev.memdi.metrics.NodeMeters;
@@ -37,6 +40,7 @@ import dev.memdi.node.startup.NodeConfig;
 import dev.memdi.node.storage.DataClaim;
 import dev.memdi.node.storage.StorageCheck;
 import dev.memdi.node.storage.StoredKeyspaces;
+import dev.memdi.pekko.MemdiNode;
 import dev.memdi.pubsub.Channels;
 import dev.memdi.raft.core.SafetyRules;
 import dev.memdi.raft.core.log.Peer;
@@ -68,6 +72,7 @@ import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.cluster.typed.Cluster;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -102,18 +107,19 @@ public final class Memdi implements Extension {
   private final Map<String, Optional<InetSocketAddress>> served = new TreeMap<>();
   private final PrometheusMeterRegistry meters =
       new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+  private @Nullable MountedRoutes mounted; // guarded by this
 
   private Memdi(ActorSystem<?> system, SafetyRules safety, StoreRules storeRules) {
+    if (!isConfigured(system)) {
+      throw new IllegalStateException(
+          "this actor system was not configured for memdi: add the line"
+              + " pekko.actor.typed.extensions += \"dev.memdi.pekko.MemdiNode\" to its"
+              + " application.conf, or create it with Memdi.configure(config)");
+    }
     this.system = system;
     this.live = LiveSettings.of(system.settings().config());
     this.settings = live.get();
-    NodeRole role =
-        NodeRole.of(Cluster.get(system).selfMember())
-            .orElseThrow(() ->
-                new IllegalStateException(
-                    "this actor system was not configured for memdi: create it with"
-                        + " Memdi.configure(config)"));
-    this.id = role.id();
+    this.id = NodeRole.of(Cluster.get(system).selfMember()).orElseThrow().id();
     Settings.warnings(system.settings().config())
         .forEach(LoggerFactory.getLogger(Memdi.class)::warn);
     this.access = NodeAccess.open(system, live, new SystemClock(), meters);
@@ -181,7 +187,14 @@ public final class Memdi implements Extension {
 
   /** Returns the node of an actor system. The first call starts it. */
   public static Memdi get(ActorSystem<?> system) {
-    return ID.apply(system);
+    return MemdiNode.isListedIn(system) && !isConfigured(system)
+        ? MemdiNode.getInstance().apply(system)
+        : ID.apply(system);
+  }
+
+  /** Whether the actor system was created with {@link #configure}, and so can host a node. */
+  public static boolean isConfigured(ActorSystem<?> system) {
+    return NodeConfig.isApplied(system.settings().config());
   }
 
   /**
@@ -271,6 +284,21 @@ public final class Memdi implements Extension {
         : Optional.empty();
   }
 
+  /** The HTTP routes for a server of the application. {@code MemdiRoutes} uses them. */
+  public synchronized MountedRoutes mountedRoutes() {
+    if (mounted == null) {
+      mounted =
+          HttpEdge.mount(
+              system,
+              live,
+              NodeStatistics.of(system).measuring(NodeStatistics.Protocol.HTTP, routers),
+              administration,
+              access,
+              meters);
+    }
+    return mounted;
+  }
+
   private RespEdge startResp() {
     return RespEdge.start(
         system,
@@ -320,6 +348,11 @@ public final class Memdi implements Extension {
    */
   public CompletionStage<Done> whenReady() {
     return ReadinessWait.of(system, administration);
+  }
+
+  /** Whether this node can serve now, as {@code /health/ready} answers. */
+  public CompletionStage<Boolean> isReady() {
+    return administration.node().thenApply(Status.Node::ready);
   }
 
   /** Returns the Java API of the default keyspace. */

@@ -73,7 +73,9 @@ final class ImportRules {
           .because("a core decides: it has no actor, clock, random, logger, thread or I/O");
 
   static final ArchRule PEKKO_HTTP_ONLY_IN_EDGE_HTTP =
-      only("org.apache.pekko.http..", resideInAPackage("dev.memdi.edge.http.."));
+      only(
+          "org.apache.pekko.http..",
+          resideInAnyPackage("dev.memdi.edge.http..", "dev.memdi.pekko"));
 
   static final ArchRule PEKKO_CLUSTER_ONLY_IN_CLUSTER_AND_NODE =
       only(
@@ -82,7 +84,9 @@ final class ImportRules {
               "dev.memdi.cluster..", "dev.memdi.node..", PackageImports.ROOT_PACKAGE));
 
   static final ArchRule PEKKO_PERSISTENCE_ONLY_IN_DURABLE =
-      only("org.apache.pekko.persistence..", resideInAPackage("dev.memdi.durable.."));
+      only(
+          "org.apache.pekko.persistence..",
+          resideInAnyPackage("dev.memdi.durable..", "dev.memdi.pekko"));
 
   static final ArchRule NETTY_ONLY_IN_EDGES_CLIENT_LINK_AND_TLS =
       only(
@@ -135,7 +139,7 @@ final class ImportRules {
               type ->
                   type.getName()
                       .matches(
-                          "dev\\.memdi\\.durable\\.(journal|snapshot)\\.\\w+TckTest(\\$.*)?")));
+                          "dev\\.memdi\\.((durable\\.(journal|snapshot)|pekko)\\.\\w+TckTest|testing\\.TckSuites)(\\$.*)?")));
 
   private ImportRules() {}
 

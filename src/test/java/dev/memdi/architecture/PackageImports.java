@@ -164,6 +164,11 @@ record PackageImports(String name, List<String> mayImport) {
               "tls"), // the REPL speaks through the Java client
           row("client", "api", "client.protocol"),
           row("client.protocol", "api"),
+          row(
+              "pekko",
+              ROOT,
+              "api",
+              "edge.http"), // the root returns the routes as a type of that edge
           row("jcache", ROOT, "api"),
           row("catalog", "access", "admin", "api", "cluster", "config", "routing"),
           row("placement", "api", "catalog", "cluster", "placement.core", "routing"),

@@ -18,6 +18,7 @@ import org.apache.pekko.persistence.AtomicWrite;
 import org.apache.pekko.persistence.PersistentRepr;
 import org.apache.pekko.persistence.journal.Tagged;
 import org.apache.pekko.persistence.journal.japi.AsyncWriteJournal;
+import org.slf4j.LoggerFactory;
 import scala.PartialFunction;
 import scala.concurrent.Future;
 import scala.concurrent.Promise;
@@ -64,6 +65,7 @@ public final class EmbeddedJournal extends AsyncWriteJournal {
   private final EventsCodec codec;
   private final ActorRef writer;
   private final ActorRef reader;
+  private boolean mayWarn = context().system().settings().HasCluster();
   private WriteGroup gathered = new WriteGroup(context().dispatcher());
 
   /** The constructor that Pekko calls, with the configuration section of this plugin. */
@@ -81,6 +83,7 @@ public final class EmbeddedJournal extends AsyncWriteJournal {
     List<Optional<Exception>> rejections = new ArrayList<>();
     boolean mayWait = true;
     for (AtomicWrite message : messages) {
+      warnIfOfApplication(message);
       try {
         encoded.add(codec.encode(message));
         rejections.add(Optional.empty());
@@ -152,6 +155,18 @@ public final class EmbeddedJournal extends AsyncWriteJournal {
     Answer<Done> answer = Answer.of(_ -> promise.trySuccess(null), promise::tryFailure);
     submit(new JournalRequest.Delete(persistenceId, toSequenceNr, answer));
     return promise.future();
+  }
+
+  private void warnIfOfApplication(AtomicWrite write) {
+    if (mayWarn
+        && !write.payload().head().payload().getClass().getName().startsWith("dev.memdi.")) {
+      mayWarn = false;
+      LoggerFactory.getLogger(EmbeddedJournal.class)
+          .warn(
+              "{} stores its events in memdi-journal, which is only on this node. An entity that"
+                  + " moves to another node loses them: use memdi-cluster-journal",
+              write.persistenceId());
+    }
   }
 
   @Override

@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.access.Access;
 import dev.memdi.access.OpenPorts;
+import dev.memdi.access.Origin;
 import dev.memdi.admin.EdgeFindings;
 import dev.memdi.cluster.discovery.ClusterNodes;
 import dev.memdi.cluster.discovery.NodeRegistry;
@@ -57,6 +58,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -93,10 +95,33 @@ public final class HttpEdge {
       Access access,
       PrometheusMeterRegistry meters) {
     UnguardedServices node = new UnguardedServices(routers, administration, access, settings);
+    return serve(system, threads, settings, node, routesOf(system, administration, meters), meters);
+  }
+
+  /** The routes of {@link #serve}, for a server of the application. */
+  public static MountedRoutes mount(
+      ActorSystem<?> system,
+      LiveSettings settings,
+      Routers routers,
+      Administration administration,
+      Access access,
+      PrometheusMeterRegistry meters) {
+    UnguardedServices node = new UnguardedServices(routers, administration, access, settings);
+    HttpBackend backend = backend(system, settings, node, new ShutdownSignal());
+    return new MountedRoutes(
+        new HttpDispatcher(
+            CrossOriginGuard.atAnyHost(settings.get().node().http()),
+            routesOf(system, administration, meters),
+            backend,
+            new RequestTimers(meters)),
+        node.callersOf(Origin.of("http", null), Optional.empty(), backend.executor()));
+  }
+
+  private static RouteTable routesOf(
+      ActorSystem<?> system, Administration administration, PrometheusMeterRegistry meters) {
     LoadHistory history = new LoadHistory();
     history.start(system, administration);
-    RouteTable routes = routes(administration, meters, HEARTBEAT, history);
-    return serve(system, threads, settings, node, routes, meters);
+    return routes(administration, meters, HEARTBEAT, history);
   }
 
   /** Starts a server that is a registry of nodes and nothing else. Otherwise as {@link #serve}. */
@@ -161,17 +186,7 @@ public final class HttpEdge {
       ServerDrain drain) {
     Settings settings = live.get();
     ShutdownSignal ending = new ShutdownSignal();
-    OpenPorts ports = OpenPorts.of(settings.node());
-    HttpBackend backend =
-        new HttpBackend(
-            system,
-            live,
-            node.access(),
-            new UploadBudget(uploads(settings)),
-            ClientMemory.of(system, settings),
-            ending,
-            new NodeRegistry(() -> ClusterNodes.of(system)),
-            () -> ports.warnings(node.access()));
+    HttpBackend backend = backend(system, live, node, ending);
     NodeSettings.Http http = settings.node().http();
     HttpDispatcher dispatch =
         new HttpDispatcher(CrossOriginGuard.of(http), routes, backend, new RequestTimers(meters));
@@ -192,6 +207,21 @@ public final class HttpEdge {
                 ClientMemory.of(system, settings))
             ::serve,
         ending);
+  }
+
+  private static HttpBackend backend(
+      ActorSystem<?> system, LiveSettings live, UnguardedServices node, ShutdownSignal ending) {
+    Settings settings = live.get();
+    OpenPorts ports = OpenPorts.of(settings.node());
+    return new HttpBackend(
+        system,
+        live,
+        node.access(),
+        new UploadBudget(uploads(settings)),
+        ClientMemory.of(system, settings),
+        ending,
+        new NodeRegistry(() -> ClusterNodes.of(system)),
+        () -> ports.warnings(node.access()));
   }
 
   /**

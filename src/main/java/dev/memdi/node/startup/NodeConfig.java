@@ -71,6 +71,12 @@ public final class NodeConfig {
         .withValue(KeyspacesCheck.KEY, fromAnyRef(keyspaces.toString()));
   }
 
+  /** Whether that is a result of {@link #of}. */
+  public static boolean isApplied(Config config) {
+    return config.getStringList("pekko.cluster.roles").stream()
+        .anyMatch(role -> NodeRole.decode(role).isPresent());
+  }
+
   /** Puts the files of the embedded journal and snapshot store into the node's data directory. */
   public static Config withData(Config given, NodeSettings.Storage storage) {
     if (storage.data().isBlank()) {

@@ -14,6 +14,7 @@ import dev.memdi.routing.Routers;
 import dev.memdi.routing.guard.GuardedRouter;
 import dev.memdi.tls.ClientTls;
 import io.netty.channel.Channel;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 
 /** The node's services without checks of rights. Routes get only {@link GuardedServices}. */
@@ -22,10 +23,17 @@ public record UnguardedServices(
 
   /** Identifies the callers of one connection. A failed sign-in is a {@link Rejection}. */
   public HeaderSignIn<GuardedServices> callersOf(Channel channel, Executor executor) {
+    return callersOf(
+        Origin.of("http", channel.remoteAddress()), ClientTls.userOf(channel), executor);
+  }
+
+  /** Like {@link #callersOf(Channel, Executor)}, for requests that another server has received. */
+  public HeaderSignIn<GuardedServices> callersOf(
+      Origin origin, Optional<String> certifiedUser, Executor executor) {
     return new HeaderSignIn<>(
         access,
-        Origin.of("http", channel.remoteAddress()),
-        ClientTls.userOf(channel),
+        origin,
+        certifiedUser,
         executor,
         new HeaderSignIn.Edge<>(
             this::guardedFor,

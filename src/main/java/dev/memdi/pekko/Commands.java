@@ -1,0 +1,45 @@
+package dev.memdi.pekko;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.ReplyValue;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+
+/** Runs Redis commands for the plugins of Pekko Persistence. */
+interface Commands {
+  /** A script has ended with that error. */
+  final class CommandFailedException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    CommandFailedException(String line) {
+      super(line);
+    }
+  }
+
+  /** The stage fails if the command does, also for the error of a script. */
+  CompletionStage<ReplyValue> run(List<Bytes> command);
+
+  /** Each argument is bytes, text or a number, or a list of these. */
+  default CompletionStage<ReplyValue> call(Object... arguments) {
+    List<Bytes> command = new ArrayList<>();
+    add(List.of(arguments), command);
+    return run(command);
+  }
+
+  private static void add(Object argument, List<Bytes> command) {
+    switch (argument) {
+      case Bytes bytes -> command.add(bytes);
+      case List<?> several -> several.forEach(each -> add(each, command));
+      default -> command.add(Bytes.utf8(argument.toString()));
+    }
+  }
+
+  static List<ReplyValue> items(ReplyValue reply) {
+    return reply instanceof ReplyValue.Aggregate all ? all.items() : List.of();
+  }
+
+  static Bytes bytes(ReplyValue reply) {
+    return ((ReplyValue.Bulk) reply).bytes();
+  }
+}

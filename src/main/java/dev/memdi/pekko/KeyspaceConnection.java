@@ -1,0 +1,129 @@
+package dev.memdi.pekko;
+
+import com.typesafe.config.Config;
+import dev.memdi.KeyValues;
+import dev.memdi.Memdi;
+import dev.memdi.api.Ack;
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Consistency;
+import dev.memdi.api.Durability;
+import dev.memdi.api.KeyspaceInfo;
+import dev.memdi.api.ReplyValue;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import org.apache.pekko.ConfigurationException;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The keyspace of an adapter: at the node of the actor system, or in a separate cluster. It is
+ * opened at the first use, and again after a failure. Stages complete on the application's
+ * dispatcher, and never on memdi's event loops. Thread-safe.
+ */
+final class KeyspaceConnection implements Commands {
+  private static final Logger LOG = LoggerFactory.getLogger(KeyspaceConnection.class);
+  private static final String DEFAULTS = "memdi-adapters";
+
+  final KeyNames keys;
+  final Executor executor;
+  private final ActorSystem<?> system;
+  private final String url;
+  private final String keyspace;
+  private volatile @Nullable CompletableFuture<KeyValues> opened;
+
+  /** {@code own} is the adapter's section, which overrides {@code memdi-adapters}. */
+  KeyspaceConnection(ActorSystem<?> system, Config own) {
+    Config config = own.withFallback(system.settings().config().getConfig(DEFAULTS));
+    this.system = system;
+    this.executor = system.executionContext();
+    this.url = config.getString("url");
+    this.keyspace = config.getString("keyspace");
+    this.keys = new KeyNames(config.getString("prefix"));
+    if (isEmbedded() && !Memdi.isConfigured(system) && !MemdiNode.isListedIn(system)) {
+      throw new ConfigurationException(
+          ("this actor system has no memdi node. Add the line pekko.actor.typed.extensions +="
+                  + " \"%s\", or name a cluster with %s.url = \"memdi://HOST:PORT\"")
+              .formatted(MemdiNode.class.getName(), DEFAULTS));
+    }
+  }
+
+  boolean isEmbedded() {
+    return url.isEmpty();
+  }
+
+  /** Fails while the keyspace could lose data. Its eviction policy may change at any time. */
+  CompletionStage<KeyValues> store() {
+    CompletableFuture<KeyValues> known = opened;
+    return (known == null || known.isCompletedExceptionally() ? open() : known)
+        .thenApply(store -> {
+          Optional<String> problem = problem(store.info());
+          if (problem.isPresent()) {
+            throw new ConfigurationException(
+                "keyspace %s can't keep events, states or leases: %s, or set %s.keyspace to another"
+                    .formatted(keyspace, problem.get(), DEFAULTS));
+          }
+          return store;
+        });
+  }
+
+  static Optional<String> problem(KeyspaceInfo info) {
+    if (info.leaderless()) {
+      return Optional.of("it is leaderless. Create it with leaders");
+    } else if (info.ack() == Ack.LEADER) {
+      return Optional.of("it answers before a quorum has a write. Give it ack = quorum");
+    }
+    return info.eviction()
+        .filter(policy -> policy.evicts() && !policy.isVolatile())
+        .map(policy ->
+            "it evicts keys (%s). Give it the policy noeviction".formatted(policy.text()));
+  }
+
+  private synchronized CompletableFuture<KeyValues> open() {
+    CompletableFuture<KeyValues> known = opened;
+    if (known == null || known.isCompletedExceptionally()) {
+      known =
+          (isEmbedded() ? ofNode() : SharedClients.get(system).keyspace(url, keyspace))
+              .thenApplyAsync(this::prepare, executor)
+              .toCompletableFuture();
+      opened = known;
+    }
+    return known;
+  }
+
+  private CompletionStage<KeyValues> ofNode() {
+    Memdi node = Memdi.get(system);
+    return node.whenReady().thenApply(_ -> node.keyspace(keyspace));
+  }
+
+  private KeyValues prepare(KeyValues store) {
+    if (store.info().durability().equals(Optional.of(Durability.MEMORY))
+        && SharedClients.get(system).isFirstUseOf(url, keyspace)) {
+      LOG.warn(
+          "keyspace {} is only in memory, so its events and states are lost if a majority of its"
+              + " nodes stops. For production, set memdi.cluster.durability = sync and"
+              + " memdi.node.data",
+          keyspace);
+    }
+    return store.with(Consistency.LINEARIZABLE);
+  }
+
+  @Override
+  public CompletionStage<ReplyValue> run(List<Bytes> command) {
+    return onDispatcher(store().thenCompose(store -> store.call(command)))
+        .thenApply(reply -> {
+          if (reply instanceof ReplyValue.Failure(String line)) {
+            throw new CommandFailedException(line);
+          }
+          return reply;
+        });
+  }
+
+  <T> CompletionStage<T> onDispatcher(CompletionStage<T> stage) {
+    return stage.whenCompleteAsync((_, _) -> {}, executor);
+  }
+}

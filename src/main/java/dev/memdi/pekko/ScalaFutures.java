@@ -1,0 +1,24 @@
+package dev.memdi.pekko;
+
+import java.util.concurrent.CompletionStage;
+import scala.concurrent.Future;
+import scala.concurrent.Promise;
+
+/** Turns stages into Scala's futures, whose failures are not wrapped. */
+final class ScalaFutures {
+  private ScalaFutures() {}
+
+  static <T> Future<T> of(CompletionStage<? extends T> stage) {
+    Promise<T> promise = Promise.apply();
+    var _ =
+        stage.handle((result, failure) ->
+            failure == null
+                ? promise.trySuccess(result)
+                : promise.tryFailure(EventLog.causeOf(failure)));
+    return promise.future();
+  }
+
+  static Future<Void> ofVoid(CompletionStage<?> stage) {
+    return of(stage.thenAccept(_ -> {}));
+  }
+}
