@@ -1,0 +1,123 @@
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Scanner;
+import java.util.Set;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.LongAdder;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.javadsl.Behaviors;
+import org.apache.pekko.persistence.query.Offset;
+import org.apache.pekko.persistence.query.PersistenceQuery;
+import org.apache.pekko.persistence.query.javadsl.EventsByTagQuery;
+import org.apache.pekko.persistence.typed.PersistenceId;
+import org.apache.pekko.persistence.typed.javadsl.CommandHandler;
+import org.apache.pekko.persistence.typed.javadsl.EventHandler;
+import org.apache.pekko.persistence.typed.javadsl.EventSourcedBehavior;
+
+/**
+ * The application of persistence.py. For each line "plain|tagged|delay SECONDS" it prints a figure:
+ * the events per second of 100 entities, or the median milliseconds from a command to the reader
+ * of its event's tag.
+ */
+public final class Persist {
+  private static final int ENTITIES = 100;
+
+  private record Write(String event, Runnable then) {}
+
+  /** An event's first letter is its tag, unless that is "-". */
+  private static final class Entity extends EventSourcedBehavior<Write, String, Integer> {
+    Entity(int number) {
+      super(PersistenceId.ofUniqueId("entity-" + number));
+    }
+
+    @Override
+    public Integer emptyState() {
+      return 0;
+    }
+
+    @Override
+    public CommandHandler<Write, String, Integer> commandHandler() {
+      return (_, write) -> Effect().persist(write.event).thenRun(_ -> write.then.run());
+    }
+
+    @Override
+    public EventHandler<Integer, String> eventHandler() {
+      return (count, _) -> count + 1;
+    }
+
+    @Override
+    public Set<String> tagsFor(String event) {
+      return event.startsWith("-") ? Set.of() : Set.of(event.substring(0, 1));
+    }
+  }
+
+  private final ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "bench");
+  private final List<ActorRef<Write>> entities = new ArrayList<>();
+  private final BlockingQueue<Long> arrivals = new LinkedBlockingQueue<>();
+  private boolean reading;
+
+  void main() throws InterruptedException {
+    for (int i = 0; i < ENTITIES; i++) {
+      entities.add(system.systemActorOf(new Entity(i), "entity-" + i, Props.empty()));
+    }
+    for (Scanner in = new Scanner(System.in); in.hasNext(); ) {
+      String what = in.next();
+      long end = System.nanoTime() + Duration.ofSeconds(in.nextInt()).toNanos();
+      System.out.println(
+          what.equals("delay") ? delay(end) : rate(what.equals("tagged") ? "t" : "-", end));
+    }
+    system.terminate();
+  }
+
+  /** Each entity has one event of 100 bytes in flight. */
+  private double rate(String tag, long end) throws InterruptedException {
+    long begun = System.nanoTime();
+    LongAdder count = new LongAdder();
+    CountDownLatch done = new CountDownLatch(ENTITIES);
+    entities.forEach(entity -> write(entity, tag + "x".repeat(99), end, count, done));
+    done.await();
+    return count.sum() * 1e9 / (System.nanoTime() - begun);
+  }
+
+  private void write(
+      ActorRef<Write> entity, String event, long end, LongAdder count, CountDownLatch done) {
+    Runnable next =
+        () -> {
+          count.increment();
+          if (System.nanoTime() - end < 0) {
+            write(entity, event, end, count, done);
+          } else {
+            done.countDown();
+          }
+        };
+    entity.tell(new Write(event, next));
+  }
+
+  /** The pauses are random, so that the events meet each phase of a reader that polls. */
+  private double delay(long end) throws InterruptedException {
+    if (!reading) {
+      reading = true;
+      PersistenceQuery.get(system)
+          .getReadJournalFor(EventsByTagQuery.class, system.settings().config().getString("query"))
+          .eventsByTag("d", Offset.noOffset())
+          .runForeach(_ -> arrivals.add(System.nanoTime()), system);
+    }
+    List<Long> sent = new ArrayList<>();
+    while (System.nanoTime() - end < 0) {
+      sent.add(System.nanoTime());
+      entities.getFirst().tell(new Write("d", () -> {}));
+      Thread.sleep(ThreadLocalRandom.current().nextInt(20, 100));
+    }
+    List<Long> delays = new ArrayList<>();
+    for (long at : sent) {
+      delays.add(arrivals.take() - at);
+    }
+    return delays.stream().sorted().toList().get(delays.size() / 2) / 1e6;
+  }
+}

@@ -1,0 +1,125 @@
+#!/usr/bin/env python3
+"""Compares memdi-cluster-journal with pekko-persistence-jdbc on PostgreSQL with a synchronous standby.
+
+Both have their default settings, and confirm a write when two disks have it. The application is a JVM of its own for
+each, and the systems take turns. It needs a built memdi, Maven, and PostgreSQL's server programs.
+
+  bench/persistence.py [--rounds 5] [--seconds 6]
+"""
+import argparse, glob, os, shutil, statistics, subprocess, tempfile, zipfile
+
+from cluster import ROOT, wait
+from systems import Memdi, end
+
+PORT = 5491
+LIBRARIES = "pekko-persistence-jdbc_2.13,slick_2.13,slick-hikaricp_2.13,HikariCP,postgresql"
+MEMDI = """
+pekko.persistence.journal.plugin = memdi-cluster-journal
+memdi-adapters.url = "memdi://127.0.0.1:%d"
+query = memdi-cluster-query
+"""
+JDBC = """
+pekko.persistence.journal.plugin = jdbc-journal
+pekko-persistence-jdbc.shared-databases.slick {
+  profile = "slick.jdbc.PostgresProfile$"
+  db { driver = org.postgresql.Driver, url = "jdbc:postgresql://127.0.0.1:%d/postgres", user = bench }
+}
+jdbc-journal.use-shared-db = slick
+jdbc-read-journal.use-shared-db = slick
+query = jdbc-read-journal
+""" % PORT
+
+
+class Postgres:
+    def __init__(self, folder, schema):
+        self.folder = os.path.join(folder, "postgres")
+        self.programs = os.path.dirname(shutil.which("initdb") or max(glob.glob("/usr/lib/postgresql/*/bin/initdb")))
+        self.user = "postgres" if os.getuid() == 0 else None  # it refuses to run as root
+        os.mkdir(self.folder)
+        if self.user:
+            os.chmod(folder, 0o755)
+            shutil.chown(self.folder, self.user)
+        self.run("initdb", "-D", "primary", "-U", "bench", "-A", "trust")
+        self.start("primary", PORT, "-c synchronous_standby_names=*")
+        self.run("pg_basebackup", "-D", "standby", "-R", "-c", "fast", "-h", "127.0.0.1", "-p", str(PORT), "-U", "bench")
+        self.start("standby", PORT + 1, "")
+        wait("the standby", lambda: "sync" in self.sql("select sync_state from pg_stat_replication").split())
+        self.sql(schema)
+
+    def run(self, program, *arguments, **more):
+        return subprocess.run([os.path.join(self.programs, program), *arguments], cwd=self.folder, user=self.user,
+                              check=True, text=True, stdout=subprocess.PIPE, **more).stdout
+
+    def start(self, name, port, options):
+        self.run("pg_ctl", "-D", name, "-l", name + ".log", "-w", "start", "-o",
+                 "-p %d -c listen_addresses=127.0.0.1 -c unix_socket_directories= %s" % (port, options))
+
+    def sql(self, text):
+        return self.run("psql", "-qAt", "-h", "127.0.0.1", "-p", str(PORT), "-U", "bench", "postgres", input=text)
+
+    def stop(self):
+        for name in ("standby", "primary"):
+            self.run("pg_ctl", "-D", name, "-m", "immediate", "stop")
+
+
+class Application:
+    """Runs one measurement of bench/Persist.java for each line of its input."""
+
+    def __init__(self, folder, name, config, libraries):
+        path = os.path.join(folder, name + ".conf")
+        with open(path, "w") as file:
+            file.write(config)
+        home = subprocess.check_output([os.path.join(ROOT, ".mvn", "find-jdk"), "25"], text=True).strip()
+        self.process = subprocess.Popen(
+            [os.path.join(home, "bin", "java"), "--sun-misc-unsafe-memory-access=allow", "-Dconfig.file=" + path,
+             "-Dlogback.configurationFile=dev/memdi/logback.xml", "-Dmemdi.log.level=ERROR",
+             "-cp", "%s/target/memdi.jar:%s/*" % (ROOT, libraries), os.path.join(ROOT, "bench", "Persist.java")],
+            stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
+
+    def measure(self, what, seconds):
+        print(what, seconds, file=self.process.stdin, flush=True)
+        return float(self.process.stdout.readline())
+
+
+def compare(applications, arguments):
+    for what, unit in (("plain", "events/s"), ("tagged", "events/s"), ("delay", "ms")):
+        rounds = []
+        for number in range(-arguments.warm_up if what != "delay" else 0, arguments.rounds):
+            figures = [application.measure(what, arguments.seconds) for application in applications]
+            rounds += [figures] if number >= 0 else []
+        ratios = sorted(memdi / postgres for memdi, postgres in rounds)
+        print("%-7s memdi %.1f, PostgreSQL %.1f %s; ratio %.3f (%.3f to %.3f)" % (
+            what, *map(statistics.median, zip(*rounds)), unit, statistics.median(ratios), ratios[0], ratios[-1]),
+            flush=True)
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("--rounds", type=int, default=5)
+    parser.add_argument("--warm-up", type=int, default=3, help="rounds that do not count")
+    parser.add_argument("--seconds", type=int, default=6)
+    parser.add_argument("--shards", type=int, help="in place of memdi's default")
+    arguments = parser.parse_args()
+    libraries = os.path.join(ROOT, "target", "jdbc")
+    if not os.path.isdir(libraries):
+        subprocess.run(["mvn", "-q", "dependency:copy-dependencies", "-DincludeScope=test",
+                        "-DoutputDirectory=" + libraries, "-DincludeArtifactIds=" + LIBRARIES], cwd=ROOT, check=True)
+    plugin = zipfile.ZipFile(glob.glob(libraries + "/pekko-persistence-jdbc*.jar")[0])
+    with tempfile.TemporaryDirectory() as folder:
+        postgres = Postgres(folder, plugin.read("schema/postgres/postgres-create-schema.sql").decode())
+        memdi = Memdi(folder, ["--set", "memdi.cluster.shards=%d" % arguments.shards] if arguments.shards else [])
+        applications = []
+        try:
+            memdi.await_ready()
+            applications.append(Application(folder, "memdi", MEMDI % memdi.resp, libraries))
+            applications.append(Application(folder, "jdbc", JDBC, libraries))
+            compare(applications, arguments)
+        finally:
+            for application in applications:
+                application.process.kill()
+            end(memdi)
+            postgres.stop()
+
+
+if __name__ == "__main__":
+    main()
