@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -24,8 +23,6 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 @Tag("long")
 class MavenProjectIT {
-  private static final String VERSION = System.getProperty("memdi.version");
-
   @TempDir private Path folder;
 
   /** Removes the repository here, because JUnit would warn of its links to outside the folder. */
@@ -142,47 +139,13 @@ class MavenProjectIT {
   }
 
   private Path copyOf(String project) throws IOException {
-    Path copy = folder.resolve(project);
-    copy(Path.of("multi-jvm-tests/projects", project), copy);
-    return copy;
+    return Maven.copy(Path.of("multi-jvm-tests/projects", project), folder.resolve(project));
   }
 
   private Path maven(Path copy, String... goals) throws Exception {
-    ProcessBuilder maven = Maven.in(copy, repository(), goals);
-    maven.command().add("-Dmemdi.version=" + VERSION);
+    ProcessBuilder maven = Maven.in(copy, Maven.repositoryWithMemdi(folder), goals);
+    maven.command().add("-Dmemdi.version=" + Maven.VERSION);
     TestCommand.run(maven);
     return copy;
-  }
-
-  /**
-   * The user's own, and in it the memdi that was built, as {@code mvn install} would put it there.
-   */
-  private Path repository() throws IOException {
-    Path repository = Files.createDirectories(folder.resolve("repository"));
-    link(Maven.REPOSITORY, repository, "dev");
-    Path dev = Files.createDirectories(repository.resolve("dev"));
-    link(Maven.REPOSITORY.resolve("dev"), dev, "memdi");
-    Path memdi = Files.createDirectories(dev.resolve("memdi/memdi").resolve(VERSION));
-    Files.copy(MemdiProcess.JAR, memdi.resolve("memdi-" + VERSION + ".jar"));
-    Files.copy(Path.of("pom.xml"), memdi.resolve("memdi-" + VERSION + ".pom"));
-    return repository;
-  }
-
-  private static void link(Path from, Path to, String except) throws IOException {
-    if (Files.isDirectory(from)) {
-      try (Stream<Path> all = Files.list(from)) {
-        for (Path path : all.filter(path -> !path.endsWith(except)).toList()) {
-          Files.createSymbolicLink(to.resolve(path.getFileName().toString()), path);
-        }
-      }
-    }
-  }
-
-  private static void copy(Path from, Path to) throws IOException {
-    try (Stream<Path> all = Files.walk(from)) {
-      for (Path path : all.toList()) {
-        Files.copy(path, to.resolve(from.relativize(path).toString()));
-      }
-    }
   }
 }

@@ -81,6 +81,17 @@ class EmbeddingPageTest {
   }
 
   @Test
+  void theShopHasTheVersionsOfMemdis() throws IOException {
+    String own = Files.readString(Path.of("pom.xml"));
+    String shop = Files.readString(Path.of("examples", "shop", "pom.xml"));
+    String pekko = first(own, "<pekko.version>");
+
+    assertThat(first(shop, "<memdi.version>")).isEqualTo(version(own, "memdi"));
+    assertThat(first(shop, "<pekko.version>")).isEqualTo(pekko);
+    assertThat(Files.readString(PAGE)).contains("Pekko version, " + pekko);
+  }
+
+  @Test
   void theClientsPageHasItsVersion() throws IOException {
     String own = Files.readString(Path.of("client", "pom.xml"));
     String page = Files.readString(Path.of("docs", "java-client.md"));
@@ -95,7 +106,7 @@ class EmbeddingPageTest {
 
   @Test
   void theConfigurationIsValid() throws IOException {
-    Settings settings = Settings.from(ConfigFactory.parseString(block("hocon")));
+    Settings settings = Settings.from(ConfigFactory.parseString(block("hocon")).resolve());
 
     assertThat(settings.cluster().seeds()).hasSize(settings.cluster().expect());
   }

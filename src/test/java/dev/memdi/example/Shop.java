@@ -1,6 +1,5 @@
 package dev.memdi.example;
 
-import com.typesafe.config.ConfigFactory;
 import dev.memdi.Memdi;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
@@ -10,8 +9,7 @@ final class Shop {
   private Shop() {}
 
   public static void main(String[] arguments) {
-    ActorSystem<Void> system =
-        ActorSystem.create(Behaviors.empty(), "shop", Memdi.configure(ConfigFactory.load()));
+    ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "shop");
     Memdi memdi = Memdi.get(system);
     Visits visits = new Visits(memdi.keyValues());
     memdi

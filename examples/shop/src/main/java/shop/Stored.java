@@ -1,0 +1,4 @@
+package shop;
+
+/** Marks what Jackson serializes: messages between nodes, events and snapshots. */
+public interface Stored {}
