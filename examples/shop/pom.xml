@@ -17,6 +17,19 @@
     <jvm.options>--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED</jvm.options>
   </properties>
 
+  <!-- Pekko's serializer does not start with Jackson modules of different versions. -->
+  <dependencyManagement>
+    <dependencies>
+      <dependency>
+        <groupId>com.fasterxml.jackson</groupId>
+        <artifactId>jackson-bom</artifactId>
+        <version>2.23.1</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+    </dependencies>
+  </dependencyManagement>
+
   <dependencies>
     <dependency>
       <groupId>dev.memdi</groupId>

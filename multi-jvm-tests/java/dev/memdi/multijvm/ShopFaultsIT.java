@@ -198,7 +198,10 @@ class ShopFaultsIT {
   }
 
   private void awaitCarts(int node) {
-    Await.that("the port of node " + node, () -> send(node, "GET", "/sales").isPresent());
+    Await.that(
+        "the port of node " + node,
+        () -> !nodes[node].isAlive() || send(node, "GET", "/sales").isPresent());
+    assertThat(nodes[node].isAlive()).as("node %d runs; see its log in %s", node, folder).isTrue();
     Await.that("the carts at node " + node, () -> send(node, "GET", "/carts/c0").isPresent());
   }
 

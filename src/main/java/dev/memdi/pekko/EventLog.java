@@ -30,7 +30,12 @@ record EventLog(Commands commands, KeyNames keys) {
   static final String APPEND =
       """
       local isNew = redis.call('exists', KEYS[1]) == 0
-      for i = isNew and 2 or 3, #KEYS do redis.call('xlen', KEYS[i]) end
+      for i = isNew and 2 or 3, #KEYS do
+        redis.call('xlen', KEYS[i])
+        if not redis.acl_check_cmd('xadd', KEYS[i], '*', 'id', '') then
+          return redis.error_reply('NOPERM this user may not write ' .. KEYS[i])
+        end
+      end
       for i = 2, #ARGV, 3 do
         redis.call('xadd', KEYS[1], '0-' .. ARGV[i], 'event', ARGV[i + 1])
         for tag in string.gmatch(ARGV[i + 2], '%d+') do

@@ -7,6 +7,7 @@ import dev.memdi.api.Ack;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Durability;
+import dev.memdi.api.EvictionPolicy;
 import dev.memdi.api.KeyspaceInfo;
 import dev.memdi.api.ReplyValue;
 import java.util.List;
@@ -35,6 +36,7 @@ final class KeyspaceConnection implements Commands {
   private final String url;
   private final String keyspace;
   private volatile @Nullable CompletableFuture<KeyValues> opened;
+  private volatile boolean warned;
 
   /** {@code own} is the adapter's section, which overrides {@code memdi-adapters}. */
   KeyspaceConnection(ActorSystem<?> system, Config own) {
@@ -58,8 +60,7 @@ final class KeyspaceConnection implements Commands {
 
   /** Fails while the keyspace could lose data. Its eviction policy may change at any time. */
   CompletionStage<KeyValues> store() {
-    CompletableFuture<KeyValues> known = opened;
-    return (known == null || known.isCompletedExceptionally() ? open() : known)
+    return anyStore()
         .thenApply(store -> {
           Optional<String> problem = problem(store.info());
           if (problem.isPresent()) {
@@ -67,18 +68,28 @@ final class KeyspaceConnection implements Commands {
                 "keyspace %s can't keep events, states or leases: %s, or set %s.keyspace to another"
                     .formatted(keyspace, problem.get(), DEFAULTS));
           }
+          if (!warned) {
+            warned = true;
+            warn(store.info());
+          }
           return store;
         });
   }
 
-  static Optional<String> problem(KeyspaceInfo info) {
+  /** The keyspace, whatever its settings are. */
+  CompletionStage<KeyValues> anyStore() {
+    CompletableFuture<KeyValues> known = opened;
+    return known == null || known.isCompletedExceptionally() ? open() : known;
+  }
+
+  private static Optional<String> problem(KeyspaceInfo info) {
     if (info.leaderless()) {
       return Optional.of("it is leaderless. Create it with leaders");
     } else if (info.ack() == Ack.LEADER) {
       return Optional.of("it answers before a quorum has a write. Give it ack = quorum");
     }
     return info.eviction()
-        .filter(policy -> policy.evicts() && !policy.isVolatile())
+        .filter(EvictionPolicy::evicts)
         .map(policy ->
             "it evicts keys (%s). Give it the policy noeviction".formatted(policy.text()));
   }
@@ -88,7 +99,7 @@ final class KeyspaceConnection implements Commands {
     if (known == null || known.isCompletedExceptionally()) {
       known =
           (isEmbedded() ? ofNode() : SharedClients.get(system).keyspace(url, keyspace))
-              .thenApplyAsync(this::prepare, executor)
+              .thenApplyAsync(store -> store.with(Consistency.LINEARIZABLE), executor)
               .toCompletableFuture();
       opened = known;
     }
@@ -100,16 +111,21 @@ final class KeyspaceConnection implements Commands {
     return node.whenReady().thenApply(_ -> node.keyspace(keyspace));
   }
 
-  private KeyValues prepare(KeyValues store) {
-    if (store.info().durability().equals(Optional.of(Durability.MEMORY))
-        && SharedClients.get(system).isFirstUseOf(url, keyspace)) {
+  private void warn(KeyspaceInfo info) {
+    if (!SharedClients.get(system).isFirstUseOf(url, keyspace)) {
+      return;
+    } else if (info.durability().isEmpty()) {
+      LOG.warn(
+          "this cluster runs memdi 0.3 or earlier, so check yourself that keyspace {} is on disk and"
+              + " evicts no keys",
+          keyspace);
+    } else if (info.durability().get() == Durability.MEMORY) {
       LOG.warn(
           "keyspace {} is only in memory, so its events and states are lost if a majority of its"
               + " nodes stops. For production, set memdi.cluster.durability = sync and"
               + " memdi.node.data",
           keyspace);
     }
-    return store.with(Consistency.LINEARIZABLE);
   }
 
   @Override

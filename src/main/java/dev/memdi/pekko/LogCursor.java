@@ -13,47 +13,46 @@ import org.apache.pekko.stream.javadsl.Source;
 
 /** Reads a range of one stream of the {@link EventLog}. */
 final class LogCursor extends StreamCursor {
+  /** Where entries may be missing. Anywhere else, that fails the stream. */
+  enum Gaps {
+    ANYWHERE,
+    AT_START,
+    NOWHERE
+  }
+
+  /** The entries of a stream above {@code after}, up to {@code last}. */
+  record Range(KeyspaceConnection connection, Bytes stream, long after, long last, Gaps gaps) {
+    Source<Streams.Entry, NotUsed> stored() {
+      return entries(() -> CompletableFuture.completedStage(new LogCursor(this, last, false)));
+    }
+
+    /** Ends at the last entry that exists when it starts. */
+    Source<Streams.Entry, NotUsed> current() {
+      return entries(() ->
+          new EventLog(connection, connection.keys)
+              .highest(stream)
+              .thenApply(highest -> new LogCursor(this, Math.min(last, highest), false)));
+    }
+
+    /** Waits for the entries that do not exist yet. */
+    Source<Streams.Entry, NotUsed> live() {
+      return entries(() -> CompletableFuture.completedStage(new LogCursor(this, last, true)));
+    }
+  }
+
   private final KeyspaceConnection connection;
   private final Key stream;
   private final long last;
-  private final boolean live;
   private long after;
+  private Gaps gaps;
 
-  private LogCursor(
-      KeyspaceConnection connection, Bytes stream, long after, long last, boolean live) {
+  private LogCursor(Range range, long last, boolean live) {
     super(live);
-    this.connection = connection;
-    this.stream = new Key(stream);
-    this.after = Math.max(0, after);
+    this.connection = range.connection;
+    this.stream = new Key(range.stream);
+    this.after = Math.max(0, range.after);
     this.last = last;
-    this.live = live;
-  }
-
-  /** The stored entries above {@code after}, up to {@code last}. */
-  static Source<Streams.Entry, NotUsed> stored(
-      KeyspaceConnection connection, Bytes stream, long after, long last) {
-    return entries(() ->
-        CompletableFuture.completedStage(
-            new LogCursor(connection, stream, after, last, /* live= */ false)));
-  }
-
-  /** Like {@link #stored}, but it ends at the last entry that exists when it starts. */
-  static Source<Streams.Entry, NotUsed> current(
-      KeyspaceConnection connection, Bytes stream, long after, long last) {
-    return entries(() ->
-        new EventLog(connection, connection.keys)
-            .highest(stream)
-            .thenApply(highest ->
-                new LogCursor(
-                    connection, stream, after, Math.min(last, highest), /* live= */ false)));
-  }
-
-  /** Like {@link #stored}, but it waits for the entries that do not exist yet. */
-  static Source<Streams.Entry, NotUsed> live(
-      KeyspaceConnection connection, Bytes stream, long after, long last) {
-    return entries(() ->
-        CompletableFuture.completedStage(
-            new LogCursor(connection, stream, after, last, /* live= */ true)));
+    this.gaps = range.gaps;
   }
 
   @Override
@@ -70,13 +69,23 @@ final class LogCursor extends StreamCursor {
                     .streams()
                     .range(stream, EventLog.entryId(after + 1), EventLog.entryId(last), limit))
         .thenApply(page -> {
-          if (!live && page.size() < limit) {
+          page.forEach(entry -> advanceTo(numberOf(entry)));
+          if (!live && page.size() < limit && after < last) {
+            advanceTo(last + 1);
             after = last;
-          } else if (!page.isEmpty()) {
-            after = numberOf(page.getLast());
           }
           return Optional.of(page.stream().filter(entry -> numberOf(entry) <= last).toList());
         });
+  }
+
+  private void advanceTo(long number) {
+    if (gaps == Gaps.NOWHERE && number != after + 1) {
+      throw new IllegalStateException(
+          "the events %d to %d of %s were deleted: to skip them, go on from offset %2$d"
+              .formatted(after + 1, number - 1, stream));
+    }
+    gaps = gaps == Gaps.AT_START ? Gaps.NOWHERE : gaps;
+    after = number;
   }
 
   static long numberOf(Streams.Entry entry) {

@@ -97,7 +97,13 @@ public final class MemdiJournal extends AsyncWriteJournal {
   public Future<Void> doAsyncReplayMessages(
       String persistenceId, long from, long to, long max, Consumer<PersistentRepr> callback) {
     return ScalaFutures.ofVoid(
-        LogCursor.stored(connection, connection.keys.events(persistenceId), from - 1, to)
+        new LogCursor.Range(
+                connection,
+                connection.keys.events(persistenceId),
+                from - 1,
+                to,
+                LogCursor.Gaps.ANYWHERE)
+            .stored()
             .take(max)
             .runForeach(
                 entry ->

@@ -57,22 +57,23 @@ public final class MemdiNode extends ExtensionId<Memdi> {
       var _ = node.serveHttp();
       return node;
     }
-    Memdi node = Memdi.start(ofOwnSystem(system));
+    Memdi node =
+        Memdi.start(ofOwnSystem(system.settings().config(), system.dynamicAccess().classLoader()));
     stopTogether(system, node.system());
     return node;
   }
 
   /** The application's settings, but Pekko's defaults in place of its Pekko settings. */
-  private static Config ofOwnSystem(ActorSystem<?> application) {
-    Config config = application.settings().config();
+  static Config ofOwnSystem(Config application, ClassLoader loader) {
     Config defaults =
-        ConfigFactory.parseResources(application.dynamicAccess().classLoader(), "reference.conf")
-            .withFallback(ConfigFactory.systemProperties())
+        ConfigFactory.parseResources(loader, "reference.conf")
+            .withFallback(ConfigFactory.systemProperties().withoutPath("pekko"))
             .resolve();
-    return config
+    return application
         .getConfig(OWN_SYSTEM)
-        .withFallback(config.withoutPath("pekko"))
-        .withFallback(defaults.withOnlyPath("pekko"));
+        .withFallback(application.withoutPath("pekko"))
+        .withFallback(defaults.withOnlyPath("pekko"))
+        .withFallback(ConfigFactory.parseString("pekko = null")); // ends all further fallbacks
   }
 
   private static void stopTogether(ActorSystem<?> application, ActorSystem<?> node) {

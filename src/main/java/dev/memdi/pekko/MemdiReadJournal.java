@@ -3,12 +3,12 @@ package dev.memdi.pekko;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.Streams;
+import dev.memdi.pekko.LogCursor.Gaps;
+import dev.memdi.pekko.LogCursor.Range;
 import java.util.List;
-import java.util.Optional;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
-import org.apache.pekko.japi.Pair;
 import org.apache.pekko.persistence.Persistence;
 import org.apache.pekko.persistence.PersistentRepr;
 import org.apache.pekko.persistence.journal.EventAdapters;
@@ -56,7 +56,8 @@ public final class MemdiReadJournal
     String journal = config.getString("write-plugin");
     connection =
         new KeyspaceConnection(
-            Adapter.toTyped(system), system.settings().config().getConfig(journal));
+            Adapter.toTyped(system),
+            config.withFallback(system.settings().config().getConfig(journal)));
     keys = connection.keys;
     format = StoredFormat.of(system);
     adapters = Persistence.get(system).adaptersFor(journal, ConfigFactory.empty());
@@ -64,68 +65,58 @@ public final class MemdiReadJournal
 
   @Override
   public Source<String, NotUsed> persistenceIds() {
-    return LogCursor.live(connection, keys.persistenceIds(), 0, ALL).map(MemdiReadJournal::idOf);
+    return ids().live().map(MemdiReadJournal::idOf);
   }
 
   @Override
   public Source<String, NotUsed> currentPersistenceIds() {
-    return LogCursor.current(connection, keys.persistenceIds(), 0, ALL).map(MemdiReadJournal::idOf);
+    return ids().current().map(MemdiReadJournal::idOf);
   }
 
   @Override
   public Source<EventEnvelope, NotUsed> eventsByPersistenceId(String id, long from, long to) {
-    return LogCursor.live(connection, keys.events(id), Math.max(1, from) - 1, to)
-        .mapConcat(entry -> envelopes(entry, id, LogCursor.numberOf(entry)));
+    return events(id, from, to).live().mapConcat(it -> envelopes(it, id, LogCursor.numberOf(it)));
   }
 
   @Override
   public Source<EventEnvelope, NotUsed> currentEventsByPersistenceId(
       String id, long from, long to) {
-    return LogCursor.current(connection, keys.events(id), Math.max(1, from) - 1, to)
-        .mapConcat(entry -> envelopes(entry, id, LogCursor.numberOf(entry)));
+    return events(id, from, to)
+        .current()
+        .mapConcat(it -> envelopes(it, id, LogCursor.numberOf(it)));
   }
 
   @Override
   public Source<EventEnvelope, NotUsed> eventsByTag(String tag, Offset offset) {
-    long after = numberOf(offset);
-    return tagged(LogCursor.live(connection, keys.tag(tag), after, ALL), tag, after);
+    return tagged(tag, offset).live().mapConcat(this::envelopesOfTag);
   }
 
   @Override
   public Source<EventEnvelope, NotUsed> currentEventsByTag(String tag, Offset offset) {
-    long after = numberOf(offset);
-    return tagged(LogCursor.current(connection, keys.tag(tag), after, ALL), tag, after);
+    return tagged(tag, offset).current().mapConcat(this::envelopesOfTag);
   }
 
-  /** Fails at a gap, which an operator's trim has left. Without an offset, it starts anywhere. */
-  private Source<EventEnvelope, NotUsed> tagged(
-      Source<Streams.Entry, NotUsed> entries, String tag, long after) {
-    return entries
-        .statefulMap(
-            () -> after,
-            (before, entry) -> {
-              long offset = LogCursor.numberOf(entry);
-              if (before > 0 && offset != before + 1) {
-                throw new IllegalStateException(
-                    "the events %d to %d of tag %s were deleted: to skip them, go on from offset %2$d"
-                        .formatted(before + 1, offset - 1, tag));
-              }
-              return Pair.create(offset, entry);
-            },
-            _ -> Optional.<Streams.Entry>empty())
-        .mapConcat(entry -> {
-          String sequenceNr = LogCursor.field(entry, EventLog.SEQUENCE_NR).utf8();
-          return envelopes(entry, idOf(entry), Long.parseLong(sequenceNr));
-        });
+  private Range ids() {
+    return new Range(connection, keys.persistenceIds(), 0, ALL, Gaps.ANYWHERE);
   }
 
-  private static long numberOf(Offset offset) {
+  private Range events(String id, long from, long to) {
+    return new Range(connection, keys.events(id), Math.max(1, from) - 1, to, Gaps.ANYWHERE);
+  }
+
+  /** Without an offset, a reader starts at the oldest event that no trim has deleted. */
+  private Range tagged(String tag, Offset offset) {
     if (offset instanceof Sequence sequence) {
-      return sequence.value();
+      return new Range(connection, keys.tag(tag), sequence.value(), ALL, Gaps.NOWHERE);
     } else if (offset.equals(Offset.noOffset())) {
-      return 0;
+      return new Range(connection, keys.tag(tag), 0, ALL, Gaps.AT_START);
     }
     throw new IllegalArgumentException("the offset must be a Sequence or NoOffset: " + offset);
+  }
+
+  private List<EventEnvelope> envelopesOfTag(Streams.Entry entry) {
+    String sequenceNr = LogCursor.field(entry, EventLog.SEQUENCE_NR).utf8();
+    return envelopes(entry, idOf(entry), Long.parseLong(sequenceNr));
   }
 
   private static String idOf(Streams.Entry entry) {

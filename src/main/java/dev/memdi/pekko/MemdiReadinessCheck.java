@@ -32,7 +32,7 @@ public final class MemdiReadinessCheck implements Supplier<CompletionStage<Boole
     CompletionStage<Boolean> ready =
         connection.isEmbedded()
             ? Memdi.get(system).isReady()
-            : connection.store().thenCompose(store -> store.contains(any)).thenApply(_ -> true);
+            : connection.anyStore().thenCompose(store -> store.contains(any)).thenApply(_ -> true);
     return connection.onDispatcher(ready).exceptionally(_ -> false);
   }
 }

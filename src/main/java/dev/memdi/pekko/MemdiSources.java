@@ -87,7 +87,7 @@ public final class MemdiSources {
     private boolean readsPending = true;
 
     GroupCursor(Streams.Consumer consumer) {
-      super(/* retries= */ true);
+      super(/* live= */ true);
       this.consumer = consumer;
     }
 

@@ -8,6 +8,7 @@ import dev.memdi.api.Refusal;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -20,29 +21,33 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads a stream page by page, and only on demand. A page shrinks while it is too large for a
- * reply. A cursor that waits for new entries also outlasts a failover.
+ * reply. A cursor that waits for new entries also outlasts a failover, and fails after a minute
+ * without an answer.
  */
 abstract class StreamCursor {
   /** How long one read waits for an entry. An entry ends the wait at once. */
   static final Duration WAIT = Duration.ofSeconds(30);
 
+  private static final Duration MAX_OUTAGE = Duration.ofMinutes(1);
   private static final int MAX_PAGE = 256;
   private static final Executor AFTER_PAUSE =
       CompletableFuture.delayedExecutor(250, TimeUnit.MILLISECONDS);
 
-  private final boolean retries;
+  /** Whether it waits for new entries. */
+  final boolean live;
+
+  private OptionalLong failingSince = OptionalLong.empty();
   private int page = MAX_PAGE;
   private volatile @Nullable Wait<?> waiting;
   private volatile boolean closed;
 
-  StreamCursor(boolean retries) {
-    this.retries = retries;
+  StreamCursor(boolean live) {
+    this.live = live;
   }
 
   /** The next entries, perhaps none; empty at the end. Calls never overlap. */
   abstract CompletionStage<Optional<List<Streams.Entry>>> read(int limit);
 
-  /** Later stages run on the stream's own dispatcher. */
   static Source<Streams.Entry, NotUsed> entries(
       Supplier<CompletionStage<? extends StreamCursor>> open) {
     return Source.<List<Streams.Entry>, StreamCursor>unfoldResourceAsync(
@@ -64,6 +69,10 @@ abstract class StreamCursor {
 
   private CompletionStage<Optional<List<Streams.Entry>>> next() {
     return read(page)
+        .thenApply(entries -> {
+          failingSince = OptionalLong.empty();
+          return entries;
+        })
         .exceptionallyCompose(failure -> {
           Throwable cause = EventLog.causeOf(failure);
           Refusal refusal = cause instanceof RefusedException refused ? refused.refusal() : null;
@@ -75,7 +84,9 @@ abstract class StreamCursor {
               cause instanceof UnknownOutcomeException
                   || refusal instanceof Refusal.Unavailable
                   || refusal instanceof Refusal.Busy;
-          if (!retries || !isTransient) {
+          long since = failingSince.orElseGet(System::nanoTime);
+          failingSince = OptionalLong.of(since);
+          if (!live || !isTransient || System.nanoTime() - since > MAX_OUTAGE.toNanos()) {
             return CompletableFuture.failedStage(cause);
           }
           failed();

@@ -5,6 +5,8 @@ import static org.apache.pekko.http.javadsl.server.Directives.pathPrefix;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import dev.memdi.KeyValues;
 import dev.memdi.Memdi;
 import dev.memdi.Ports;
@@ -103,6 +105,39 @@ class AdaptersTest {
   }
 
   @Test
+  void nodeGetsNoPekkoSettingOfTheApplication() {
+    String role = "pekko.cluster.role.backend.min-nr-of-members";
+    Config application =
+        ConfigFactory.load(ConfigFactory.parseString(Applications.OWN_NODE + role + " = 2"));
+
+    Config own = MemdiNode.ofOwnSystem(application, getClass().getClassLoader());
+
+    assertThat(Memdi.configure(own.withFallback(application)).hasPath(role)).isFalse();
+  }
+
+  @Test
+  void userWhoMayNotWriteATagStoresNoPartOfAWrite() {
+    ClientCluster cluster = SharedClusters.threeNodes();
+    int port = cluster.ports().getFirst();
+    try (RawRespClient admin = new RawRespClient(port)) {
+      String rules =
+          "ACL SETUSER app on >secret +@all %R~pekko:* ~pekko:events:* ~pekko:ids ~pekko:tag:a";
+      assertThat(admin.call(rules.split(" "))).isEqualTo("+OK");
+      var system = start(url(port).replace("//", "//app:secret@"));
+      var connection = new KeyspaceConnection(system, ConfigFactory.empty());
+      EventLog log = new EventLog(connection, connection.keys);
+      var allowed = new EventLog.Event(1, Bytes.utf8("e"), List.of("a"));
+      var forbidden = new EventLog.Event(2, Bytes.utf8("e"), List.of("b"));
+
+      assertThatThrownBy(() -> await(log.append("n", List.of(allowed, forbidden))))
+          .hasMessageContaining("pekko:tag:b");
+
+      assertThat(admin.call("DBSIZE")).isEqualTo(":0");
+      await(log.append("n", List.of(allowed)));
+    }
+  }
+
+  @Test
   void applicationStopsWithItsNode() {
     var system = start(Applications.OWN_NODE);
 
@@ -138,6 +173,7 @@ class AdaptersTest {
       assertThat(send(http, "PUT", base + "/kv/%FF")).startsWith("400").contains("not UTF-8");
       assertThat(send(http, "GET", base + "/console")).startsWith("200").contains("<html");
       assertThat(send(http, "GET", base + "/health/ready")).startsWith("200");
+      assertThat(send(http, "GET", base + "kv/a%2Fb%20%C3%A4")).startsWith("404");
       assertThat(send(http, "GET", base + "/nothing")).startsWith("404").contains("/nothing");
     }
   }

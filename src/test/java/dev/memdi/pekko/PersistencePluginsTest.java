@@ -58,7 +58,7 @@ class PersistencePluginsTest {
                 memdi.keyspaces = [
                   { name = default }
                   { name = fast, shards = 1, ack = leader }
-                  { name = cache, shards = 1, eviction = allkeys-lru }
+                  { name = cache, shards = 1, eviction = volatile-lru }
                   { name = carts, mode = leaderless }
                 ]
                 """);
@@ -166,9 +166,14 @@ class PersistencePluginsTest {
     write(actors.spawn(Notebook.create("n")), "a1", "a2", "a3", "a4");
     await(store.call("XTRIM", "pekko:tag:a", "MINID", "0-4"));
 
-    assertThatThrownBy(() -> await(all(queries.eventsByTag("a", Offset.sequence(1)))))
-        .hasMessageContaining("events 2 to 3 of tag a were deleted");
+    assertThatThrownBy(() -> await(all(queries.eventsByTag("a", Offset.sequence(0)))))
+        .hasMessageContaining("events 1 to 3 of pekko:tag:a were deleted");
     assertThat(await(all(queries.currentEventsByTag("a", Offset.sequence(3))))).hasSize(1);
+    assertThat(await(all(queries.currentEventsByTag("a", Offset.noOffset())))).hasSize(1);
+    await(store.call("XTRIM", "pekko:tag:a", "MAXLEN", "0"));
+    assertThatThrownBy(() -> await(all(queries.currentEventsByTag("a", Offset.sequence(3)))))
+        .hasMessageContaining("go on from offset 4");
+    assertThat(await(all(queries.currentEventsByTag("a", Offset.noOffset())))).isEmpty();
   }
 
   @Test

@@ -110,7 +110,7 @@ public final class HttpEdge {
     HttpBackend backend = backend(system, settings, node, new ShutdownSignal());
     return new MountedRoutes(
         new HttpDispatcher(
-            CrossOriginGuard.atAnyHost(settings.get().node().http()),
+            CrossOriginGuard.of(settings.get().node().http()),
             routesOf(system, administration, meters),
             backend,
             new RequestTimers(meters)),

@@ -28,7 +28,10 @@ public final class MountedRoutes {
   /** Answers each request by the part of its path that is not matched yet. */
   public Route route() {
     return Directives.extractUnmatchedPath(path ->
-        Directives.extractRequest(request -> Directives.completeWithFuture(answer(request, path))));
+        path.startsWith("/") // a prefix also matches a part of a segment
+            ? Directives.extractRequest(
+                request -> Directives.completeWithFuture(answer(request, path)))
+            : Directives.reject());
   }
 
   private CompletionStage<HttpResponse> answer(HttpRequest request, String path) {
@@ -37,7 +40,7 @@ public final class MountedRoutes {
       return CompletableFuture.completedStage(Rejection.invalid(advice).problem().response());
     }
     String query = request.getUri().rawQueryString().map(raw -> "?" + raw).orElse("");
-    RawRequestURI target = RawRequestURI.create((path.startsWith("/") ? "" : "/") + path + query);
+    RawRequestURI target = RawRequestURI.create(path + query);
     return dispatcher.answer(request.removeHeader(target.name()).addHeader(target), callers);
   }
 }

@@ -52,23 +52,14 @@ public final class CrossOriginGuard {
     this.checksHost = checksHost;
   }
 
-  /** Guards routes whose server may have any name. */
-  public static CrossOriginGuard atAnyHost(NodeSettings.Http http) {
-    return new CrossOriginGuard(allowedHosts(http), Set.of(), false);
-  }
-
-  private static Set<String> allowedHosts(NodeSettings.Http http) {
-    Set<String> allowed = new HashSet<>();
-    http.allowedHosts().forEach(name -> allowed.add(Authority.parse(name).host()));
-    return allowed;
-  }
-
   /** Guards a node with these settings. */
   public static CrossOriginGuard of(NodeSettings.Http http) {
+    Set<String> allowed = new HashSet<>();
+    http.allowedHosts().forEach(name -> allowed.add(Authority.parse(name).host()));
     InetSocketAddress address = new InetSocketAddress(http.host(), http.port());
     boolean loopback = !address.isUnresolved() && address.getAddress().isLoopbackAddress();
     if (!loopback) {
-      return atAnyHost(http);
+      return new CrossOriginGuard(allowed, Set.of(), false);
     }
     // names in the hosts file can't be rebound, since they are not looked up in DNS
     Set<String> local = new HashSet<>();
@@ -76,7 +67,7 @@ public final class CrossOriginGuard {
     addNames(hosts.ipv4Entries(), local);
     addNames(hosts.ipv6Entries(), local);
     local.add(http.host().toLowerCase(Locale.ROOT));
-    return new CrossOriginGuard(allowedHosts(http), local, true);
+    return new CrossOriginGuard(allowed, local, true);
   }
 
   /** Leaves out names that map to 0.0.0.0, which ad blockers add in large numbers. */
