@@ -7,9 +7,8 @@ import dev.memdi.admin.AdministratorClient;
 import dev.memdi.admin.EdgeFindings;
 import dev.memdi.admin.RedisGateway;
 import dev.memdi.api.NodeId;
-import dev.memdi.client.RedisConnections;
-
 import dev.memdi.api.Status;
+import dev.memdi.client.RedisConnections;
 import dev.memdi.cluster.Members;
 import dev.memdi.cluster.NodeRole;
 import dev.memdi.config.LiveSettings;
