@@ -2,6 +2,8 @@ package dev.memdi.multijvm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.memdi.testing.Await;
+import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -18,19 +20,37 @@ class SmokeIT {
   void noAcknowledgedWriteIsLostWhenTheLeaderAFollowerAndAllNodesAreKilled() throws Exception {
     Node witness = CLUSTER.nodes().getFirst();
     List<String> members = CLUSTER.members(witness);
+    assertStartedCalmly(CLUSTER.nodes());
     try (HttpClients clients = HttpClients.start(CLUSTER)) {
       Node leader = CLUSTER.awaitLeader(0, CLUSTER.nodes());
       clients.goOnWithout(leader);
+      awaitLine(CLUSTER.without(leader).getFirst(), "has crashed or was killed");
       clients.goOnWith(leader);
+      assertStartedCalmly(List.of(leader));
       assertThat(CLUSTER.members(leader)).as("after the leader's return").isEqualTo(members);
 
       // The follower returns with the others, which saves the start of a JVM.
       Node follower = CLUSTER.without(CLUSTER.awaitLeader(0, CLUSTER.nodes())).getFirst();
       clients.goOnWithout(follower);
       CLUSTER.killAndStart(CLUSTER.nodes());
+      assertStartedCalmly(CLUSTER.nodes());
       clients.awaitProgress();
       clients.judge();
     }
     assertThat(CLUSTER.members(witness)).as("after the return of all").isEqualTo(members);
+  }
+
+  private static void assertStartedCalmly(List<Node> nodes) throws IOException {
+    for (Node node : nodes) {
+      awaitLine(node, "is ready after");
+      assertThat(node.said())
+          .containsOnlyOnce("is starting: ")
+          .contains("HTTP " + node.url("/").getAuthority(), "data in ", "the catalog: ")
+          .doesNotContain(" WARN ", " ERROR ", "salvage", "shard 1048576");
+    }
+  }
+
+  private static void awaitLine(Node node, String text) {
+    Await.until(text, () -> Await.unless(node.said().contains(text), node.said()));
   }
 }

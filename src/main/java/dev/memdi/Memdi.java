@@ -33,6 +33,7 @@ import dev.memdi.node.parts.HeapWatch;
 import dev.memdi.node.parts.SystemClock;
 import dev.memdi.node.readiness.ReadinessMonitor;
 import dev.memdi.node.readiness.ReadinessWait;
+import dev.memdi.node.readiness.StartupLog;
 import dev.memdi.node.startup.GrpcLibraries;
 import dev.memdi.node.startup.NodeAccess;
 import dev.memdi.node.startup.NodeConfig;
@@ -104,6 +105,7 @@ public final class Memdi implements Extension {
   private final LeaderDirectory placement;
   private final StatusBoard board;
   private final Map<String, Optional<InetSocketAddress>> served = new TreeMap<>();
+  private final StartupLog startupLog;
   private final PrometheusMeterRegistry meters =
       new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
   private @Nullable MountedRoutes mounted; // guarded by this
@@ -119,6 +121,9 @@ public final class Memdi implements Extension {
     this.live = LiveSettings.of(system.settings().config());
     this.settings = live.get();
     this.id = NodeRole.of(Cluster.get(system).selfMember()).orElseThrow().id();
+    this.startupLog =
+        new StartupLog(
+            LoggerFactory.getLogger(Memdi.class)::info, version(), id.name(), address(), settings);
     Settings.warnings(system.settings().config())
         .forEach(LoggerFactory.getLogger(Memdi.class)::warn);
     this.access = NodeAccess.open(system, live, new SystemClock(), meters);
@@ -167,7 +172,8 @@ public final class Memdi implements Extension {
     }
     Administration own = new AdministratorClient(parts.administrator());
     this.administration = parts.catalog().map(catalog -> catalog.addTo(own, routers)).orElse(own);
-    ReadinessMonitor.start(system, administration, board.findings(), meters);
+    new ReadinessMonitor(system, administration, board.findings(), routers, startupLog)
+        .start(meters);
     LeaderlessMeters.start(system, routers, meters);
     this.channels = parts.channels();
     this.placement = parts.leaders();
@@ -223,6 +229,7 @@ public final class Memdi implements Extension {
         ActorSystem.create(Behaviors.<Void>empty(), NodeGuardian.NAME, configure(config));
     try {
       Memdi memdi = id.apply(system);
+      memdi.startupLog.awaitPorts();
       memdi.serveResp();
       memdi.serveGrpc();
       memdi.serveHttp(); // last, since /health/ready promises the other ports too
@@ -262,6 +269,7 @@ public final class Memdi implements Extension {
                     administration,
                     access,
                     meters)
+                .thenApply(address -> startupLog.opened(StartupLog.Port.HTTP, address))
                 .toCompletableFuture()
                 .join())
         : Optional.empty();
@@ -278,6 +286,7 @@ public final class Memdi implements Extension {
         ? Optional.of(
             Objects.requireNonNullElseGet(respWithoutPort.poll(), this::startResp)
                 .listen(system)
+                .thenApply(address -> startupLog.opened(StartupLog.Port.REDIS, address))
                 .toCompletableFuture()
                 .join())
         : Optional.empty();
@@ -330,14 +339,15 @@ public final class Memdi implements Extension {
     GrpcLibraries.require(Memdi.class.getClassLoader());
     NodeAccess.check(OpenPorts.grpc(settings.node()), access, settings);
     return Optional.of(
-        GrpcEdge.serve(
-            system,
-            LoopExecutor.threadsOf(system).toCompletableFuture().join(),
-            live,
-            NodeStatistics.of(system).measuring(NodeStatistics.Protocol.GRPC, routers),
-            administration,
-            access,
-            meters));
+            GrpcEdge.serve(
+                system,
+                LoopExecutor.threadsOf(system).toCompletableFuture().join(),
+                live,
+                NodeStatistics.of(system).measuring(NodeStatistics.Protocol.GRPC, routers),
+                administration,
+                access,
+                meters))
+        .map(address -> startupLog.opened(StartupLog.Port.GRPC, address));
   }
 
   /**

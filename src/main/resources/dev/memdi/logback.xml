@@ -39,6 +39,10 @@
   <logger name="org.apache.pekko.remote.artery.Association" level="${memdi.log.pekko.level:-ERROR}"/>
   <logger name="org.apache.pekko.cluster.Cluster" level="${memdi.log.pekko.level:-ERROR}"/>
 
+  <!-- Warn of each late heartbeat, as in every start on a busy machine. memdi logs when a node is unreachable. -->
+  <logger name="org.apache.pekko.cluster.ClusterHeartbeat" level="${memdi.log.pekko.level:-ERROR}"/>
+  <logger name="org.apache.pekko.remote.PhiAccrualFailureDetector" level="${memdi.log.pekko.level:-ERROR}"/>
+
   <!-- The code that opens a port logs in one line why it failed. -->
   <logger name="org.apache.pekko.io.TcpListener" level="OFF"/>
 

@@ -6,11 +6,13 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Key;
+import dev.memdi.cluster.discovery.Discovery;
 import dev.memdi.durable.disk.Disk;
 import dev.memdi.durable.disk.DiskFile;
 import dev.memdi.durable.disk.DiskSetup;
 import dev.memdi.durable.disk.FileDisk;
 import dev.memdi.durable.disk.Stamps;
+import dev.memdi.testing.LogLines;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
@@ -49,8 +51,9 @@ class SlowJournalStartTest {
     ActorSystem<Void> slow =
         system(port, "127.0.0.1:" + port, path -> withSlowJournal(FileDisk.open(path)));
     try {
+      LogLines.enableInfo(Discovery.class);
       Memdi memdi = Memdi.get(slow);
-      LoggingTestKit.warn("this node still reads its log").expect(slow, () -> null);
+      LoggingTestKit.info("this node still reads its log").expect(slow, () -> null);
       assertThat(Cluster.get(slow).selfMember().status()).isEqualTo(MemberStatus.removed());
       CompletionStage<Boolean> early =
           memdi

@@ -202,7 +202,8 @@ final class NodeHealth {
             board.keyspaces(),
             board.leaderless().stream().map(LeaderlessReport::keyspace).toList(),
             settings.expect() == 1,
-            !board.hasBeenInCluster());
+            !board.hasBeenInCluster(),
+            board.node().uptime());
     return new ClusterDiagnosis(cluster(view, unwanted, report), evidence, replicas)
         .health()
         .with(report.engines());

@@ -56,6 +56,11 @@ public record Keyspaces(List<Keyspace> inOrder) {
     }
   }
 
+  /** The name of a Raft group in messages: {@code shard 3}, or {@code the catalog}. */
+  public static String nameOf(int shard) {
+    return shard >= SYSTEM_SHARD ? "the catalog" : "shard " + shard;
+  }
+
   /** A single keyspace with the strongest defaults that its durability allows. */
   public static Keyspaces single(int shards, Durability durability) {
     return new Keyspaces(

@@ -59,6 +59,7 @@ public final class CrashDetector extends AbstractBehavior<CrashDetector.Command>
   private final Consumer<NodeId> lost;
   private final Consumer<NodeId> dead;
   private final Map<NodeId, Probe> probes = new TreeMap<>();
+  private ClusterView view = ClusterView.EMPTY;
   private long attempts;
 
   /**
@@ -148,7 +149,8 @@ public final class CrashDetector extends AbstractBehavior<CrashDetector.Command>
     return this;
   }
 
-  private void follow(ClusterView view) {
+  private void follow(ClusterView latest) {
+    view = latest;
     probes
         .entrySet()
         .removeIf(entry -> {
@@ -210,7 +212,19 @@ public final class CrashDetector extends AbstractBehavior<CrashDetector.Command>
   private void refused(NodeId node, Probe probe) {
     if (probe.ended()) {
       dead.accept(node);
-    } else if (probe.refusals() == REFUSALS_OF_A_DEAD_NODE) {
+    }
+    if (probe.refusals() > REFUSALS_OF_A_DEAD_NODE || isLeaving(node) || isLeaving(self)) {
+      return; // logged already, or a planned stop
+    }
+    if (probe.ended()) {
+      getContext()
+          .getLog()
+          .warn(
+              "node {} ({}) has crashed or was killed: its process ended without leaving the"
+                  + " cluster; start it again",
+              node,
+              probe.address());
+    } else {
       getContext()
           .getLog()
           .warn(
@@ -220,6 +234,10 @@ public final class CrashDetector extends AbstractBehavior<CrashDetector.Command>
               node,
               probe.address());
     }
+  }
+
+  private boolean isLeaving(NodeId node) {
+    return view.node(node).filter(ClusterView.Node::leaving).isPresent();
   }
 
   private void connectLater(NodeId node, int failures) {

@@ -77,7 +77,7 @@ public final class Downing extends AbstractBehavior<Downing.Command> {
     for (ClusterView.Node node : over(view, dead)) {
       getContext()
           .getLog()
-          .warn(
+          .info(
               "node {} ({}) is marked as down: its process has ended, and other nodes wait to join"
                   + " or leave",
               node.id(),

@@ -25,7 +25,9 @@ final class ViewChangeLog {
         lines.add(line(Level.INFO, node, "joined the cluster"));
       }
       if (wasReachable && !node.reachable()) {
-        lines.add(line(Level.WARN, node, "is unreachable"));
+        // A node that joins also learns of processes that ended before, and leaving ones do end.
+        boolean isExpected = earlier.isEmpty() || node.leaving();
+        lines.add(line(isExpected ? Level.INFO : Level.WARN, node, "is unreachable"));
       }
       if (!wasReachable && node.reachable()) {
         lines.add(line(Level.INFO, node, "is reachable again"));

@@ -1,5 +1,6 @@
 package dev.memdi.metrics;
 
+import dev.memdi.api.Keyspaces;
 import dev.memdi.api.Status;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +34,7 @@ final class ReplicaFaults {
   /** Why the log is unusable, as far as is known. Reset when the replica follows a leader again. */
   Optional<String> logFailure() {
     return Optional.ofNullable(logFailure)
-        .map(why -> "the log of shard %d can't be used: %s".formatted(shard, why));
+        .map(why -> "the log of %s can't be used: %s".formatted(Keyspaces.nameOf(shard), why));
   }
 
   void majorityLost(boolean lost) {

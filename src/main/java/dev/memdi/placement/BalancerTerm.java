@@ -4,6 +4,7 @@ import dev.memdi.api.Clock;
 import dev.memdi.api.ClusterOperation;
 import dev.memdi.api.Finding;
 import dev.memdi.api.Keyspace;
+import dev.memdi.api.Keyspaces;
 import dev.memdi.api.LeaderlessKeyspace;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Revision;
@@ -170,9 +171,9 @@ final class BalancerTerm {
       return Optional.empty();
     }
     String target =
-        "shard %d from %s to %s: %s"
+        "%s from %s to %s: %s"
             .formatted(
-                decision.shard(),
+                Keyspaces.nameOf(decision.shard()),
                 without(before.nodes(), after.nodes()),
                 without(after.nodes(), before.nodes()),
                 after.why().name().toLowerCase(Locale.ROOT));

@@ -163,7 +163,7 @@ final class ActiveReplica extends AbstractBehavior<ShardReplica.Command> {
         if (!discard.removed().equals(created.self())) {
           return this; // of an earlier replica
         }
-        replica.log().info("shard {}: the replica was removed; its data is deleted", replica.shard);
+        logRemoval();
         return log.isPresent()
             ? RecoveringReplica.discard(replica, log.get())
             : BlankReplica.afterRemoval(replica);
@@ -241,13 +241,18 @@ final class ActiveReplica extends AbstractBehavior<ShardReplica.Command> {
     replica
         .log()
         .error(
-            "shard {}: the replica failed and has stopped; restart the node to replace it",
-            replica.shard,
+            "{}: the replica failed and has stopped; restart the node to replace it",
+            Keyspaces.nameOf(replica.shard),
             cause);
     replica.environment.listener().failed(replica.shard, cause);
     return Behaviors.stopped(() -> { // the replicator has stopped before
       replica.reads.close();
       replica.edge.accept(LeaderChange.noReplica(replica.shard));
     });
+  }
+
+  private void logRemoval() {
+    String shard = Keyspaces.nameOf(replica.shard);
+    replica.log().info("{}: the replica was removed; its data is deleted", shard);
   }
 }

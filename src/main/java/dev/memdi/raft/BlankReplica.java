@@ -1,6 +1,7 @@
 package dev.memdi.raft;
 
 import dev.memdi.api.ClusterView;
+import dev.memdi.api.Keyspaces;
 import dev.memdi.api.NodeId;
 import dev.memdi.durable.DurableLog;
 import dev.memdi.raft.core.DurableChange;
@@ -297,7 +298,10 @@ final class BlankReplica extends AbstractBehavior<ShardReplica.Command> {
     replica.timers.cancel(ShardReplica.BootstrapDue.class);
     replica
         .log()
-        .info("shard {}: {}", replica.shard, created.initialVoter() ? "created" : "joined");
+        .info(
+            "{}: {}",
+            Keyspaces.nameOf(replica.shard),
+            created.initialVoter() ? "created" : "joined");
     return new ActiveReplica(replica, log, InitialState.blank(replica.environment, created));
   }
 }

@@ -1,5 +1,6 @@
 package dev.memdi.raft;
 
+import dev.memdi.api.Keyspaces;
 import dev.memdi.api.NodeId;
 import dev.memdi.config.RaftSettings;
 import dev.memdi.durable.DurableLog;
@@ -243,7 +244,8 @@ final class CoreDriver {
 
   private void reviewLog(long now, boolean heartbeat) {
     if (!retention.review(core, now, heartbeat)) {
-      logger.debug("shard {}: gives up a snapshot, since the log after it is too long", shard);
+      logger.debug(
+          "{}: gives up a snapshot, since the log after it is too long", Keyspaces.nameOf(shard));
       step(new Input.GiveUpSnapshot());
     }
     compact();
@@ -310,7 +312,7 @@ final class CoreDriver {
 
   private void capturedForFollowers(ShardSnapshot snapshot) {
     if (snapshot.index() < core.log().baseIndex()) {
-      logger.debug("shard {}: snapshot at {} is too old", shard, snapshot.index());
+      logger.debug("{}: snapshot at {} is too old", Keyspaces.nameOf(shard), snapshot.index());
       release(snapshot);
       execute(new Effect.TakeSnapshot());
       return;
@@ -378,7 +380,7 @@ final class CoreDriver {
       case Effect.DropReads drop -> reads.drop(drop.tokens(), this::rejection);
       case Effect.BecameLeader elected -> becameLeader(elected);
       case Effect.SteppedDown left -> {
-        logger.info("shard {}: stepped down as leader (term {})", shard, left.term());
+        logger.info("{}: stepped down as leader (term {})", Keyspaces.nameOf(shard), left.term());
         actors.store().tell(new Store.Follow());
         actors.heartbeats().tell(new HeartbeatMonitor.Follow());
         writes.dropRequesters();
@@ -407,10 +409,10 @@ final class CoreDriver {
       }
       case Effect.Reconfigured changed -> {
         changed.configuration().members().forEach(member -> addresses.introduce(member.peer()));
-        logger.info("shard {}: members {}", shard, changed.configuration().members());
+        logger.info("{}: members {}", Keyspaces.nameOf(shard), changed.configuration().members());
       }
       case Effect.Departed departed ->
-          logger.info("shard {}: this replica was removed from the members", shard);
+          logger.info("{}: this replica was removed from the members", Keyspaces.nameOf(shard));
     }
   }
 
@@ -445,12 +447,12 @@ final class CoreDriver {
   }
 
   private void becameLeader(Effect.BecameLeader elected) {
-    logger.info("shard {}: became leader (term {})", shard, elected.term());
+    logger.info("{}: became leader (term {})", Keyspaces.nameOf(shard), elected.term());
     if (elected.lossy()) {
       logger.error(
-          "shard {}: continues from the longest remaining log, up to index {}: acknowledged"
+          "{}: continues from the longest remaining log, up to index {}: acknowledged"
               + " writes after it are lost",
-          shard,
+          Keyspaces.nameOf(shard),
           elected.lastIndex());
     }
     writes.lead(elected.lastIndex());

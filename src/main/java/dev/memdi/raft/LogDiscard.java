@@ -1,5 +1,6 @@
 package dev.memdi.raft;
 
+import dev.memdi.api.Keyspaces;
 import dev.memdi.durable.DamagedLog;
 import dev.memdi.durable.DurableLog;
 import java.io.IOException;
@@ -55,12 +56,12 @@ final class LogDiscard {
               replica
                   .log()
                   .warn(
-                      "shard {}: the damaged log is quarantined in {} until no replica needs it",
-                      replica.shard,
+                      "{}: the damaged log is quarantined in {} until no replica needs it",
+                      Keyspaces.nameOf(replica.shard),
                       place));
     } else {
       String why = DurableLog.reason(told.failure().get());
-      replica.log().warn("shard {}: can't discard the log yet: {}", replica.shard, why);
+      replica.log().warn("{}: can't discard the log yet: {}", Keyspaces.nameOf(replica.shard), why);
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.memdi.raft;
 
+import dev.memdi.api.Keyspaces;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.WriteBounds;
 import dev.memdi.engine.EngineException;
@@ -392,7 +393,10 @@ final class LogSpill implements EntryRetention {
         List<Batch> batches = task.get();
         replicator.execute(() -> then.accept(batches));
       } catch (EngineException e) {
-        LOG.warn("shard {}: can't keep the log for a replica that lags: {}", shard, e.getMessage());
+        LOG.warn(
+            "{}: can't keep the log for a replica that lags: {}",
+            Keyspaces.nameOf(shard),
+            e.getMessage());
         replicator.execute(() -> {
           current.failed = true;
           then.accept(List.of());

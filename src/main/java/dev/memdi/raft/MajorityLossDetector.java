@@ -1,5 +1,6 @@
 package dev.memdi.raft;
 
+import dev.memdi.api.Keyspaces;
 import dev.memdi.api.NodeId;
 import dev.memdi.raft.core.log.Configuration;
 import dev.memdi.raft.core.log.Member;
@@ -49,8 +50,8 @@ final class MajorityLossDetector {
       told = true;
       List<NodeId> members = new ArrayList<>(voters.members().stream().map(Member::id).toList());
       log.error(
-          "shard {}: lost its majority: {} crashed and may lack writes that they acknowledged. {}",
-          shard,
+          "{}: lost its majority: {} crashed and may lack writes that they acknowledged. {}",
+          Keyspaces.nameOf(shard),
           suspects,
           environment.parameters().acceptLoss()
               ? "It continues from the longest log as soon as all of " + members + " answer."

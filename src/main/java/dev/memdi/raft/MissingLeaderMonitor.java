@@ -1,13 +1,16 @@
 package dev.memdi.raft;
 
-import dev.memdi.api.Keyspace;
+import dev.memdi.api.Keyspaces;
 import dev.memdi.api.NodeId;
+import dev.memdi.cluster.StartupGrace;
 import dev.memdi.raft.core.campaign.LeaderWait;
 import dev.memdi.raft.core.log.Configuration;
 import dev.memdi.raft.environment.ReplicaEnvironment;
 import java.time.Duration;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
+import org.slf4j.event.Level;
 
 /** Reports that a shard has had no leader for long, and when it has one again. */
 final class MissingLeaderMonitor {
@@ -19,8 +22,11 @@ final class MissingLeaderMonitor {
   private final int shard;
   private final Logger log;
   private final long usual;
+  private final long started;
   private LeaderWait wait = LeaderWait.NONE;
-  private boolean reported;
+
+  /** The level at which the current wait was logged. */
+  private @Nullable Level reported;
 
   MissingLeaderMonitor(ReplicaEnvironment environment, NodeId self, int shard, Logger log) {
     this.environment = environment;
@@ -28,6 +34,7 @@ final class MissingLeaderMonitor {
     this.shard = shard;
     this.log = log;
     this.usual = environment.raft().suspectAfter().max().multipliedBy(ELECTIONS).toNanos();
+    this.started = environment.clock().nanos();
   }
 
   /** The replica asks for votes, for the first time or again. */
@@ -36,24 +43,14 @@ final class MissingLeaderMonitor {
     wait = wait.asking(now);
     if (wait.isLong(now, usual)) {
       String reason = wait.reason(self, now, usual);
-      if (!reported) {
-        log.warn("shard {}: no leader for {} s: {}{}", shard, seconds(now), reason, advice());
+      Level level = StartupGrace.level(Duration.ofNanos(now - started));
+      if (level != reported) {
+        log.atLevel(level)
+            .log("{}: no leader for {} s: {}", Keyspaces.nameOf(shard), seconds(now), reason);
       }
-      reported = true;
+      reported = level;
       environment.listener().leaderMissing(shard, Optional.of(reason));
     }
-  }
-
-  /** The catalog is the only shard that can be bootstrapped again while the cluster runs. */
-  private String advice() {
-    Keyspace keyspace = environment.keyspace();
-    if (keyspace.name().equals(Keyspace.SYSTEM)) {
-      return ". This is the cluster's catalog: clients are served, but settings, moves and keyspaces"
-          + " can't change. If those nodes are lost for good: memdi catalog rebuild";
-    }
-    return keyspace.isOnDisk() && !Keyspace.isInternal(keyspace.name())
-        ? ". If a majority of the disks is lost for good: memdi salvage"
-        : "";
   }
 
   void voters(Configuration latest) {
@@ -65,19 +62,21 @@ final class MissingLeaderMonitor {
   }
 
   void leaderHeard() {
-    if (reported) {
+    if (reported != null) {
       log.info(
-          "shard {}: has a leader again after {} s", shard, seconds(environment.clock().nanos()));
+          "{}: has a leader again after {} s",
+          Keyspaces.nameOf(shard),
+          seconds(environment.clock().nanos()));
     }
     end();
   }
 
   /** The replica stops waiting for a leader. */
   void end() {
-    if (reported) {
+    if (reported != null) {
       environment.listener().leaderMissing(shard, Optional.empty());
     }
-    reported = false;
+    reported = null;
     wait = LeaderWait.NONE;
   }
 

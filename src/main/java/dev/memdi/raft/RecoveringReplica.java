@@ -3,6 +3,7 @@ package dev.memdi.raft;
 import static dev.memdi.raft.ReplicaContext.PAUSE;
 import static dev.memdi.raft.ReplicaContext.POLL_INTERVAL;
 
+import dev.memdi.api.Keyspaces;
 import dev.memdi.cluster.admission.AdmissionStatus;
 import dev.memdi.durable.DurableLog;
 import dev.memdi.engine.EngineException;
@@ -73,8 +74,8 @@ final class RecoveringReplica extends AbstractBehavior<ShardReplica.Command> {
     replica
         .log()
         .error(
-            "shard {}: the log can't be written: {}; trying again in {} s",
-            replica.shard,
+            "{}: the log can't be written: {}; trying again in {} s",
+            Keyspaces.nameOf(replica.shard),
             DurableLog.reason(cause),
             PAUSE.toSeconds());
     replica.environment.listener().suspended(replica.shard, cause);
@@ -90,8 +91,8 @@ final class RecoveringReplica extends AbstractBehavior<ShardReplica.Command> {
     replica
         .log()
         .error(
-            "shard {}: the storage engine {}: {}",
-            replica.shard,
+            "{}: the storage engine {}: {}",
+            Keyspaces.nameOf(replica.shard),
             cause.isDamage() ? "has found damage" : "has failed, and is tried again",
             cause.getMessage());
     replica.environment.listener().suspended(replica.shard, cause);
@@ -141,7 +142,10 @@ final class RecoveringReplica extends AbstractBehavior<ShardReplica.Command> {
     }
     replica
         .log()
-        .error("shard {}: the log can't be read: {}", replica.shard, DurableLog.reason(cause));
+        .error(
+            "{}: the log can't be read: {}",
+            Keyspaces.nameOf(replica.shard),
+            DurableLog.reason(cause));
     replica.environment.listener().suspended(replica.shard, cause);
     if (!DurableLog.isDamage(cause)) {
       return this; // the log stops, and another attempt follows
@@ -268,7 +272,9 @@ final class RecoveringReplica extends AbstractBehavior<ShardReplica.Command> {
   }
 
   private Behavior<ShardReplica.Command> notKnown(Throwable why) {
-    replica.log().warn("shard {}: trying again: {}", replica.shard, DurableLog.reason(why));
+    replica
+        .log()
+        .warn("{}: trying again: {}", Keyspaces.nameOf(replica.shard), DurableLog.reason(why));
     replica.tryAgainIn(PAUSE);
     return this;
   }
@@ -279,9 +285,9 @@ final class RecoveringReplica extends AbstractBehavior<ShardReplica.Command> {
       replica
           .log()
           .warn(
-              "shard {}: rolling back its creation, because a majority of the initial voters holds"
+              "{}: rolling back its creation, because a majority of the initial voters holds"
                   + " no data of it",
-              replica.shard);
+              Keyspaces.nameOf(replica.shard));
       rollingBack = false;
       remove(false);
       return this;
@@ -289,7 +295,9 @@ final class RecoveringReplica extends AbstractBehavior<ShardReplica.Command> {
     if (state.created().isEmpty() && replacingDamaged) {
       replica
           .log()
-          .warn("shard {}: starts empty; the other replicas bring it up to date", replica.shard);
+          .warn(
+              "{}: starts empty; the other replicas bring it up to date",
+              Keyspaces.nameOf(replica.shard));
       return discard(replica, log.orElseThrow());
     }
     if (state.created().isEmpty()) {
@@ -333,8 +341,8 @@ final class RecoveringReplica extends AbstractBehavior<ShardReplica.Command> {
     replica
         .log()
         .info(
-            "shard {}: recovered as {} in term {} with the log {}",
-            replica.shard,
+            "{}: recovered as {} in term {} with the log {}",
+            Keyspaces.nameOf(replica.shard),
             created.self(),
             state.term(),
             state.log());

@@ -2,6 +2,7 @@ package dev.memdi.raft;
 
 import dev.memdi.api.Changes;
 import dev.memdi.api.ClusterView;
+import dev.memdi.api.Keyspaces;
 import dev.memdi.api.NodeId;
 import dev.memdi.durable.BlockingWorker;
 import dev.memdi.durable.DamagedLog;
@@ -174,12 +175,13 @@ final class ReplicaContext {
     String place = quarantinePlace.orElse("");
     if (told.failure().isPresent()) {
       String why = DurableLog.reason(told.failure().get());
-      log().warn("shard {}: can't delete the quarantined log {}: {}", shard, place, why);
+      log()
+          .warn("{}: can't delete the quarantined log {}: {}", Keyspaces.nameOf(shard), place, why);
     } else {
       log()
           .info(
-              "shard {}: deleted the quarantined log {}, which is not needed any more",
-              shard,
+              "{}: deleted the quarantined log {}, which is not needed any more",
+              Keyspaces.nameOf(shard),
               place);
       quarantinePlace = Optional.empty();
       environment.stores().ifPresent(stores -> stores.setQuarantined(false));

@@ -2,6 +2,7 @@ package dev.memdi.raft;
 
 import dev.memdi.api.Answers;
 import dev.memdi.api.Burst;
+import dev.memdi.api.Keyspaces;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.NumberedRead;
 import dev.memdi.cluster.admission.AdmissionStatus;
@@ -448,7 +449,10 @@ public final class Replicator extends AbstractBehavior<Replicator.Command> {
         && !SnapshotAssembler.isSound(chunk.bytes())) {
       getContext()
           .getLog()
-          .warn("shard {}: dropped a damaged snapshot chunk from {}", shard, m.from().id());
+          .warn(
+              "{}: dropped a damaged snapshot chunk from {}",
+              Keyspaces.nameOf(shard),
+              m.from().id());
       return; // treated as lost: it is sent again
     }
     driver.addresses().learn(m.from());

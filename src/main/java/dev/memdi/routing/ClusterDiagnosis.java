@@ -5,6 +5,8 @@ import dev.memdi.api.Findings;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.Status;
+import dev.memdi.cluster.StartupGrace;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumSet;
@@ -61,6 +63,7 @@ public final class ClusterDiagnosis {
    * @param leaderless the names of those without leaders
    * @param startsAlone whether the cluster is set up to start with one node
    * @param isNew whether the judging node has never been in a cluster
+   * @param uptime of the judging node
    */
   public record Evidence(
       Predicate<NodeId> answers,
@@ -70,7 +73,8 @@ public final class ClusterDiagnosis {
       List<String> keyspaces,
       List<String> leaderless,
       boolean startsAlone,
-      boolean isNew) {
+      boolean isNew,
+      Duration uptime) {
     static final Evidence NONE =
         new Evidence(
             _ -> true,
@@ -80,7 +84,8 @@ public final class ClusterDiagnosis {
             List.of(),
             List.of(),
             false,
-            false);
+            false,
+            Duration.ZERO);
   }
 
   private final Status.Cluster cluster;
@@ -182,10 +187,13 @@ public final class ClusterDiagnosis {
       problems.add(shards(stuck, "no leader"));
     }
     if (stuck.stream().anyMatch(this::mayNeedSalvage)) {
+      String advice = "a majority of the replicas is missing. Start their nodes";
       warnings.add(
-          "a majority of the replicas is missing. Start their nodes. If their disks are lost"
-              + " for good, stop the other nodes, and make a backup from their data directories:"
-              + " memdi salvage DIR... FILE");
+          evidence.uptime().compareTo(StartupGrace.BEFORE_RECOVERY_ADVICE) < 0
+              ? advice
+              : advice
+                  + ". If their disks are lost for good, stop the other nodes, and make a backup"
+                  + " from their data directories: memdi salvage DIR... FILE");
     }
     for (Status.Shard shard : stuck) {
       evidence

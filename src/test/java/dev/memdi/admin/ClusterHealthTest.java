@@ -18,6 +18,7 @@ import dev.memdi.api.NodeId;
 import dev.memdi.api.Status;
 import dev.memdi.routing.ClusterDiagnosis;
 import dev.memdi.routing.ClusterHealth;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,6 +35,7 @@ class ClusterHealthTest {
   private ClusterView view = view("a", "b", "c");
   private boolean startsAlone;
   private boolean isNew;
+  private Duration uptime = Duration.ofHours(1);
   private Keyspaces keyspaces = Reports.TWO_KEYSPACES.keyspaces();
 
   ClusterHealthTest() {
@@ -69,7 +71,8 @@ class ClusterHealthTest {
             List.of("default", "cache", "presence"),
             List.of("presence"),
             startsAlone,
-            isNew);
+            isNew,
+            uptime);
     return new ClusterDiagnosis(NodeHealth.cluster(view, new TreeSet<>(), report), evidence, 3)
         .health();
   }
@@ -137,6 +140,11 @@ class ClusterHealthTest {
 
     report("a");
     assertThat(health().warnings()).as("restarted alone").hasSize(1);
+
+    uptime = Duration.ofMinutes(4);
+    assertThat(health().warnings())
+        .as("the other nodes may still be starting")
+        .containsExactly("a majority of the replicas is missing. Start their nodes");
 
     isNew = true;
     assertThat(health().warnings()).as("a new cluster waits for its nodes").isEmpty();

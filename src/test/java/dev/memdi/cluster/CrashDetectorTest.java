@@ -7,6 +7,7 @@ import dev.memdi.Ports;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
 import dev.memdi.cluster.transport.ProbeConnection;
+import dev.memdi.testing.LogLines;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -145,6 +146,25 @@ class CrashDetectorTest {
     lost.expectMessage(OTHER);
     dead.expectMessage(OTHER);
     dead.expectMessage(OTHER);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void deadNodeIsWarnedOfOnceUnlessItWasLeaving(boolean leaving) throws IOException {
+    NodeId id = new NodeId("leaving-" + leaving, 1);
+    String address = "127.0.0.1:" + peer.getLocalPort();
+    try (LogLines log = new LogLines(CrashDetector.class.getName())) {
+      view(self(), new ClusterView.Node(id, address, Optional.empty(), true, leaving));
+      Socket connection = peer.accept();
+      peer.close();
+      connection.close();
+      dead.expectMessage(id);
+      dead.expectMessage(id);
+
+      assertThat(log.lines())
+          .filteredOn(line -> line.contains(id + " (" + address + ") has crashed or was killed"))
+          .hasSize(leaving ? 0 : 1);
+    }
   }
 
   /** A firewall's REJECT rule refuses connections to a node that lives. */

@@ -7,8 +7,10 @@ import dev.memdi.Ports;
 import dev.memdi.api.Clock;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.NodeId;
+import dev.memdi.cluster.discovery.Joining;
 import dev.memdi.cluster.transport.ProbeConnection;
 import dev.memdi.config.Address;
+import dev.memdi.testing.LogLines;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -78,10 +80,11 @@ class RealClusterTest {
             new Address(unresolvable, 1),
             new Address(unresolvable, 2));
 
+    LogLines.enableInfo(Joining.class);
     RealNode a = start(A, port, seeds, new FastClock());
 
     LoggingTestKit.empty()
-        .withLogLevel(Level.WARN)
+        .withLogLevel(Level.INFO)
         .withMessageRegex("(?s).*waiting to join for \\d\\d s.*the others may be in one")
         .expect(a.kit.system(), () -> null);
     assertThat(Cluster.get(a.kit.system()).selfMember().status()).isEqualTo(MemberStatus.removed());

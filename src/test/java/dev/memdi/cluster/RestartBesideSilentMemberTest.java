@@ -6,9 +6,11 @@ import dev.memdi.MachineClock;
 import dev.memdi.Ports;
 import dev.memdi.api.Clock;
 import dev.memdi.api.NodeId;
+import dev.memdi.cluster.discovery.Joining;
 import dev.memdi.cluster.transport.ActorLocator;
 import dev.memdi.config.Address;
 import dev.memdi.testing.Await;
+import dev.memdi.testing.LogLines;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -171,16 +173,18 @@ class RestartBesideSilentMemberTest {
     start(1, 2, clock);
     start(2, 2, clock);
     FastClock fast = new FastClock();
+    LogLines.enableInfo(Joining.class);
     RealNode first = start(0, 2, fast);
     // Before that, a fast clock would cut the time that the members have for their answers.
-    LoggingTestKit.warn("a cluster that does not let this node in")
+    LoggingTestKit.info("answers, and is in a cluster")
         .withCheckExcess(false)
         .expect(first.kit.system(), () -> null);
     fast.speedUp();
 
     LoggingTestKit.empty()
         .withLogLevel(Level.WARN)
-        .withMessageRegex("(?s).*waiting to join for 1\\d\\d s.*")
+        .withMessageRegex(
+            "(?s).*waiting to join for 1\\d\\d s.*a cluster that does not let this node in.*")
         .expect(first.kit.system(), () -> null);
     assertThat(Cluster.get(first.kit.system()).selfMember().status())
         .isEqualTo(MemberStatus.removed());

@@ -6,6 +6,7 @@ import com.typesafe.config.ConfigFactory;
 import dev.memdi.Ports;
 import dev.memdi.cluster.discovery.Joining;
 import dev.memdi.config.Address;
+import dev.memdi.testing.LogLines;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -48,10 +49,11 @@ class SilentSeedsTest {
     int port = Ports.free();
     List<Address> seeds = List.of(at(port), silentSeed(), silentSeed());
 
+    LogLines.enableInfo(Joining.class);
     ActorTestKit first = start(port, seeds);
 
     LoggingTestKit.empty()
-        .withLogLevel(Level.WARN)
+        .withLogLevel(Level.INFO)
         .withMessageContains("has been waiting to join for 1")
         .expect(first.system(), () -> null);
     assertThat(Cluster.get(first.system()).selfMember().status()).isEqualTo(MemberStatus.removed());

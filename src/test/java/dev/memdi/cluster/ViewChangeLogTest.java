@@ -33,6 +33,16 @@ class ViewChangeLogTest {
   }
 
   @Test
+  void processThatEndedEarlierOrInOrderCausesNoWarning() {
+    ClusterView alone = new ClusterView(List.of(A));
+
+    assertThat(news(alone, new ClusterView(List.of(A, B_SILENT))))
+        .contains("INFO node b#1 (b:1) is unreachable");
+    assertThat(news(new ClusterView(List.of(A, B)), new ClusterView(List.of(A, B_DOWN))))
+        .contains("INFO node b#1 (b:1) is unreachable");
+  }
+
+  @Test
   void complainsOfTwoNodesOfOneName() {
     ClusterView duplicateNames = new ClusterView(List.of(A, node("a", 2, true, false)));
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.api.Clock;
+import dev.memdi.api.Keyspaces;
 import dev.memdi.api.NodeId;
 import dev.memdi.cluster.transport.MessageSender;
 import dev.memdi.config.LiveSettings;
@@ -24,9 +25,11 @@ import dev.memdi.raft.environment.ReplicaListener;
 import dev.memdi.store.capacity.DataMemory;
 import dev.memdi.store.capacity.KeyspaceUse;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
@@ -36,6 +39,10 @@ import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
+import org.slf4j.event.EventRecordingLogger;
+import org.slf4j.event.SubstituteLoggingEvent;
+import org.slf4j.helpers.MessageFormatter;
+import org.slf4j.helpers.SubstituteLogger;
 
 /** When a replica campaigns. */
 class ElectionCoordinatorTest {
@@ -121,6 +128,29 @@ class ElectionCoordinatorTest {
                         ? FishingOutcomes.complete()
                         : FishingOutcomes.continueAndIgnore()))
         .isNotEmpty();
+  }
+
+  @Test
+  void missingLeaderIsWarnedOfOnceAndNotDuringTheStart() {
+    Queue<SubstituteLoggingEvent> events = new ArrayDeque<>();
+    EventRecordingLogger log =
+        new EventRecordingLogger(new SubstituteLogger("elections", events, false), events);
+    var monitor = new MissingLeaderMonitor(environment(), SELF.id(), Keyspaces.SYSTEM_SHARD, log);
+    monitor.voters(BOTH);
+
+    for (int second = 0; second < 600; second += 10) {
+      monitor.asking();
+      NANOS.addAndGet(Duration.ofSeconds(10).toNanos());
+    }
+
+    assertThat(events)
+        .extracting(event ->
+            event.getLevel()
+                + " "
+                + MessageFormatter.basicArrayFormat(event.getMessage(), event.getArgumentArray()))
+        .containsExactly(
+            "INFO the catalog: no leader for 10 s: no answer from b",
+            "WARN the catalog: no leader for 120 s: no answer from b");
   }
 
   private static VoteRequest voteRequest() {

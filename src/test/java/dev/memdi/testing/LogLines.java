@@ -1,5 +1,6 @@
 package dev.memdi.testing;
 
+import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
@@ -16,6 +17,11 @@ public final class LogLines extends AppenderBase<ILoggingEvent> implements AutoC
     logger = (Logger) LoggerFactory.getLogger(name);
     start();
     logger.addAppender(this);
+  }
+
+  /** Lets a class log at {@code INFO} from now on. Tests log only warnings by default. */
+  public static void enableInfo(Class<?> type) {
+    ((Logger) LoggerFactory.getLogger(type)).setLevel(Level.INFO);
   }
 
   @Override

@@ -2,6 +2,7 @@ package dev.memdi.cluster.discovery;
 
 import dev.memdi.api.Clock;
 import dev.memdi.cluster.PekkoMembership;
+import dev.memdi.cluster.StartupGrace;
 import dev.memdi.cluster.admission.AdmissionStatus;
 import dev.memdi.cluster.discovery.ClusterSearch.Round;
 import dev.memdi.cluster.discovery.Formation.Answer;
@@ -296,7 +297,8 @@ public final class Discovery extends AbstractBehavior<Discovery.Command> {
             .map(problem -> "\n  " + problem.getKey() + ": " + problem.getValue())
             .toList();
     log()
-        .warn(
+        .atLevel(StartupGrace.level(waited))
+        .log(
             "this node, {}, has been looking for a cluster for {} s: {}{}",
             self,
             waited.toSeconds(),

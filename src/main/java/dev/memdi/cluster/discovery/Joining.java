@@ -2,6 +2,7 @@ package dev.memdi.cluster.discovery;
 
 import dev.memdi.api.Clock;
 import dev.memdi.cluster.PekkoMembership;
+import dev.memdi.cluster.StartupGrace;
 import dev.memdi.cluster.admission.AdmissionStatus;
 import dev.memdi.cluster.transport.ProbeConnection;
 import dev.memdi.config.Address;
@@ -265,10 +266,11 @@ public final class Joining extends AbstractBehavior<Joining.Command> {
       boolean lacksSeeds = !member && bootstrap.filter(b -> b.lacksSeeds(answers)).isPresent();
       getContext()
           .getLog()
-          .warn(
+          .atLevel(StartupGrace.level(waited))
+          .log(
               report.text(member, waited, answers, members.all())
                   + (lacksSeeds ? BEGINS_NONE : "")
-                  + (member ? "" : members.text()));
+                  + (member || !StartupGrace.isOver(waited) ? "" : members.text()));
       Duration pause = waited.compareTo(RAREST_REPORT) < 0 ? waited : RAREST_REPORT;
       nextReport = waited.plus(member ? pause : FIRST_REPORT);
     }

@@ -51,9 +51,10 @@ record SeedReport(Address self, List<Address> seeds) {
     return switch (answer) {
       case ProbeConnection.Event.Opened opened ->
           member
-              ? "answers, but is not in the same cluster; if it is in another one, restart this"
-                  + " node"
-              : "answers, but is not in a cluster yet, or can't reach this node at "
+              ? "answers, but is not in the same cluster yet; if it stays in another one, restart"
+                  + " this node"
+              : "accepts connections, but has reported no cluster yet; it is starting or busy, or"
+                  + " can't reach this node at "
                   + self
                   + " (memdi.cluster.host, port)";
       case ProbeConnection.Event.Lost lost -> "closes the connection; is it a memdi node?";

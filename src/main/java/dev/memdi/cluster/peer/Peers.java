@@ -280,7 +280,8 @@ public final class Peers {
     ticks = false;
     long now = network.millis();
     for (Other peer : List.copyOf(peers.values())) {
-      if (peer.queue.beginsToLag(now)) {
+      // A peer that has never answered is starting, and nobody notices a lag without waiting.
+      if (peer.queue.beginsToLag(now) && peer.hasAcknowledged && !peer.waits.isEmpty()) {
         LOG.info("node {} is slow or silent: publishers no longer wait for it", peer.id.name());
       }
       peer.waits.removeIf(wait -> {

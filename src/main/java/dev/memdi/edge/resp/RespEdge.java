@@ -181,7 +181,11 @@ public final class RespEdge {
                 id -> PortRole.REPLICA.addressOf(id, system),
                 Optional.empty()),
             new Outages(
-                administration::probe, self, leaders, routers.home(resp.keyspace()).keyspace()),
+                administration::probe,
+                self,
+                leaders,
+                routers.home(resp.keyspace()).keyspace(),
+                NodeStatistics.of(system)::uptime),
             clock,
             StandardCommands.table(),
             clients,

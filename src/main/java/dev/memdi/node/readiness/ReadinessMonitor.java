@@ -1,107 +1,86 @@
 package dev.memdi.node.readiness;
 
-import dev.memdi.api.Finding;
 import dev.memdi.api.Findings;
 import dev.memdi.api.Status;
+import dev.memdi.cluster.StartupGrace;
 import dev.memdi.routing.Administration;
+import dev.memdi.routing.Routers;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
-import java.util.List;
-import java.util.Optional;
-import java.util.function.Consumer;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
- * Reports in the log and in the metric {@code memdi_ready} when this node can't serve. Also logs
- * the node's findings. Otherwise only a status request would show them.
+ * Polls a node, and reports its readiness in the log and in the metric {@code memdi_ready}. Also
+ * logs the node's findings. Otherwise only a status request would show them.
  */
 public final class ReadinessMonitor {
-  /** A node that starts or loses a leader is usually ready again before the second poll. */
+  /** A node that loses a leader is usually ready again before the second poll. */
   static final Duration PERIOD = Duration.ofSeconds(10);
+
+  /** Until the node is first ready, so that the log reports it promptly. */
+  private static final Duration PERIOD_AT_START = Duration.ofMillis(200);
 
   private static final Logger LOG = LoggerFactory.getLogger(ReadinessMonitor.class);
 
-  private final FindingLog findingLog = new FindingLog(LOG::warn, LOG::info);
-  private boolean wasReady = true; // at the last poll
-  private String told = ""; // why it is not ready, as the log has it
+  private final ActorSystem<?> system;
+  private final Administration administration;
+  private final Findings findings;
+  private final StartupLog startupLog;
+  private final ReadinessLog readinessLog = new ReadinessLog(ReadinessMonitor::log);
+  private final FindingLog findingLog;
+  private Duration nextFindings = Duration.ZERO;
+  private boolean hasStarted;
   private volatile boolean ready;
 
-  ReadinessMonitor() {}
-
-  /** Polls the node until its actor system stops. */
-  public static void start(
+  public ReadinessMonitor(
       ActorSystem<?> system,
       Administration administration,
       Findings findings,
-      MeterRegistry meters) {
-    ReadinessMonitor monitor = new ReadinessMonitor();
-    Gauge.builder("memdi.ready", monitor, each -> each.ready ? 1 : 0)
+      Routers routers,
+      StartupLog startupLog) {
+    this.system = system;
+    this.administration = administration;
+    this.findings = findings;
+    this.startupLog = startupLog;
+    this.findingLog =
+        new FindingLog(
+            ReadinessMonitor::log,
+            name -> routers.named(name).filter(it -> it.keyspace().isOnDisk()).isPresent());
+  }
+
+  /** Polls the node until its actor system stops. */
+  public void start(MeterRegistry meters) {
+    Gauge.builder("memdi.ready", this, monitor -> monitor.ready ? 1 : 0)
         .strongReference(true)
         .description("1 if the node is ready, as in /health/ready")
         .register(meters);
-    monitor.poll(system, administration, findings);
+    pollAfter(PERIOD_AT_START);
   }
 
-  private void poll(ActorSystem<?> system, Administration administration, Findings findings) {
-    var _ =
-        administration
-            .node()
-            .thenAccept(node -> {
-              ready = node.ready();
-              seen(node).ifPresent(node.ready() ? LOG::info : LOG::warn);
-              findingLog.seen(findings.current());
-              system
-                  .scheduler()
-                  .scheduleOnce(
-                      PERIOD,
-                      () -> poll(system, administration, findings),
-                      system.executionContext());
-            });
+  private void pollAfter(Duration delay) {
+    Runnable poll =
+        () -> {
+          var _ = administration.node().thenAccept(this::report);
+        };
+    system.scheduler().scheduleOnce(delay, poll, system.executionContext());
   }
 
-  /** Returns the line to log, if there is news. Calls never overlap. */
-  Optional<String> seen(Status.Node node) {
-    boolean isLasting = !wasReady && !node.ready();
-    wasReady = node.ready();
-    String news = isLasting ? node.readiness() : "";
-    if (news.equals(told) || (news.isEmpty() && !node.ready())) {
-      return Optional.empty();
+  private void report(Status.Node node) {
+    ready = node.ready();
+    hasStarted |= node.ready() && startupLog.ready(node.uptime());
+    readinessLog.seen(node);
+    if (node.uptime().compareTo(nextFindings) >= 0) {
+      nextFindings = node.uptime().plus(PERIOD);
+      findingLog.seen(findings.current(), node.uptime());
     }
-    told = news;
-    return Optional.of(news.isEmpty() ? "this node can serve again" : "can't serve: " + news);
+    pollAfter(hasStarted || StartupGrace.isOver(node.uptime()) ? PERIOD : PERIOD_AT_START);
   }
 
-  /**
-   * Logs a finding when it appears, and when no finding of its kind is left. Every start has a
-   * moment without a quorum, so that is logged only if it lasts until the next poll.
-   */
-  static final class FindingLog {
-    private final Consumer<String> appeared;
-    private final Consumer<String> ended;
-    private List<Finding> seen = List.of();
-    private List<Finding> logged = List.of();
-
-    FindingLog(Consumer<String> appeared, Consumer<String> ended) {
-      this.appeared = appeared;
-      this.ended = ended;
-    }
-
-    void seen(List<Finding> now) {
-      List<Finding> current =
-          now.stream()
-              .filter(finding -> finding.kind() != Finding.Kind.NO_QUORUM || seen.contains(finding))
-              .toList();
-      seen = now;
-      current.stream()
-          .filter(finding -> logged.stream().noneMatch(finding::isLike))
-          .forEach(finding -> appeared.accept(finding.text()));
-      logged.stream()
-          .filter(earlier -> current.stream().noneMatch(left -> left.kind() == earlier.kind()))
-          .forEach(earlier -> ended.accept("resolved: " + earlier.text()));
-      logged = current;
-    }
+  private static void log(Level level, String line) {
+    LOG.atLevel(level).log(line);
   }
 }

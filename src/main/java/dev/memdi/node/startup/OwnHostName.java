@@ -35,7 +35,7 @@ record OwnHostName(Predicate<String> isKnown, Clock clock, Pause pause) {
     if (isKnown.test(host)) {
       return;
     }
-    LOG.warn(
+    LOG.info(
         "cannot resolve this node's own host name {} (memdi.cluster.host); retrying for up to {} s",
         host,
         TIMEOUT.toSeconds());

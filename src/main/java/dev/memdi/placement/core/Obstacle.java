@@ -1,5 +1,7 @@
 package dev.memdi.placement.core;
 
+import dev.memdi.api.Keyspaces;
+
 /**
  * A replica that should be somewhere else and can't.
  *
@@ -36,7 +38,7 @@ public record Obstacle(int shard, String node, Cause cause) {
       return "%s stays nearly full: %s".formatted(node, cause.text);
     }
     return node.isEmpty()
-        ? "shard %d lacks a replica: %s".formatted(shard, cause.text)
-        : "shard %d keeps its replica on %s: %s".formatted(shard, node, cause.text);
+        ? "%s lacks a replica: %s".formatted(Keyspaces.nameOf(shard), cause.text)
+        : "%s keeps its replica on %s: %s".formatted(Keyspaces.nameOf(shard), node, cause.text);
   }
 }

@@ -30,7 +30,7 @@ class SeedReportTest {
             """
             this node, b:2, has been waiting to join for 5 s; memdi.cluster.seeds:
               a:1 (the first, which starts a new cluster): connection refused; start that node, or correct the list
-              c:3: answers, but is not in a cluster yet, or can't reach this node at b:2 (memdi.cluster.host, port)\
+              c:3: accepts connections, but has reported no cluster yet; it is starting or busy, or can't reach this node at b:2 (memdi.cluster.host, port)\
             """);
   }
 
@@ -56,7 +56,7 @@ class SeedReportTest {
             """
             this node, a:1, has been alone for 10 s; memdi.cluster.seeds:
               b:2: the host name can't be resolved; correct the list, or the name service
-              c:3: answers, but is not in the same cluster; if it is in another one, restart this node\
+              c:3: answers, but is not in the same cluster yet; if it stays in another one, restart this node\
             """);
   }
 

@@ -2,10 +2,12 @@ package dev.memdi.edge.resp.cluster;
 
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.NodeId;
+import dev.memdi.cluster.StartupGrace;
 import dev.memdi.command.CommandException;
 import dev.memdi.edge.resp.client.Client;
 import dev.memdi.routing.LeaderDirectory;
 import dev.memdi.routing.Probe;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -16,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,6 +51,7 @@ public final class Outages {
   private final NodeId self;
   private final LeaderDirectory leaders;
   private final Keyspace home;
+  private final Supplier<Duration> uptime;
   private final Map<String, Watched> watched = new HashMap<>();
   private final Map<String, Keyspace> failing = new HashMap<>();
   private boolean isChecking;
@@ -59,7 +63,9 @@ public final class Outages {
       Function<Probe, CompletionStage<Optional<String>>> probes,
       NodeId self,
       LeaderDirectory leaders,
-      Keyspace home) {
+      Keyspace home,
+      Supplier<Duration> uptime) {
+    this.uptime = uptime;
     this.probes = probes;
     this.self = self;
     this.leaders = leaders;
@@ -155,7 +161,8 @@ public final class Outages {
   private void set(String keyspace, boolean isDown) {
     Set<String> next = new HashSet<>(down);
     if (isDown && next.add(keyspace)) {
-      LOG.warn("keyspace {}: this node reaches no leader, and disconnects Redis clients", keyspace);
+      LOG.atLevel(StartupGrace.level(uptime.get()))
+          .log("keyspace {}: this node reaches no leader, and disconnects Redis clients", keyspace);
       if (keyspace.equals(home.name())) {
         var _ = leaders.primary().handOver(self.name()); // or Sentinels would send them back
       }

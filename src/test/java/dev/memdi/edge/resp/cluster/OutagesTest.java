@@ -10,6 +10,7 @@ import dev.memdi.api.NodeId;
 import dev.memdi.raft.LeaderChange;
 import dev.memdi.raft.core.log.Peer;
 import dev.memdi.routing.LeaderDirectory;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -32,7 +33,8 @@ class OutagesTest {
           },
           SELF,
           leaders,
-          HOME);
+          HOME,
+          () -> Duration.ZERO);
 
   private void ledBy(NodeId leader) {
     leaders.leaderChanged(new LeaderChange(1, 1, Optional.of(new Peer(leader, "h:1"))));
