@@ -2064,6 +2064,20 @@ paths:
         '415': {$ref: '#/components/responses/unsupportedEncoding'}
         '429': {$ref: '#/components/responses/busy'}
 
+  /health:
+    get:
+      operationId: isHealthy
+      tags: [probes]
+      summary: The same as /health/ready without parameters, for tools that expect this path
+      responses:
+        '200':
+          description: The node is ready
+          content:
+            application/json:
+              schema: {$ref: '#/components/schemas/Health'}
+        '400': {$ref: '#/components/responses/invalid'}
+        '503': {$ref: '#/components/responses/unavailable'}
+
   /health/live:
     get:
       operationId: live

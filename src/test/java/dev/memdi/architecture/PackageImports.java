@@ -61,7 +61,7 @@ record PackageImports(String name, List<String> mayImport) {
               "cluster",
               "routing",
               "tls"),
-          row("edge.listen"),
+          row("edge.listen", "config"),
           row("edge.output", "routing"),
           row("grpc.v1"), // generated from src/main/proto
           row(

@@ -204,7 +204,8 @@ public final class HttpEdge {
                   return drain.around(request -> dispatch.answer(request, callers));
                 },
                 drain::isAnnounced,
-                ClientMemory.of(system, settings))
+                ClientMemory.of(system, settings),
+                settings.node())
             ::serve,
         ending);
   }

@@ -16,6 +16,7 @@ import dev.memdi.config.NodeSettings;
 import dev.memdi.config.OpenFiles;
 import dev.memdi.config.Settings;
 import dev.memdi.edge.listen.Listeners;
+import dev.memdi.edge.listen.ProtocolCheck;
 import dev.memdi.edge.resp.client.Client;
 import dev.memdi.edge.resp.client.Clients;
 import dev.memdi.edge.resp.client.SessionNumbers;
@@ -454,6 +455,7 @@ public final class RespEdge {
       return;
     }
     rejecting = false;
+    new ProtocolCheck(ProtocolCheck.Protocol.REDIS, backend.settings().node()).addTo(channel);
     channel.pipeline().addLast(new Connection(served, node));
     connections.add(channel);
     // the shutdown may have missed this connection

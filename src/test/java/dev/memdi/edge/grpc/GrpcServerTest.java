@@ -304,7 +304,8 @@ class GrpcServerTest extends GrpcEdgeFixture {
           .getOutputStream()
           .write("GET /kv/a HTTP/1.1\r\nHost: a\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
       assertThat(new String(socket.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1))
-          .contains("HTTP/1.x");
+          .startsWith("HTTP/1.1 400")
+          .contains("this is memdi's gRPC port");
     }
     roundTrip();
   }
@@ -314,8 +315,10 @@ class GrpcServerTest extends GrpcEdgeFixture {
     roundTrip();
     int port = server.address().getPort();
     try (Socket second = new Socket("127.0.0.1", port)) {
+      second.getOutputStream().write('P');
       assertThat(second.getInputStream().read()).as("the server's settings").isZero();
       try (Socket third = new Socket("127.0.0.1", port)) {
+        third.getOutputStream().write('P');
         assertThat(new String(third.getInputStream().readAllBytes(), StandardCharsets.US_ASCII))
             .endsWith("(memdi.node.grpc.max-clients)");
       }

@@ -324,8 +324,7 @@ class RespEdgeTest {
               + "Host: 127.0.0.1:6379\r\n"
               + "Content-Length: 16\r\n\r\n"
               + "SET hacked yes\r\n");
-      assertThat(browser.read()).isEqualTo("-ERR Protocol error: this port does not support HTTP");
-      assertThat(browser.read()).isEqualTo("closed");
+      assertThat(browser.readRaw("HTTP/1.1 400 Bad Request")).isTrue();
       assertThat(client.call("EXISTS", "hacked")).isEqualTo(":0");
     }
   }

@@ -1,6 +1,7 @@
 package dev.memdi.edge.grpc.server;
 
 import dev.memdi.config.OpenFiles;
+import dev.memdi.edge.listen.ProtocolCheck;
 import dev.memdi.tls.ClientTls;
 import io.grpc.Attributes;
 import io.grpc.netty.GrpcHttp2ConnectionHandler;
@@ -38,8 +39,9 @@ import org.slf4j.LoggerFactory;
 final class ConnectionGate implements InternalProtocolNegotiator.ProtocolNegotiator {
   private static final Logger LOG = LoggerFactory.getLogger(ConnectionGate.class);
   private static final String WRITE_BUFFER = "io.grpc.netty.WriteBufferingAndExceptionHandler";
-  private static final String NEEDS_TLS = goAway("this port needs TLS");
-  private static final String FULL = goAway("too many clients (memdi.node.grpc.max-clients)");
+  private static final String NEEDS_TLS = ProtocolCheck.goAway("this port needs TLS");
+  private static final String FULL =
+      ProtocolCheck.goAway("too many clients (memdi.node.grpc.max-clients)");
 
   private final GrpcBackend backend;
   private final ClientTls tls;
@@ -56,17 +58,6 @@ final class ConnectionGate implements InternalProtocolNegotiator.ProtocolNegotia
         .register(backend.meters());
   }
 
-  /**
-   * Returns an empty SETTINGS frame, and a GOAWAY frame that says that no call was processed (RFC
-   * 9113, section 6.8). All their bytes are ASCII if {@code why} is short.
-   */
-  private static String goAway(String why) {
-    String settings = "\0\0\0\4\0\0\0\0\0";
-    String header = "\0\0" + (char) (8 + why.length()) + "\7\0\0\0\0\0";
-    String lastStreamAndRefusedStream = "\0\0\0\0\0\0\0\7";
-    return settings + header + lastStreamAndRefusedStream + why;
-  }
-
   @Override
   public ChannelHandler newHandler(GrpcHttp2ConnectionHandler grpc) {
     return new ChannelInboundHandlerAdapter() {
@@ -75,7 +66,7 @@ final class ConnectionGate implements InternalProtocolNegotiator.ProtocolNegotia
         if (event instanceof ProtocolNegotiationEvent && removeWriteBuffer(here.channel())) {
           here.pipeline().remove(this);
           channels.add(here.channel());
-          tls.begin(here.channel(), List.of("h2"), NEEDS_TLS, channel -> accept(channel, grpc));
+          tls.begin(here.channel(), List.of("h2"), NEEDS_TLS, channel -> check(channel, grpc));
         }
       }
     };
@@ -100,8 +91,13 @@ final class ConnectionGate implements InternalProtocolNegotiator.ProtocolNegotia
     return false;
   }
 
-  private void accept(Channel channel, GrpcHttp2ConnectionHandler grpc) {
+  private void check(Channel channel, GrpcHttp2ConnectionHandler grpc) {
+    new ProtocolCheck(ProtocolCheck.Protocol.GRPC, backend.settings().get().node())
+        .addTo(channel, () -> accept(channel, grpc));
     channel.pipeline().addLast(new CloseWithInput());
+  }
+
+  private void accept(Channel channel, GrpcHttp2ConnectionHandler grpc) {
     if (isFull()) {
       if (!rejecting) { // log once, until there is room again
         LOG.warn("rejecting new gRPC clients: raise memdi.node.grpc.max-clients or ulimit -n");

@@ -54,6 +54,7 @@ public final class ProbeRoutes {
   public List<Route> routes() {
     Set<String> none = Set.of();
     return List.of(
+        new Route(HttpMethods.GET, "/health", Need.NOTHING, none, this::ready),
         new Route(HttpMethods.GET, "/health/live", Need.NOTHING, none, this::live),
         new Route(
             HttpMethods.GET,

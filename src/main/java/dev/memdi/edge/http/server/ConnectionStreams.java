@@ -1,6 +1,8 @@
 package dev.memdi.edge.http.server;
 
+import dev.memdi.config.NodeSettings;
 import dev.memdi.config.Settings;
+import dev.memdi.edge.listen.ProtocolCheck;
 import dev.memdi.edge.output.PacedOutput;
 import dev.memdi.routing.ClientMemory;
 import io.netty.channel.Channel;
@@ -42,6 +44,7 @@ public final class ConnectionStreams {
   private final Function<Channel, Function<HttpRequest, CompletionStage<HttpResponse>>> answers;
   private final BooleanSupplier closing;
   private final ClientMemory memory;
+  private final ProtocolCheck protocolCheck;
   private final int pipelining;
   private final int longestTarget;
   private final ChannelFlow.Times times;
@@ -52,7 +55,9 @@ public final class ConnectionStreams {
       ServerSettings server,
       Function<Channel, Function<HttpRequest, CompletionStage<HttpResponse>>> answers,
       BooleanSupplier closing,
-      ClientMemory memory) {
+      ClientMemory memory,
+      NodeSettings node) {
+    this.protocolCheck = new ProtocolCheck(ProtocolCheck.Protocol.HTTP, node);
     this.memory = memory;
     this.materializer = SystemMaterializer.get(system).materializer();
     this.http = Http.get(system).serverLayer(server).atop(plain());
@@ -81,6 +86,7 @@ public final class ConnectionStreams {
   }
 
   public RequestPipeline serve(Channel channel) {
+    protocolCheck.addTo(channel);
     channel.pipeline().addLast(PacedOutput.of(channel, "HTTP", memory));
     RequestPipeline pipeline = new RequestPipeline(answers.apply(channel), closing, pipelining);
     Flow.fromGraph(new ChannelFlow(channel, times, pipeline::isWorking, pipeline::finalBytes))

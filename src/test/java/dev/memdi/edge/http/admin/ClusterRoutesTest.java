@@ -174,7 +174,9 @@ class ClusterRoutesTest extends HttpEdgeFixture {
     administration.ready = false;
     get("/health/live").isJson(200, "{\"status\":\"live\"}");
     get("/health/ready").isProblem(503, "not-ready", "refused", "shard 0 has no leader");
+    get("/health").is(503);
     administration.ready = true;
+    get("/health").isJson(200, "{\"status\":\"ready\"}");
     get("/health/ready").isJson(200, "{\"status\":\"ready\"}");
     get("/health/ready?ignore=majority-lost").isJson(200, "{\"status\":\"ready\"}");
     get("/health/ready?ignore=all").is(400);

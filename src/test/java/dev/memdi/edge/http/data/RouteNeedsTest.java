@@ -146,6 +146,7 @@ class RouteNeedsTest extends HttpEdgeFixture {
           Map.entry("GET /cluster/copy", new Example("/cluster/copy")),
           Map.entry("GET /registry", new Example("/registry")),
           Map.entry("POST /registry", new Example("/registry", "{\"name\":\"n1\",\"port\":25521}")),
+          Map.entry("GET /health", new Example("/health")),
           Map.entry("GET /health/live", new Example("/health/live")),
           Map.entry("GET /health/ready", new Example("/health/ready")),
           Map.entry("GET /health/serving", new Example("/health/serving")),
@@ -211,7 +212,7 @@ class RouteNeedsTest extends HttpEdgeFixture {
     Example example = EXAMPLES.get(route.method().value() + " " + route.template());
     assertThat(example).as("add a request to this route that succeeds").isNotNull();
     boolean open = route.needs() == Need.NOTHING;
-    assertThat(open).isEqualTo(route.template().startsWith("/health/"));
+    assertThat(open).isEqualTo(route.template().matches("/health(/.+)?"));
 
     assertThat(status(route, example, List.of())).isEqualTo(open ? 200 : 401);
     assertThat(status(route, example, basic("other", "wrong"))).isEqualTo(open ? 200 : 401);
