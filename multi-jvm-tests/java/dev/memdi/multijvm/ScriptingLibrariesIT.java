@@ -99,6 +99,7 @@ class ScriptingLibrariesIT {
       primary.start();
       CLUSTER.awaitWhole();
     }
+    assertThat(program.output).content().as("no stack trace").doesNotContain("\n    at ");
   }
 
   private void runAndKillLeaderOfShardZero(String file, String success) throws Exception {
