@@ -27,6 +27,7 @@ import dev.memdi.cli.security.UserCommand;
 import dev.memdi.cli.server.LogCommand;
 import dev.memdi.cli.server.NodeCommand;
 import dev.memdi.cli.server.RegistryCommand;
+import dev.memdi.cli.terminal.HelpGroups;
 import dev.memdi.cli.terminal.UndecodedText;
 import dev.memdi.config.InvalidConfigException;
 import dev.memdi.config.Settings;
@@ -214,6 +215,14 @@ public final class Main implements Runnable {
         .setExpandAtFiles(false) // @name is a text, not a file
         .setUsageHelpWidth(80)
         .registerConverter(Path.class, Main::path);
+    new HelpGroups()
+        .add("Start and use", List.of("local", "node", "cli", "registry"))
+        .add("Inspect", List.of("status", "top", "nodes", "shards", "moves", "operations", "log"))
+        .add("Configure", List.of("settings", "set", "keyspace", "user", "certs"))
+        .add("Manage nodes", List.of("stop", "drain", "remove", "primary", "lead", "move"))
+        .add("Back up and recover", List.of("backup", "archive", "restore", "salvage", "catalog"))
+        .add("Move from and to Redis", List.of("import", "export"))
+        .applyTo(memdi);
     keepWordsWhole(memdi);
     memdi
         .getSubcommands()

@@ -1,5 +1,6 @@
 package dev.memdi;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
@@ -9,12 +10,14 @@ import dev.memdi.config.Settings;
 import dev.memdi.durable.disk.Disk;
 import dev.memdi.durable.disk.FileDisk;
 import dev.memdi.node.startup.PreflightChecks;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -121,12 +124,62 @@ class MainTest {
           STATUS                      | did you mean: memdi status
           keyspace lis                | did you mean: memdi keyspace list
           user help                   | did you mean: memdi help user
+          start                       | use: memdi local; for one node: memdi node
+          shell                       | did you mean: memdi cli
+          lpush jobs a                | for keys, use: memdi cli lpush
+          put a b                     | for keys, use: memdi cli put
+          cli -p 1 get greeting       | no option '-p'; name a node's HTTP port, as in: --at
+          cli -n 1 -h a -p 1 get k    | no option '-h'; name a node's HTTP port
+          cli get greeting -p1        | no option '-p'; name a node's HTTP port
+          status --port=1             | no option '--port'; name a node's HTTP port
+          cli --tls ping              | set MEMDI_CA_FILE
+          cli --scan --pattern a*     | use: memdi cli keys
+          node --port 1               | use --resp HOST:PORT
+          local -p 1                  | use --base-resp-port
           --at http://a version       | memdi version asks no node: leave out --at
           backup --at=a --from=b file | --from is another name for --at
           """)
   void commandAtTheWrongPlaceNamesTheRightOne(String typed, String advice) {
     assertThat(run(_ -> {}, typed.split(" "))).isEqualTo(2);
     assertThat(err.toString()).contains(advice);
+  }
+
+  @Test
+  void passwordInAnOptionOfRedisCliIsNotRepeated() {
+    assertThat(run(_ -> {}, "status", "-a", "s3cret")).isEqualTo(2);
+    assertThat(err.toString()).contains("MEMDI_SECRET").doesNotContain("s3cret");
+  }
+
+  @Test
+  void everyCommandIsInAGroupOfTheHelp() {
+    assertThat(run(_ -> {}, "--help")).isZero();
+    String[] parts = out.toString().split("Other commands:");
+    assertThat(parts[0]).containsSubsequence("Start and use:\n  local ", "Inspect:\n  status ");
+    assertThat(parts[1].lines().filter(line -> line.matches("  \\w.*")))
+        .extracting(line -> line.strip().replaceFirst(" .*", ""))
+        .containsExactly("help", "version");
+
+    assertThat(run(_ -> {}, "cli", "-h", "get")).isZero();
+    assertThat(out.toString()).contains("Keys:\n  get ");
+  }
+
+  @Test
+  void portOfAnotherProtocolIsNamed() throws Exception {
+    try (ServerSocket redis = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      Thread.startVirtualThread(() -> {
+        try (Socket client = redis.accept()) {
+          client.getOutputStream().write("-ERR unknown command\r\n".getBytes(UTF_8));
+          client.shutdownOutput();
+          client.getInputStream().readAllBytes();
+        } catch (IOException e) {
+          // the client has reset the connection
+        }
+      });
+      String address = "127.0.0.1:" + redis.getLocalPort();
+
+      assertThat(run(_ -> {}, "status", "--at", address)).isEqualTo(1);
+      assertThat(err.toString()).contains(address + " does not speak HTTP: name a node's HTTP");
+    }
   }
 
   @Test

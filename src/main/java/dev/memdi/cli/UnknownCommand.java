@@ -1,6 +1,10 @@
 package dev.memdi.cli;
 
 import dev.memdi.cli.admin.SettingCommands;
+import dev.memdi.cli.client.ClusterCommand;
+import dev.memdi.cli.keys.CliCommand;
+import dev.memdi.cli.local.LocalCommand;
+import dev.memdi.cli.server.NodeCommand;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -8,7 +12,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/** Explains a word that is no command at its place, and names the command that was meant. */
+/** Explains a word that is no command or option at its place, and names what was meant. */
 public final class UnknownCommand {
   private UnknownCommand() {}
 
@@ -16,6 +20,11 @@ public final class UnknownCommand {
   public static String message(ParameterException e) {
     CommandLine command = e.getCommandLine();
     if (e instanceof UnmatchedArgumentException unmatched) {
+      String option = unmatched.getUnmatched().getFirst().replaceFirst("(?s)=.*|(?<=^-p)\\d+$", "");
+      Optional<String> advice = adviceForOption(command, option);
+      if (advice.isPresent()) { // omits the other words, which may include a password
+        return "there is no option '%s'; %s".formatted(option, advice.get());
+      }
       if (command.getCommand() instanceof SettingCommands.Change) {
         return e.getMessage() + "; " + SettingCommands.Change.FOR_KEYS;
       }
@@ -24,6 +33,15 @@ public final class UnknownCommand {
       }
     }
     return String.valueOf(e.getMessage());
+  }
+
+  private static Optional<String> adviceForOption(CommandLine command, String option) {
+    return switch (command.<Object>getCommand()) {
+      case CliCommand _ -> UsageAdvice.forConnection(option).or(() -> UsageAdvice.forCli(option));
+      case ClusterCommand _ -> UsageAdvice.forConnection(option);
+      case NodeCommand _, LocalCommand _ -> UsageAdvice.forServer(command.getCommandName(), option);
+      default -> UsageAdvice.forConnection(option).filter(_ -> command.getParent() == null);
+    };
   }
 
   /** {@code typed} is no subcommand of {@code command}. */
@@ -37,11 +55,12 @@ public final class UnknownCommand {
     if (word.equals("help")) {
       return "%s; did you mean: %s".formatted(problem, name.replaceFirst("( |$)", " help$1"));
     }
-    boolean isForKeys =
-        Optional.ofNullable(command.getSubcommands().get("cli"))
-            .filter(cli -> cli.getSubcommands().containsKey(word))
-            .isPresent();
-    if (isForKeys) {
+    Optional<CommandLine> cli = Optional.ofNullable(command.getSubcommands().get("cli"));
+    Optional<String> advice = cli.flatMap(_ -> UsageAdvice.forCommand(word));
+    if (advice.isPresent()) {
+      return problem + "; " + advice.get();
+    }
+    if (cli.isPresent() && CliCommand.isCommand(word)) {
       return "%s; for keys, use: %s cli %s".formatted(problem, name, word);
     }
     String start = word.substring(0, Math.min(3, word.length()));

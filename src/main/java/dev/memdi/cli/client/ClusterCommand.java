@@ -11,6 +11,7 @@ import dev.memdi.json.VerdictJson;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.ConnectException;
+import java.net.SocketException;
 import java.net.URLEncoder;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -94,6 +95,8 @@ public abstract class ClusterCommand implements Callable<Integer> {
       case Confirmation.DeclinedException _ -> reason;
       case ConnectException _, UnknownHostException _ ->
           "%s: %s; name a running node with --at URL".formatted(nodes, reason);
+      case SocketException _ ->
+          "%s: %s; the node has stopped, or this is not its HTTP port".formatted(nodes, reason);
       default -> "%s: %s".formatted(nodes, reason);
     };
   }

@@ -331,6 +331,14 @@ public final class NodeClient {
     if (status == HttpURLConnection.HTTP_UNAUTHORIZED) {
       return user.advice();
     }
+    if (status < 0) {
+      return "%s does not speak HTTP: name a node's HTTP port, as in --at http://127.0.0.1:3001"
+          .formatted(reached().getAuthority());
+    }
+    if (problem.startsWith("this port needs TLS")) {
+      return "%s, as in --at https://%s, and set %s to the certificate of the cluster's CA; memdi local --secure prints the line to export"
+          .formatted(problem, reached().getAuthority(), ClusterCa.VARIABLE);
+    }
     String detail = field(problem, "detail").orElse(status + " " + problem);
     return problem.contains("urn:memdi:denied")
         ? detail + "; sign in as another user, or give this one the right"

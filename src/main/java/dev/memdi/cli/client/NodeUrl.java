@@ -79,6 +79,8 @@ public final class NodeUrl {
       case ConnectException refused -> "cannot connect: " + message;
       case UnknownHostException unknown -> "unknown host: " + message;
       case SocketTimeoutException late -> "no answer in time: " + message;
+      case SSLException _ when message.contains("unrecognized SSL message") ->
+          "this port does not use TLS: name a node's HTTP port with http://";
       case SSLException unsure ->
           "no secure connection: %s; set %s to the certificate of the cluster's CA"
               .formatted(message, ClusterCa.VARIABLE);

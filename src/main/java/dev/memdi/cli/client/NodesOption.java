@@ -1,5 +1,6 @@
 package dev.memdi.cli.client;
 
+import dev.memdi.config.Address;
 import java.io.IOException;
 import java.net.URI;
 import java.util.List;
@@ -34,7 +35,7 @@ public final class NodesOption {
       names = NAME,
       paramLabel = "URL,…",
       description =
-          "Nodes of the cluster. The first one that can be reached is asked (default: MEMDI_URL in"
+          "Nodes of the cluster, as URLs or as HOST:PORT of their HTTP ports. The first one that can be reached is asked (default: MEMDI_URL in"
               + " the environment, or the nodes of memdi local).")
   private String at = "";
 
@@ -97,7 +98,10 @@ public final class NodesOption {
   }
 
   private Nodes parse(String text, String source) {
-    List<String> each = List.of(text.split(",(?![^/@]*@)")); // a secret may have a comma
+    List<String> each =
+        Stream.of(text.split(",(?![^/@]*@)")) // a secret may have a comma
+            .map(this::withScheme)
+            .toList();
     return new Nodes(
         each.stream().map(one -> NodeUrl.of(one, source, spec)).toList(),
         NodeSignIn.of(
@@ -105,6 +109,23 @@ public final class NodesOption {
             environment(),
             spec),
         environment());
+  }
+
+  /** Completes {@code HOST:PORT}, unless the guess could send a secret without TLS. */
+  private String withScheme(String address) {
+    if (address.contains("@") || Address.parse(address).isEmpty()) {
+      return address;
+    }
+    if (!environment().getOrDefault(ClusterCa.VARIABLE, "").isEmpty()) {
+      return "https://" + address;
+    }
+    if (!environment().getOrDefault(NodeSignIn.SECRET, "").isEmpty()) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "%s is set, so write https://%s, or http://%2$s to send it without TLS"
+              .formatted(NodeSignIn.SECRET, address));
+    }
+    return "http://" + address;
   }
 
   /** Refuses the option before a command that asks no node, which would ignore it. */

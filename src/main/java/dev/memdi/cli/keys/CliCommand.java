@@ -10,6 +10,7 @@ import dev.memdi.cli.client.ClusterCommand;
 import dev.memdi.cli.client.CommandEnvironment;
 import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.client.NodesOption;
+import dev.memdi.cli.terminal.HelpGroups;
 import dev.memdi.cli.terminal.NotEmpty;
 import dev.memdi.cli.terminal.StandardStreams;
 import dev.memdi.cli.terminal.TerminalText;
@@ -18,6 +19,7 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -35,6 +37,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
+import picocli.CommandLine.UnmatchedArgumentException;
 
 /** {@code memdi cli}: reads and changes keys from a terminal or a script. */
 @Command(
@@ -96,17 +99,19 @@ public final class CliCommand implements Callable<Integer>, CommandEnvironment {
    */
   static CommandLine create(
       Map<String, String> environment, StandardStreams streams, List<Object> more, String name) {
-    List<Object> all =
-        Stream.of(keyCommands(), clusterCommands(), more).flatMap(List::stream).toList();
-    List<Object> named =
-        all.stream()
-            .filter(each -> each.getClass().getAnnotation(Command.class).name().equals(name))
-            .toList();
+    List<Object> keyCommands = keyCommands();
+    List<Object> clusterCommands = clusterCommands();
+    List<Object> all = Stream.of(keyCommands, clusterCommands, more).flatMap(List::stream).toList();
+    List<Object> named = all.stream().filter(each -> nameOf(each).equals(name)).toList();
     CommandLine cli = new CommandLine(new CliCommand(environment, streams));
     (named.isEmpty() ? all : named).forEach(cli::addSubcommand);
     cli.addSubcommand(new HelpCommand()).setSubcommandsCaseInsensitive(true);
     cli.getCommandSpec().parser().stopAtPositional(true); // nothing runs after an unknown command
-    cli.getCommandSpec().preprocessor((words, _, _, _) -> leaveToRedis(words));
+    cli.getCommandSpec().preprocessor((words, _, _, _) -> prepare(cli, words));
+    new HelpGroups()
+        .add("Keys", keyCommands.stream().map(CliCommand::nameOf).toList())
+        .add("The cluster", clusterCommands.stream().map(CliCommand::nameOf).toList())
+        .applyTo(cli);
     Optional.ofNullable(cli.getSubcommands().get("call")) // its words may begin with a dash
         .ifPresent(call -> call.setStopAtPositional(true));
     cli.setAllowSubcommandsAsOptionParameters(true); // a keyspace may be named keys
@@ -114,18 +119,37 @@ public final class CliCommand implements Callable<Integer>, CommandEnvironment {
     return cli.setExpandAtFiles(false).setPosixClusteredShortOptionsAllowed(false);
   }
 
+  private static String nameOf(Object command) {
+    return command.getClass().getAnnotation(Command.class).name();
+  }
+
+  /** Whether a word in lower case is a command on keys, or a Redis command. */
+  public static boolean isCommand(String word) {
+    return RedisWords.summaries().containsKey(word)
+        || keyCommands().stream()
+            .map(command -> command.getClass().getAnnotation(Command.class))
+            .anyMatch(it -> it.name().equals(word) || List.of(it.aliases()).contains(word));
+  }
+
   /**
-   * Puts {@code --} before a form that only Redis has, so that no subcommand takes it.
+   * Puts {@code --} before a form that only Redis has, so that no subcommand takes it. Refuses
+   * redis-cli's {@code -h HOST}, which would only print the help.
    *
    * @param stack the words, of which the first is the last
    * @return false, since the words are still to be parsed
    */
-  private static boolean leaveToRedis(List<String> stack) {
+  private static boolean prepare(CommandLine cli, List<String> stack) {
     List<String> words = stack.reversed();
     int at = 0;
     while (at < words.size()
         && words.get(at).matches("(?s)(-n|--at|--keyspace|--database)(=.*)?")) {
       at += words.get(at).contains("=") ? 1 : 2;
+    }
+    if (at + 1 < words.size() && words.get(at).equals("-h")) {
+      String next = words.get(at + 1).toLowerCase(Locale.ROOT);
+      if (!next.startsWith("-") && !cli.getSubcommands().containsKey(next)) {
+        throw new UnmatchedArgumentException(cli, List.of("-h"));
+      }
     }
     if (at < words.size() && new RedisWords(words.subList(at, words.size())).isOnlyOfRedis()) {
       stack.add(stack.size() - at, "--");

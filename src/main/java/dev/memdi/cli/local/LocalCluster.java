@@ -19,6 +19,12 @@ final class LocalCluster {
   private static final Duration ASK_PAUSE = Duration.ofMillis(200);
   private static final Duration STOP_PATIENCE = Duration.ofSeconds(20);
 
+  /** The exit code after SIGKILL. */
+  private static final int KILLED = 137;
+
+  /** The exit codes after SIGINT, SIGKILL and SIGTERM, whose cause is not in the node's log. */
+  private static final List<Integer> STOPPED_FROM_OUTSIDE = List.of(130, KILLED, 143);
+
   private final List<LocalNode> nodes;
   private final PrintWriter out;
   private final String memdi;
@@ -95,12 +101,14 @@ final class LocalCluster {
 
   private boolean awaitReady(long begun) throws InterruptedException {
     List<LocalNode> waiting = new ArrayList<>(nodes);
-    StartupReport slow = new StartupReport();
+    StartupReport slow = new StartupReport(nodes.size());
     while (true) {
       List<String> answers = new ArrayList<>();
       waiting.removeIf(node -> {
         ReadinessProbe readiness = ReadinessProbe.ask(node.url(), ca);
-        answers.add("  %-8s %s".formatted(node.name(), readiness.answer()));
+        if (!readiness.ready()) {
+          answers.add("  %-8s %s".formatted(node.name(), readiness.answer()));
+        }
         return readiness.ready();
       });
       if (waiting.isEmpty()) {
@@ -119,11 +127,17 @@ final class LocalCluster {
     if (isStopping()) {
       return;
     }
-    print(
-        "%s (pid %d) ended with exit code %d; the end of its log %s:"
-            .formatted(
-                one.node.name(), one.process.pid(), one.process.exitValue(), one.node.log()));
-    one.node.logTail().forEach(line -> print("  | " + line));
+    int code = one.process.exitValue();
+    String end =
+        "%s (pid %d) ended with exit code %d".formatted(one.node.name(), one.process.pid(), code);
+    if (STOPPED_FROM_OUTSIDE.contains(code)) {
+      print(
+          "%s: it was %s; its log is %s"
+              .formatted(end, code == KILLED ? "killed" : "stopped", one.node.log()));
+    } else {
+      print("%s; the end of its log %s:".formatted(end, one.node.log()));
+      one.node.logTail().forEach(line -> print("  | " + line));
+    }
     print("to start it again:\n  " + one.node.commandLine(memdi));
   }
 
@@ -170,6 +184,7 @@ final class LocalCluster {
     String grpcurl = security.map(LocalSecurity::grpcurlCommand).orElse("grpcurl -plaintext");
     List<String> hints = new ArrayList<>();
     security.ifPresent(files -> hints.add(files.description()));
+    hints.add("web console: " + other.url());
     hints.add("try:");
     hints.add("  %s -X PUT %s/kv/hello -d world".formatted(curl, first.url()));
     hints.add("  %s %s/kv/hello".formatted(curl, other.url()));

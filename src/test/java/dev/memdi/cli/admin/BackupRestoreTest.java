@@ -372,7 +372,7 @@ class BackupRestoreTest {
 
   @Test
   void aWrongCommandLineIsExplained() {
-    for (String wrong : List.of("127.0.0.1:3001", "ftp://x", "http://x/y", "http:// ")) {
+    for (String wrong : List.of("x", "ftp://x", "http://x/y", "http:// ")) {
       Ended ended = Ended.run(new BackupCommand(), "--from", wrong, "file");
       assertThat(ended.code()).isEqualTo(2);
       assertThat(ended.err()).contains("expected the address of a node");

@@ -318,6 +318,13 @@ class ClusterCommandsTest {
         Ended.run(Ended.with(Map.of("MEMDI_URL", "localhost"), new ShardCommands.Moves()));
     assertThat(wrong.code()).isEqualTo(2);
     assertThat(wrong.err()).contains("MEMDI_URL localhost: expected the address of a node");
+
+    String address = first.replace("http://", "");
+    assertThat(Ended.run(new ShardCommands.Moves(), "--at", address).err()).doesNotContain(address);
+    Map<String, String> secret = Map.of("MEMDI_URL", address, "MEMDI_SECRET", "s3cret");
+    assertThat(Ended.run(Ended.with(secret, new ShardCommands.Moves())).err())
+        .as("a secret is not sent without TLS by a guess")
+        .contains("write https://" + address);
   }
 
   @Test

@@ -37,10 +37,11 @@ class BackupOverTlsTest {
       cluster.keyValues(0).set(key, Bytes.utf8("v")).toCompletableFuture().join();
 
       assertThat(Ended.run(new BackupCommand(), "--from", plain, file).err())
-          .contains("this port needs TLS: use an https URL");
+          .contains("this port needs TLS: use an https URL, as in --at " + url, ClusterCa.VARIABLE);
       assertThat(Ended.run(new BackupCommand(), "--from", url, file).err())
           .contains("no secure connection: ", ClusterCa.VARIABLE);
-      assertThat(Ended.run(Ended.with(ca, new BackupCommand()), "--from", url, file).code())
+      String address = url.replace("https://", ""); // the CA implies TLS
+      assertThat(Ended.run(Ended.with(ca, new BackupCommand()), "--from", address, file).code())
           .isZero();
 
       cluster.keyValues(0).delete(key).toCompletableFuture().join();

@@ -81,7 +81,10 @@ class LocalClusterTest {
           .containsPattern("ready in [0-9]+[.][0-9] s")
           .contains("curl -X PUT http://127.0.0.1:" + port + "/kv/")
           .contains("export MEMDI_URL=http://127.0.0.1:" + port + "\n  ./memdi status\n")
-          .contains("ended with exit code " + exitCode);
+          .contains("web console: http://127.0.0.1:" + port + "\n")
+          .contains("ended with exit code " + exitCode)
+          .endsWith("to start it again:\n  ./memdi node --name node-1\n");
+      assertThat(out.toString().contains("the end of its log")).isEqualTo(exitCode != 137);
     } finally {
       http.stop(0);
     }

@@ -9,8 +9,8 @@ import org.junit.jupiter.api.Test;
 
 class StartupReportTest {
   @Test
-  void unchangedAnswersArePrintedOnce() {
-    StartupReport start = new StartupReport();
+  void firstMinuteIsProgressAndLaterAnswersArePrintedOnce() {
+    StartupReport start = new StartupReport(3);
     List<String> said = new ArrayList<>();
 
     for (int second = 0; second <= 180; second++) {
@@ -20,10 +20,13 @@ class StartupReportTest {
 
     assertThat(said)
         .containsExactly(
-            "not ready after 10 s:",
+            "still starting after 10 s: 2 of 3 ready",
+            "still starting after 20 s: 2 of 3 ready",
+            "still starting after 30 s: 2 of 3 ready",
+            "still starting after 40 s: 2 of 3 ready",
+            "still starting after 50 s: 2 of 3 ready",
+            "not ready after 60 s:",
             "a waits",
-            "no change after 20 s",
-            "no change after 40 s",
             "not ready after 75 s:",
             "a has no leader",
             "no change after 150 s");
