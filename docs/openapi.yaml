@@ -3154,7 +3154,7 @@ components:
               at: {type: string, format: date-time, description: By the clock of the node that recorded it}
               node: {type: string, description: The node that recorded it}
               user: {type: string, description: The user who gave the command}
-              action: {type: string, examples: [join, leave, restart, remove-node, transfer-leadership]}
+              action: {type: string, examples: [join, leave, crash, down, restart, new-primary, remove-node, transfer-leadership]}
               target: {type: string, description: The node or shard that it concerned}
         next: {type: integer, format: int64, description: Where to continue}
     ClusterHealth:

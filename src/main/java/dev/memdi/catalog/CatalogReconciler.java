@@ -25,8 +25,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Chooses the next write that brings the catalog in line with the cluster: joins, departures, old
- * operations, recovered keyspaces. A write fails if another node has made it first.
+ * Chooses the next write that brings the catalog in line with the cluster: joins, crashes,
+ * departures, old operations, recovered keyspaces. A write fails if another node has made it first.
  */
 final class CatalogReconciler {
   /** The number of operations that the catalog keeps. */
@@ -51,6 +51,29 @@ final class CatalogReconciler {
         .or(() -> assignmentsOfGone(catalog))
         .or(() -> left(catalog, view, departures, recorder, epochMillis))
         .or(() -> outdated(catalog));
+  }
+
+  /**
+   * Records a crash, once for each process. The node keeps its state, so its replicas stay.
+   *
+   * @param crashes the time of each crash
+   */
+  static Optional<Operation.Write> crashed(
+      ClusterCatalog catalog, SortedMap<NodeId, Long> crashes, String recorder) {
+    for (Map.Entry<NodeId, Long> crash : crashes.entrySet()) {
+      String name = crash.getKey().name();
+      CatalogEntry before = catalog.node(name);
+      if (catalog.has(crash.getKey()) && !NodeEntries.hasCrashed(before)) {
+        return Optional.of(
+            recorded(
+                catalog,
+                ClusterCatalog.keyOfNode(name),
+                NodeEntries.crashed(before),
+                new ClusterOperation(
+                    Revision.NONE, crash.getValue(), recorder, "", "crash", name)));
+      }
+    }
+    return Optional.empty();
   }
 
   /** Records a node that has joined or restarted. It is not ready before that. */
@@ -96,12 +119,19 @@ final class CatalogReconciler {
       boolean isNews =
           departure == Departure.REMOVED ? !NodeEntries.isGone(before) : NodeEntries.isIn(before);
       if (isNews && view.named(name).isEmpty()) {
+        Key key = ClusterCatalog.keyOfNode(name);
+        CatalogEntry after = NodeEntries.left(before, departure, epochMillis);
+        if (departure != Departure.REMOVED && NodeEntries.hasCrashed(before)) {
+          return Optional.of(catalog.setIfUnchanged(key, after)); // the crash is its departure
+        }
+        // DOWN without a crash: this node has not seen how the process ended
+        String action = departure == Departure.DOWN ? "down" : "leave";
         return Optional.of(
             recorded(
                 catalog,
-                ClusterCatalog.keyOfNode(name),
-                NodeEntries.left(before, departure, epochMillis),
-                new ClusterOperation(Revision.NONE, epochMillis, recorder, "", "leave", name)));
+                key,
+                after,
+                new ClusterOperation(Revision.NONE, epochMillis, recorder, "", action, name)));
       }
     }
     return Optional.empty();

@@ -22,6 +22,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
@@ -44,6 +45,9 @@ public final class CatalogWriter extends AbstractBehavior<CatalogWriter.Command>
   public record CatalogChanged(ClusterCatalog catalog) implements Command {}
 
   public record ViewChanged(ClusterView view) implements Command {}
+
+  /** That process has certainly ended. */
+  public record ProcessEnded(NodeId node) implements Command {}
 
   /** Operators removed these nodes from the cluster. */
   public record NodesRemoved(Collection<NodeId> nodes) implements Command {}
@@ -84,6 +88,7 @@ public final class CatalogWriter extends AbstractBehavior<CatalogWriter.Command>
   private final Deque<ClusterOperation> waiting = new ArrayDeque<>();
   private ClusterCatalog catalog = ClusterCatalog.NONE;
   private final Departures departures = new Departures();
+  private final Crashes crashes = new Crashes();
   private final AwayTimes away = new AwayTimes();
   private ClusterView view = ClusterView.EMPTY;
   private List<CreatedKeyspace> held = List.of();
@@ -132,8 +137,10 @@ public final class CatalogWriter extends AbstractBehavior<CatalogWriter.Command>
       case ViewChanged changed -> {
         view = changed.view();
         departures.follow(view);
+        crashes.follow(view, catalog, clock.epochMillis());
         timers.startSingleTimer(ViewSettled.class, new ViewSettled(), VIEW_SETTLES);
       }
+      case ProcessEnded(NodeId process) -> crashes.ended(process, clock.epochMillis());
       case NodesRemoved(Collection<NodeId> nodes) -> departures.removed(nodes);
       case KeyspacesHeld(List<CreatedKeyspace> keyspaces) -> held = keyspaces;
       case LeaderChanged changed -> leads = changed.isThisNode();
@@ -188,9 +195,14 @@ public final class CatalogWriter extends AbstractBehavior<CatalogWriter.Command>
   }
 
   private Optional<Operation.Write> reconcileNodes(long now) {
-    return timers.isTimerActive(ViewSettled.class)
-        ? CatalogReconciler.joined(catalog, view, node, now)
-        : CatalogReconciler.next(catalog, view, departures(), node, now);
+    boolean isSettled = !timers.isTimerActive(ViewSettled.class);
+    SortedMap<NodeId, Long> crashed = crashes.found(isSettled);
+    crashed.keySet().removeIf(id -> departures.of(id.name()) == Departure.REMOVED);
+    return CatalogReconciler.crashed(catalog, crashed, node)
+        .or(() ->
+            isSettled
+                ? CatalogReconciler.next(catalog, view, departures(), node, now)
+                : CatalogReconciler.joined(catalog, view, node, now));
   }
 
   /** A node that was lost during its removal counts as removed. */

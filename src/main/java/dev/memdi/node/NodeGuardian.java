@@ -28,7 +28,6 @@ import dev.memdi.node.parts.NodeParts;
 import dev.memdi.node.shard.CreatedShards;
 import dev.memdi.node.shard.LogsSettled;
 import dev.memdi.node.shard.ShardSpawner;
-import dev.memdi.placement.PrimaryMonitor;
 import dev.memdi.pubsub.Channels;
 import dev.memdi.pubsub.NodeChannels;
 import dev.memdi.raft.DirectReads;
@@ -302,8 +301,7 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
         forwardView();
       }
       case ConnectionLost lost -> tellReplicas(new ShardReplica.ConnectionLost(lost.node()));
-      case NodeCrashed(NodeId node) ->
-          catalog.ifPresent(present -> present.monitor().tell(new PrimaryMonitor.Crashed(node)));
+      case NodeCrashed(NodeId node) -> catalog.ifPresent(present -> present.processEnded(node));
       case PreferenceChanged changed -> {
         preference = changed.preference();
         forwardView();

@@ -1,8 +1,10 @@
 package dev.memdi.placement;
 
 import dev.memdi.api.Bytes;
+import dev.memdi.api.ClusterOperation;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
+import dev.memdi.api.Revision;
 import dev.memdi.api.Seats;
 import dev.memdi.catalog.entry.CatalogEntry;
 import dev.memdi.catalog.entry.ClusterCatalog;
@@ -10,6 +12,7 @@ import dev.memdi.catalog.entry.NodeEntries;
 import dev.memdi.cluster.peer.PeerNote;
 import dev.memdi.placement.core.PrimaryRecord;
 import java.util.Collection;
+import java.util.List;
 import java.util.Locale;
 
 /**
@@ -41,9 +44,23 @@ final class PrimaryEntry {
         age);
   }
 
-  /** A write that fails if the entry has changed since that catalog. */
-  static Operation.Write write(ClusterCatalog catalog, PrimaryRecord record) {
-    return catalog.setIfUnchanged(KEY, with(catalog.entry(KEY), record));
+  /**
+   * A write that fails if the entry has changed since that catalog. It adds a change of the primary
+   * to the cluster's operations.
+   *
+   * @param recorder the name of this node
+   */
+  static Operation.Write write(
+      ClusterCatalog catalog, PrimaryRecord record, String recorder, long epochMillis) {
+    String before = read(catalog).node();
+    CatalogEntry entry = with(catalog.entry(KEY), record);
+    if (before.isEmpty() || before.equals(record.node())) {
+      return catalog.setIfUnchanged(KEY, entry);
+    }
+    String target = "%s replaces %s: %s".formatted(record.node(), before, entry.field("why"));
+    ClusterOperation change =
+        new ClusterOperation(Revision.NONE, epochMillis, recorder, "", "new-primary", target);
+    return catalog.setIfUnchanged(KEY, entry, List.of(ClusterCatalog.recording(change)));
   }
 
   /** The message that passes a record on to another node. */

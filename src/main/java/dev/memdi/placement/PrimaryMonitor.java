@@ -298,10 +298,12 @@ public final class PrimaryMonitor extends AbstractBehavior<PrimaryMonitor.Comman
     if (wanted.filter(record -> !record.agreesWith(PrimaryEntry.read(catalog))).isPresent()) {
       isWriting = true;
       ActorRef<Command> self = getContext().getSelf();
+      String recorder = parts.peers().self().name();
+      var write = PrimaryEntry.write(catalog, wanted.get(), recorder, parts.clock().epochMillis());
       parts
           .router()
           .submit(
-              ClusterCatalog.request(PrimaryEntry.write(catalog, wanted.get()), WRITE_TIMEOUT),
+              ClusterCatalog.request(write, WRITE_TIMEOUT),
               outcome -> self.tell(new Written(outcome)));
     }
   }

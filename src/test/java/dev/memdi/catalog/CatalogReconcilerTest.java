@@ -51,6 +51,32 @@ class CatalogReconcilerTest {
     assertThat(next(withOperations(CatalogReconciler.MOST_OPERATIONS))).isEmpty();
   }
 
+  /** As after a restart of all nodes, which one of them misses. */
+  @Test
+  void nodeWhoseEndNobodyHasSeenIsRecordedAsDown() {
+    CatalogEntry entry = NodeEntries.joined(CatalogEntry.EMPTY, new NodeId("b", 2), 0);
+    ClusterCatalog catalog = TestCatalogs.of(9, Map.of(ClusterCatalog.keyOfNode("b"), entry));
+    for (int i = 0; i < 2; i++) {
+      catalog = TestCatalogs.after(catalog, next(catalog).orElseThrow()).orElseThrow();
+    }
+    assertThat(catalog.operations(0))
+        .extracting(ClusterOperation::action)
+        .containsExactly("join", "down");
+  }
+
+  /** memdi 0.3 records a restart with a new incarnation, and keeps fields that it does not know. */
+  @Test
+  void crashIsRecordedAfterAnEarlierReleaseHasRecordedARestart() {
+    CatalogEntry entry = NodeEntries.crashed(withOperations(0).node("a")).with("incarnation", "2");
+    ClusterCatalog catalog = TestCatalogs.of(9, Map.of(ClusterCatalog.keyOfNode("a"), entry));
+    var crashes = new TreeMap<>(Map.of(new NodeId("a", 2), 5L));
+
+    Operation.Write write = CatalogReconciler.crashed(catalog, crashes, "b").orElseThrow();
+
+    ClusterCatalog after = TestCatalogs.after(catalog, write).orElseThrow();
+    assertThat(CatalogReconciler.crashed(after, crashes, "b")).isEmpty();
+  }
+
   @Test
   void nodeWithReplicasIsRecordedAsWithoutDataOnlyAfterItsDrain() {
     ClusterView view =

@@ -87,18 +87,18 @@ class CatalogTest {
   }
 
   @Test
-  void everyNodeHearsWhichNodesJoinRestartAndLeave() {
+  void everyNodeHearsWhichNodesJoinCrashAndRestart() {
     NodeActors a = new NodeActors("a");
     a.writer.tell(new CatalogWriter.LeaderChanged(true));
     a.writer.tell(new CatalogWriter.ViewChanged(view(new NodeId("a", 1), new NodeId("b", 2))));
     awaitOperations(a, "join a", "join b");
 
     a.writer.tell(new CatalogWriter.ViewChanged(view(new NodeId("a", 1), new NodeId("b", 3))));
-    awaitOperations(a, "join a", "join b", "restart b");
+    awaitOperations(a, "join a", "join b", "crash b", "restart b");
     a.writer.tell(new CatalogWriter.ViewChanged(view(new NodeId("a", 1))));
 
     NodeActors late = new NodeActors("c");
-    awaitOperations(late, "join a", "join b", "restart b", "leave b");
+    awaitOperations(late, "join a", "join b", "crash b", "restart b", "crash b");
   }
 
   /** Others mark a dead node as down within seconds if a third one waits to leave or to rejoin. */
@@ -111,8 +111,31 @@ class CatalogTest {
 
     a.writer.tell(new CatalogWriter.ViewChanged(view(new NodeId("a", 1))));
 
-    awaitOperations(a, "join a", "join b", "leave b");
-    assertThat(a.state("b")).isEqualTo("down");
+    probe.awaitAssert(() -> assertThat(a.state("b")).isEqualTo("down"));
+    assertThat(a.operations()).containsExactly("join a", "join b", "crash b");
+  }
+
+  @Test
+  void nextLeaderRecordsACrashOnceAndWithItsTime() {
+    NodeActors a = new NodeActors("a");
+    NodeActors b = new NodeActors("b");
+    NodeId crashed = new NodeId("b", 2);
+    ClusterView both = view(new NodeId("a", 1), crashed);
+    a.writer.tell(new CatalogWriter.ViewChanged(both));
+    b.writer.tell(new CatalogWriter.ViewChanged(both));
+    b.writer.tell(new CatalogWriter.LeaderChanged(true));
+    awaitOperations(a, "join a", "join b");
+
+    a.writer.tell(new CatalogWriter.ProcessEnded(crashed));
+    a.writer.tell(new CatalogWriter.RecordOperation("", "look", ""));
+    awaitOperations(a, "join a", "join b", "look");
+    long later = millis.addAndGet(300_000);
+    a.writer.tell(new CatalogWriter.ProcessEnded(crashed));
+    a.writer.tell(new CatalogWriter.LeaderChanged(true));
+
+    awaitOperations(a, "join a", "join b", "look", "crash b");
+    assertThat(a.copy.get().operations(0).getLast().epochMillis()).isLessThan(later);
+    assertThat(a.state("b")).as("it keeps its replicas").isEqualTo("in");
   }
 
   /** The next process of that name is another one. */
@@ -146,8 +169,8 @@ class CatalogTest {
     a.writer.tell(new CatalogWriter.ViewChanged(view(self, new NodeId("b", 3))));
     awaitOperations(a, "join a", "join b", "leave b", "join b");
     a.writer.tell(new CatalogWriter.ViewChanged(view(self)));
-    awaitOperations(a, "join a", "join b", "leave b", "join b", "leave b");
-    assertThat(a.state("b")).isEqualTo("down");
+    awaitOperations(a, "join a", "join b", "leave b", "join b", "crash b");
+    probe.awaitAssert(() -> assertThat(a.state("b")).isEqualTo("down"));
   }
 
   @Test
@@ -165,7 +188,7 @@ class CatalogTest {
     a.writer.tell(new CatalogWriter.ViewChanged(later));
     b.writer.tell(new CatalogWriter.ViewChanged(later));
 
-    awaitOperations(b, "join a", "join b", "join c", "leave b");
+    awaitOperations(b, "join a", "join b", "join c", "crash b");
   }
 
   /** A node that has just started may hear of the others one by one. */

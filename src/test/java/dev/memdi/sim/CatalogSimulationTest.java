@@ -125,7 +125,7 @@ class CatalogSimulationTest {
     for (ClusterOperation operation : copy.operations(0)) {
       if (operation.action().startsWith("order")) {
         recorded.add(operation.action());
-      } else {
+      } else if (operation.action().equals("join")) {
         joined.add(operation.target());
       }
     }

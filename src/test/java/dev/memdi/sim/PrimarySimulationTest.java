@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.api.Ack;
 import dev.memdi.api.Bytes;
+import dev.memdi.api.ClusterOperation;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Key;
 import dev.memdi.api.Keyspaces;
@@ -97,11 +98,19 @@ class PrimarySimulationTest {
       run.staysAfterReturn();
 
       SimNode isolated = run.primary();
+      assertThat(run.recorded("crash")).containsExactly(killed.name());
+      assertThat(run.recorded("leave")).isEmpty();
+      assertThat(run.recorded("new-primary"))
+          .singleElement()
+          .asString()
+          .startsWith("%s replaces %s: ".formatted(isolated.name(), killed.name()));
       Disturbance cut = run.world.network().split(List.of(isolated));
       run.awaitSuccessor(isolated, AFTER_CUT);
       assertThat(run.at(isolated).name()).as("the node that is cut off").hasValue(isolated.name());
       cut.heal();
       run.staysAfterReturn();
+
+      assertThat(run.recorded("crash")).as("a partition is no crash").hasSize(1);
 
       SimNode asked = run.primary();
       CompletableFuture<Boolean> done =
@@ -168,6 +177,15 @@ class PrimarySimulationTest {
           world.nodes().stream().map(node -> at(node).name()).distinct().toList();
       assertThat(named).as("all nodes name one primary").hasSize(1);
       return world.node(named.getFirst().orElseThrow());
+    }
+
+    /** The targets of the recorded operations with that action. */
+    List<String> recorded(String action) {
+      Cluster.Life life = cluster.life(primary()).orElseThrow();
+      return life.catalog().orElseThrow().cached().get().operations(0).stream()
+          .filter(operation -> operation.action().equals(action))
+          .map(ClusterOperation::target)
+          .toList();
     }
 
     SimNode other(SimNode than) {

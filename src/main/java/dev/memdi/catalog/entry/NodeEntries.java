@@ -17,7 +17,8 @@ import dev.memdi.catalog.entry.Departures.Departure;
  * </pre>
  *
  * <p>{@code silent=…} is the time since which the balancer has had no report of a node, although
- * nothing proves that its process has ended. {@code data=no} marks a node without data.
+ * nothing proves that its process has ended. {@code data=no} marks a node without data. {@code
+ * crashed=…} is the incarnation whose crash is among the operations.
  */
 public final class NodeEntries {
   private static final String STATE = "state";
@@ -28,6 +29,7 @@ public final class NodeEntries {
   private static final String YES = "yes";
   private static final String SILENT = "silent";
   private static final String INCARNATION = "incarnation";
+  private static final String CRASHED = "crashed";
   private static final String DATA = "data";
   private static final String NO = "no";
   private static final String IN = "in";
@@ -44,6 +46,7 @@ public final class NodeEntries {
     return entry
         .without(AWAY)
         .without(SILENT)
+        .without(CRASHED)
         .without(DATA)
         .with(INCARNATION, incarnation(node))
         .with(SINCE, Long.toString(epochMillis));
@@ -69,6 +72,16 @@ public final class NodeEntries {
         : before
             .with(STATE, departure == Departure.STOPPED ? RESTARTING : DOWN)
             .with(SINCE, Long.toString(epochMillis));
+  }
+
+  /** The entry of a node whose current process has crashed. */
+  public static CatalogEntry crashed(CatalogEntry before) {
+    return before.with(CRASHED, before.field(INCARNATION));
+  }
+
+  /** Compares the incarnations, because memdi 0.3 keeps the field when it records a restart. */
+  public static boolean hasCrashed(CatalogEntry node) {
+    return !node.field(CRASHED).isEmpty() && node.field(CRASHED).equals(node.field(INCARNATION));
   }
 
   /** The entry of a node that an operator wants empty. */

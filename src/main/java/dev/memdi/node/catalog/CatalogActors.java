@@ -3,6 +3,7 @@ package dev.memdi.node.catalog;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Keyspaces;
+import dev.memdi.api.NodeId;
 import dev.memdi.api.Seats;
 import dev.memdi.api.feature.Feature;
 import dev.memdi.catalog.CatalogFileWriter;
@@ -258,6 +259,12 @@ public record CatalogActors(
     writer.tell(new CatalogWriter.ViewChanged(view));
     removals.tell(new RemovalStarter.ViewChanged(view));
     balancer.ifPresent(present -> present.tell(new Balancer.ViewChanged(view)));
+  }
+
+  /** That process has certainly ended. */
+  public void processEnded(NodeId node) {
+    writer.tell(new CatalogWriter.ProcessEnded(node));
+    monitor.tell(new PrimaryMonitor.Crashed(node));
   }
 
   private void leaderChanged(boolean isThisNode) {
