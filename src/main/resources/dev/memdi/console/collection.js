@@ -10,35 +10,47 @@ import {
   expire,
   namedElement,
   readElements,
+  readFieldTtls,
   removeElement,
   writeElement,
 } from './elements.js';
+import { showHex } from './hex.js';
+import { findElements } from './matches.js';
 import { encode, label } from './names.js';
 import { showJson } from './pretty.js';
 import { mayWrite } from './rights.js';
-import { FORMS, contentOf, newsOf, textOf } from './store.js';
-import { counted, remaining } from './units.js';
+import { FORMS, contentOf, newsOf, showPreview, textOf } from './store.js';
+import { counted, remaining, whole } from './units.js';
 
-const PREVIEW = 120;
+/** The types with an order: its name, and that of its reverse. */
+const ORDERS = {
+  list: ['Head first', 'Tail first'],
+  zset: ['Lowest first', 'Highest first'],
+  stream: ['Oldest first', 'Newest first'],
+};
 
 const card = byId('collection');
 const name = byId('element-name');
 const value = byId('element-value');
+const fieldTtl = byId('element-ttl');
 const ttl = byId('collection-ttl');
+const order = byId('element-order');
 const news = byId('collection-news');
 
 /** Unsaved drafts, by key. */
 const drafts = new Map();
 
-let open; // {keyspace, key, back, type, starts, next, isChanging}
+let open; // {keyspace, key, back, type, starts, next, search, isReversed, hasFieldTtls, isChanging}
 let edited; // the field in the form, with its `form` of text; undefined for a new element
 let reads = 0;
 
 const draftOf = ({ keyspace, key }) => `${keyspace}/${key}`;
 const isEntry = () => open.type === 'stream' && Boolean(edited); // which can't be changed
-const isTyped = () => (edited ? value.value !== edited.text : Boolean(name.value || value.value));
+const storedTtl = (field) => (field?.expires ? 'keep' : 'never');
+const isTyped = () =>
+  edited ? value.value !== edited.text || fieldTtl.value !== storedTtl(edited) : Boolean(name.value || value.value);
 
-/** Shows the key, or reads it again if it is open. */
+/** Shows the key, or reads it again if it is open. A search is not repeated: it may read all elements. */
 export async function showCollection({ keyspace, key, back }) {
   if (open?.keyspace !== keyspace || open.key !== key) {
     hideCollection();
@@ -48,14 +60,17 @@ export async function showCollection({ keyspace, key, back }) {
     say(news, '');
     showRows([]);
     showGroups([]);
-    ttl.value = '';
-    byId('element').hidden = byId('element-pages').hidden = true;
+    say(byId('element-matches'), '');
+    ttl.value = byId('element-search').value = '';
+    byId('element').hidden = byId('element-pages').hidden = order.hidden = true;
     byId('collection-tools').hidden = !mayWrite(keyspace, key);
     byId('collection-close').href = back;
     fill(drafts.get(draftOf(open)));
     card.hidden = false;
   }
-  await read();
+  if (!open.search) {
+    await read();
+  }
 }
 
 export function hideCollection() {
@@ -66,7 +81,7 @@ export function hideCollection() {
 
 function keepDraft() {
   if (open && isTyped()) {
-    drafts.set(draftOf(open), { field: edited, nameText: name.value, text: value.value });
+    drafts.set(draftOf(open), { field: edited, nameText: name.value, text: value.value, ttlText: fieldTtl.value });
   } else if (open) {
     drafts.delete(draftOf(open));
   }
@@ -79,11 +94,12 @@ window.addEventListener('beforeunload', (event) => {
   }
 });
 
-function fill({ field, nameText = '', text = '' } = {}) {
+function fill({ field, nameText = '', text = '', ttlText = storedTtl(field) } = {}) {
   edited = field;
   name.value = nameText;
   name.readOnly = Boolean(field);
   value.value = text;
+  fieldTtl.value = ttlText;
   byId('element-cancel').hidden = !field;
   say(byId('element-save'), field ? 'Save' : 'Add');
   say(byId('element-note'), FORMS[field?.form] ?? '');
@@ -92,24 +108,39 @@ function fill({ field, nameText = '', text = '' } = {}) {
 
 function showInputs() {
   showJson(byId('element-json'), value.value);
+  const hasBytes = Boolean(edited) && (open.type === 'hash' || open.type === 'list');
+  showHex(byId('element-hex'), hasBytes ? value.value : '', edited?.form === 'hex', () => contentOf(value.value, edited?.form));
+  byId('element-ttl-field').hidden = open.type !== 'hash' || !open.hasFieldTtls;
   const inputs = INPUTS[open.type] ?? {};
   const shown = edited && { list: 'Index', stream: 'ID' }[open.type];
   say(byId('element-label'), shown ?? inputs.name ?? '');
   say(byId('element-value-label'), isEntry() ? 'Fields' : (inputs.value ?? ''));
   byId('element-name-field').hidden = !(shown ?? inputs.name);
   byId('element-value-field').hidden = !inputs.value;
-  byId('element-save').hidden = value.readOnly = !mayWrite(open.keyspace, open.key) || isEntry();
+  byId('element-save').hidden = value.readOnly = fieldTtl.readOnly = !mayWrite(open.keyspace, open.key) || isEntry();
 }
 
 async function read() {
   const asked = open;
   const own = ++reads;
+  const isWanted = () => asked === open && own === reads;
+  const goesOn = (examined) => {
+    if (isWanted()) {
+      say(byId('element-matches'), `Searching: ${whole(examined)} examined`);
+    }
+    return isWanted() && !byId('keys').hidden;
+  };
   try {
-    const found = await readElements(asked, asked.starts.at(-1));
-    if (asked !== open || own !== reads) {
+    const start = asked.starts.at(-1);
+    const found = await (asked.search ? findElements(asked, start, goesOn) : readElements(asked, start));
+    if (found?.type === 'hash' && asked.hasFieldTtls !== false) { // a denial is audited, so ask once
+      asked.hasFieldTtls = await readFieldTtls(asked, found.elements);
+    }
+    if (!isWanted()) {
       return;
     }
-    if (found?.elements.length === 0 && asked.starts.length > 1) {
+    say(byId('element-matches'), found?.examined === undefined ? '' : matchesOf(found));
+    if (found?.elements.length === 0 && !asked.search && asked.starts.length > 1) {
       asked.starts.pop(); // the last page has lost its last element
       await read();
     } else if (found) {
@@ -120,16 +151,24 @@ async function read() {
       say(byId('collection-facts'), 'This key has no elements any more.');
     }
   } catch (problem) {
-    if (asked === open && own === reads) {
+    if (isWanted()) {
+      say(byId('element-matches'), '');
       say(byId('collection-facts'), `The key can't be read: ${problem.message}`);
     }
   }
 }
 
+const matchesOf = ({ elements, examined, next }) =>
+  `${whole(elements.length)} found among ${whole(examined)} examined${next === undefined ? '' : '. The next page continues the search.'}`;
+
 function show({ type, ttlMillis, count, elements, next, groups = [] }) {
   Object.assign(open, { type, next });
   const lives = ttlMillis === undefined ? 'never expires' : `expires in ${remaining(ttlMillis)}`;
   say(byId('collection-facts'), [type, counted(count, WORDS[type]).replace('entrys', 'entries'), lives].join(' · '));
+  card.dataset.type = type;
+  order.hidden = !ORDERS[type];
+  ORDERS[type]?.forEach((text, i) => say(order.options[i], text));
+  order.selectedIndex = open.isReversed ? 1 : 0;
   showRows(elements, (each) => `${type} ${each.name}`);
   showGroups(groups, (each) => each.name);
   showInputs();
@@ -158,17 +197,16 @@ const showRows = list(byId('elements'), (first) => {
     ...(first.value ? [button(mine && open.type !== 'stream' ? 'Edit' : 'Show', () => edit(shown))] : []),
     ...(mine ? [button('Remove', () => remove(shown))] : []),
   ];
-  const heading = element('th', { scope: 'row', title: text, colspan: first.value ? 1 : 2 }, text);
+  const note = element('small');
+  const heading = element('th', { scope: 'row', title: text }, text, note);
   const cells = [heading, ...(first.value ? [preview] : []), element('td', { class: 'buttons' }, ...buttons)];
   return {
     root: element('tr', { 'data-element': first.name }, ...cells),
     update(now) {
       shown = now;
+      say(note, now.note ?? '');
       if (now.value) {
-        const content = textOf(now.value);
-        const isBinary = content.form === 'base64';
-        say(preview, isBinary ? 'bytes that are not text' : content.text.slice(0, PREVIEW));
-        preview.classList.toggle('binary', isBinary);
+        showPreview(preview, now.value);
       }
     },
   };
@@ -214,14 +252,14 @@ byId('element').addEventListener('submit', (event) => {
   }
   change('Saved.', async () => {
     try {
-      await writeElement(asked, asked.type, one, contentOf(sent.text, one.form));
+      await writeElement(asked, asked.type, one, contentOf(sent.text, one.form), fieldTtl.value.trim());
     } catch (problem) {
       if (problem.status !== 412) {
         throw problem;
       }
       if (asked === open) {
         const field = { form: 'text', ...one, value: problem.fields.now, text: undefined };
-        fill({ field, nameText: name.value, text: value.value });
+        fill({ field, nameText: name.value, text: value.value, ttlText: fieldTtl.value });
       }
       throw new Error(
         `${one.value ? 'Somebody else has changed this field' : 'There is a field of this name already'}.` +
@@ -267,6 +305,15 @@ byId('collection-delete').addEventListener('click', async () => {
 byId('element-next').addEventListener('click', () => turn(() => open.starts.push(open.next)));
 byId('element-previous').addEventListener('click', () => turn(() => open.starts.pop()));
 
+byId('element-find').addEventListener('submit', (event) => {
+  event.preventDefault();
+  restart({ search: byId('element-search').value });
+});
+byId('element-search').addEventListener('input', ({ target }) => !target.value && restart({ search: '' }));
+order.addEventListener('change', () => restart({ isReversed: order.selectedIndex === 1 }));
+
+const restart = (options) => turn(() => Object.assign(open, options, { starts: [undefined] }));
+
 function turn(step) {
   step();
   byId('element-previous').disabled = byId('element-next').disabled = true;
@@ -285,6 +332,9 @@ async function change(success, action) {
   asked.isChanging = false;
   if (asked === open) {
     say(news, outcome);
+    if (asked.search) {
+      read();
+    }
   }
   card.dispatchEvent(new Event('keychange')); // a watch does not report collections
 }

@@ -5,10 +5,11 @@ import { hideCollection, showCollection } from './collection.js';
 import { confirmed } from './dialog.js';
 import { byId, say } from './dom.js';
 import { INPUTS, createCollection } from './elements.js';
+import { showHex } from './hex.js';
 import { encode, label } from './names.js';
 import { showJson } from './pretty.js';
 import { mayWrite } from './rights.js';
-import { FORMS, deleteKey, newsOf, readKey, writeKey } from './store.js';
+import { FORMS, contentOf, deleteKey, newsOf, readKey, writeKey } from './store.js';
 import { bytes, remaining } from './units.js';
 
 export const NEW = '+'; // is no name of a key: there, a plus is %2B
@@ -48,7 +49,7 @@ export async function openEditor({ keyspace, key }, back) {
   news = '';
   open = key ? { keyspace, key, back } : undefined;
   form.hidden = !open;
-  document.body.classList.toggle('editing', Boolean(open));
+  byId('keys').classList.toggle('editing', Boolean(open));
   if (!open) {
     return;
   }
@@ -192,6 +193,7 @@ function showButtons() {
   byId('delete').disabled = type.disabled = first.readOnly = isChanging;
   showType();
   showJson(byId('json'), value.value);
+  showHex(byId('hex'), value.hidden ? '' : value.value, stored.form === 'hex', () => contentOf(value.value, stored.form));
 }
 
 function showType() {

@@ -2,7 +2,8 @@
 
 import { Problem, ask, json } from './api.js';
 import { base64Of, bytesOf, nameOf } from './names.js';
-import { READERS, REMOVERS, WRITERS } from './ordered.js';
+import { READERS, REMOVERS, WRITERS, call } from './ordered.js';
+import { parseDuration, remaining } from './units.js';
 
 export const WORDS = { hash: 'field', set: 'member', list: 'element', zset: 'member', stream: 'entry' };
 
@@ -40,17 +41,17 @@ const readType = ({ keyspace, key }) =>
   });
 
 /** Resolves with `{type, ttlMillis, count, elements, next}`; undefined if the key has no elements. */
-export async function readElements(place, after) {
+export async function readElements(place, after, rows = ROWS) {
   const { keyspace } = place;
   const { type, ttlMillis } = await readType(place);
   if (READERS[type]) {
-    return { type, ttlMillis, ...(await READERS[type](place, ROWS, after)) };
+    return { type, ttlMillis, ...(await READERS[type](place, rows, after)) };
   }
   if (!ROUTES[type]) {
     return undefined;
   }
   const [page, { count }] = await Promise.all([
-    json(route(place, type), { query: { keyspace, after, limit: ROWS } }),
+    json(route(place, type), { query: { keyspace, after, limit: rows } }),
     json(route(place, type), { query: { keyspace, count: true } }),
   ]);
   const fields = (given = {}, read) =>
@@ -65,6 +66,23 @@ export async function readElements(place, after) {
   return { type, ttlMillis, count, elements, next: page.next };
 }
 
+/**
+ * Adds the TTLs to the fields of a hash. Resolves with false if the node refuses the command: the
+ * keyspace is leaderless, or the user lacks the permission.
+ */
+export async function readFieldTtls(place, fields) {
+  try {
+    const ttls = fields.length ? await call(place, 'HPTTL', 'FIELDS', fields.length, ...fields.map(({ nameBytes }) => nameBytes)) : [];
+    ttls.forEach((millis, i) => millis >= 0 && Object.assign(fields[i], { expires: true, note: `expires in ${remaining(millis)}` }));
+    return true;
+  } catch (problem) {
+    if ([400, 403, 409, 422].includes(problem.status)) {
+      return false;
+    }
+    throw problem;
+  }
+}
+
 function compare(one, other) {
   const at = one.findIndex((byte, index) => byte !== other[index]);
   return at < 0 ? one.length - other.length : one[at] - (other[at] ?? -1);
@@ -77,12 +95,12 @@ const change = (place, type, body) =>
     body: JSON.stringify(body),
   });
 
-/** Adds an element, or changes one that has a `value`. `content` is the new value. */
-export function writeElement(place, type, one, content) {
+/** Adds an element, or changes one that has a `value`. `content` is the new value, `ttl` that of a field. */
+export function writeElement(place, type, one, content, ttl = 'never') {
   if (type === 'set') {
     return change(place, type, { addBase64: [base64Of(one.nameBytes)] });
   }
-  return (WRITERS[type] ?? writeField)(place, one, content);
+  return (WRITERS[type] ?? writeField)(place, one, content, ttl);
 }
 
 export const removeElement = (place, type, one) =>
@@ -92,14 +110,19 @@ export const removeElement = (place, type, one) =>
  * Fails with 412 unless the field still has `field.value`, which is undefined for a new one. Fields
  * have no revisions, so this may miss a change at the same moment.
  */
-async function writeField(place, field, value) {
+async function writeField(place, field, value, ttl) {
   if (!/^\.{0,2}$/.test(field.name)) { // these names fit into no address
     const now = await readField(place, field.name);
     if (now && field.value ? compare(now, field.value) !== 0 : now !== field.value) {
       throw new Problem(412, { now });
     }
   }
-  await change(place, 'hash', { setBase64: { [base64Of(field.nameBytes)]: base64Of(value) } });
+  if (ttl === 'never') { // as HSET does, this removes the field's TTL
+    await change(place, 'hash', { setBase64: { [base64Of(field.nameBytes)]: base64Of(value) } });
+  } else {
+    const expiry = ttl === 'keep' ? ['KEEPTTL'] : ['PX', parseDuration(ttl)];
+    await call(place, 'HSETEX', ...expiry, 'FIELDS', 1, field.nameBytes, value);
+  }
 }
 
 async function readField(place, name) {

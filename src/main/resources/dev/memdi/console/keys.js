@@ -1,18 +1,19 @@
 // Shows the keys of a keyspace, a folder and a page at a time, and keeps the page up to date.
 
 import { address, json, scopeLabel } from './api.js';
+import { openBulkDeletion } from './bulk.js';
 import { byId, element, list, say } from './dom.js';
 import { countDatabases, showDatabases } from './databases.js';
 import { checkKey, openEditor } from './editor.js';
 import { readPage } from './folders.js';
 import { SEPARATOR, bytesOf, encode, isText, label } from './names.js';
 import { mayWrite } from './rights.js';
-import { endSearch, forget, search } from './search.js';
+import { endSearch, forget, prefixesOf, search } from './search.js';
+import { showPreview } from './store.js';
 import { bytes, counted, remaining } from './units.js';
 
 const PAUSE = 1000; // between two looks, however fast the keys change
 const REST = 15_000; // between two looks if no change is heard of
-const PREVIEW = 120;
 const PATTERN = '='; // begins a pattern in place of a folder: in a name, it is %3D
 const ELEMENTS = { hash: 'field', set: 'member', zset: 'member', list: 'item', stream: 'item' };
 
@@ -75,6 +76,7 @@ function startSearch() {
   say(byId('third-column'), largest ? 'Memory' : 'Size');
   byId('type-filter').value = type;
   byId('type-filter').disabled = byId('largest').disabled = !isText(shown.folder); // a pattern is text
+  byId('delete-keys').disabled = Boolean(largest); // the list has only some of the filter's keys
   byId('largest').setAttribute('aria-pressed', Boolean(largest));
   if (isSearch()) {
     byId('beginning').value = pattern;
@@ -222,10 +224,9 @@ const showRows = list(byId('rows'), ({ name, folder }) => {
         value.classList.add('binary');
         say(size, memoryBytes ? bytes(memoryBytes) : elements ? counted(elements, ELEMENTS[type]) : '');
       } else {
-        say(value, text === undefined ? 'bytes that are not text' : text.slice(0, PREVIEW));
-        value.classList.toggle('binary', text === undefined);
-        const length = text === undefined ? bytesOf(valueBase64).length : new Blob([text]).size;
-        say(size, bytes(length));
+        const content = text === undefined ? bytesOf(valueBase64) : new TextEncoder().encode(text);
+        showPreview(value, content);
+        say(size, bytes(content.length));
       }
     },
   };
@@ -266,7 +267,7 @@ function showPath() {
   }
   showSteps(steps, ({ href }) => href);
   byId('new-key').href = linkTo(keyspace, isSearch() ? '' : folder, '+');
-  byId('new-key').hidden = !mayWrite(keyspace);
+  byId('new-key').hidden = byId('delete-keys').hidden = !mayWrite(keyspace);
 }
 
 byId('collection').addEventListener('keychange', () => look());
@@ -282,6 +283,20 @@ function turn(step) {
 
 byId('type-filter').addEventListener('change', ({ target }) => find({ ...wanted(), type: target.value }));
 byId('largest').addEventListener('click', () => find({ ...wanted(), largest: !wanted().largest }));
+byId('delete-keys').addEventListener('click', () => {
+  const { keyspace, folder } = shown;
+  const { pattern, type } = wanted();
+  const filter = isSearch()
+    ? { prefixes: prefixesOf(keyspace, pattern), match: encode(pattern), type, text: `Keys that match "${pattern}"` }
+    : { prefixes: [folder], match: '*', text: folder ? `Keys that begin with "${label(folder)}"` : 'All keys' };
+  openBulkDeletion({ keyspace, ...filter }, () => {
+    folderCounts.clear();
+    if (!byId('keys').hidden) {
+      startSearch();
+      look();
+    }
+  });
+});
 byId('find').addEventListener('submit', (event) => {
   event.preventDefault();
   const { value } = byId('beginning');

@@ -27,10 +27,12 @@ export function nameOf({ key, keyBase64 }) {
   return Array.from(bytesOf(keyBase64), letter).join('');
 }
 
+/** Browsers show control characters as empty boxes, or not at all. Tabs and line ends are text. */
+export const hasControls = (text) => /[^\P{Cc}\t\n\r]/u.test(text);
+
 export function isText(name) {
   try {
-    decodeURIComponent(name);
-    return true;
+    return !hasControls(decodeURIComponent(name));
   } catch {
     return false;
   }
@@ -38,7 +40,7 @@ export function isText(name) {
 
 /** For people: bytes that are not text are written as \xFF. */
 export function label(name) {
-  const escaped = (bytes) => bytes.replace(/%([0-7][0-9A-F])/g, decodeURIComponent).replaceAll('%', '\\x');
+  const escaped = (bytes) => bytes.replace(/%(..)/g, (byte, digits) => (isText(byte) ? decodeURIComponent(byte) : `\\x${digits}`));
   return isText(name)
     ? decodeURIComponent(name)
     : name.replace(/(?:%[0-9A-F]{2})+/g, (bytes) => (isText(bytes) ? decodeURIComponent(bytes) : escaped(bytes)));

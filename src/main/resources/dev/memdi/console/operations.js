@@ -3,7 +3,7 @@
 import { merged, undrain } from './commands.js';
 import { byId, element, list, row, say } from './dom.js';
 import { may } from './rights.js';
-import { counted } from './units.js';
+import { counted, time } from './units.js';
 
 const FIRST = 8; // rows, until the user asks for all
 
@@ -29,7 +29,7 @@ export function showDrains({ nodes, balancer }) {
   showRunning(draining.map((node) => ({ ...node, obstacles: balancer?.obstacles ?? [] })), ({ node }) => node);
 }
 
-const showRows = list(byId('operation-rows'), () => row('', '', '', 'roomy', 'roomy'));
+const showRows = list(byId('operation-rows'), ({ action }) => row('', action === 'crash' || action === 'down' ? 'error' : '', '', 'roomy', 'roomy'));
 let known = [];
 let limit = FIRST;
 
@@ -37,9 +37,10 @@ export function showOperations(operations) {
   known = operations;
   byId('operations').hidden = operations.length === 0;
   byId('all-operations').hidden = operations.length <= limit;
-  const time = (at) => new Date(at).toLocaleString('sv'); // as in 2026-12-27 14:05:09
-  const rows = operations.toReversed().slice(0, limit).map(({ revision, at, action, target, user = '–', node }) =>
-    ({ revision, texts: [time(at), action, target, user, node] }));
+  // by time, since a crash can be recorded after later operations
+  const newest = operations.toReversed().sort((one, other) => Date.parse(other.at) - Date.parse(one.at));
+  const rows = newest.slice(0, limit).map(({ revision, at, action, target, user = '–', node }) =>
+    ({ revision, action, texts: [time(at), action, target, user, node] }));
   showRows(rows, ({ revision }) => revision);
 }
 

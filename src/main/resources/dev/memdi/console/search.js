@@ -15,12 +15,17 @@ const LARGEST = 50;
 
 let current; // {keyspace, match, type, largest, show, rows, prefixes, after, examined, total, run}
 
-/** @param show gets all rows that were found so far */
-export function search(keyspace, { pattern, type, largest }, show) {
+/** The percent-encoded prefixes below which the user may read matches of the pattern. */
+export function prefixesOf(keyspace, pattern) {
   const fixed = pattern.match(/^[^*?[\\]*/)[0];
-  const prefixes = readablePrefixes(keyspace)
+  return readablePrefixes(keyspace)
     .filter((own) => own.startsWith(fixed) || fixed.startsWith(own))
     .map((own) => encode(own.length > fixed.length ? own : fixed));
+}
+
+/** @param show gets all rows that were found so far */
+export function search(keyspace, { pattern, type, largest }, show) {
+  const prefixes = prefixesOf(keyspace, pattern);
   const own = { keyspace, match: encode(pattern), type, largest, show, rows: [], prefixes, examined: 0 };
   current = own;
   Promise.all(prefixes.map((prefix) => json('kv', { query: { keyspace, prefix, count: true } }))).then(

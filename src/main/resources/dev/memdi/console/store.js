@@ -2,12 +2,15 @@
 // overwrites what somebody else has written meanwhile.
 
 import { Problem, ask } from './api.js';
-import { base64Of, bytesOf } from './names.js';
+import { say } from './dom.js';
+import { hexOf, parseHex } from './hex.js';
+import { bytesOf, hasControls } from './names.js';
 
 const LONGEST = 1 << 20; // a longer value is not put into a text field
+const PREVIEW = 300; // characters in a row of a list
 
 export const FORMS = {
-  base64: 'These bytes are not text. They are shown as Base64, and saved as what it stands for.',
+  hex: 'This value is not text, so you edit its bytes in hexadecimal.',
   long: 'This value is too long to show here. You can download it.',
 };
 
@@ -107,11 +110,16 @@ export function newsOf(problem) {
 
 /**
  * A text field turns all line ends into \n. So `form` says what to write: `lines` has \r\n, and
- * what no text field can hold is shown as `base64`.
+ * what no text field can show is `hex`.
  */
-export function textOf(bytes) {
+export const textOf = (bytes) => editableText(bytes) ?? { text: hexOf(bytes), form: 'hex' };
+
+function editableText(bytes) {
   try {
     const text = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes);
+    if (hasControls(text)) {
+      return undefined;
+    }
     if (!text.includes('\r')) {
       return { text, form: 'text' };
     }
@@ -122,16 +130,19 @@ export function textOf(bytes) {
   } catch {
     // not text
   }
-  return { text: base64Of(bytes), form: 'base64' };
+  return undefined;
+}
+
+/** Shows the start of a value in a cell of a list. */
+export function showPreview(cell, bytes) {
+  const text = editableText(bytes)?.text;
+  say(cell, text?.slice(0, PREVIEW) ?? `hex ${hexOf(bytes.subarray(0, PREVIEW / 3)).replaceAll('\n', ' ')}`);
+  cell.classList.toggle('binary', text === undefined);
 }
 
 export function contentOf(text, form) {
-  if (form === 'base64') {
-    try {
-      return bytesOf(text);
-    } catch {
-      throw new Error('this is not valid Base64');
-    }
+  if (form === 'hex') {
+    return parseHex(text);
   }
   return new TextEncoder().encode(form === 'lines' ? text.replaceAll('\n', '\r\n') : text);
 }

@@ -39,4 +39,16 @@ export function remaining(number) {
   return `${whole(Math.floor(seconds / length))} ${unit}`;
 }
 
+/** The browser's local time, as in 2026-12-27 14:05:09. */
+export const time = (at) => new Date(at).toLocaleString('sv');
+
+/** The milliseconds of a duration such as 2h. */
+export function parseDuration(text) {
+  const [, number, unit] = text.match(/^(\d+) *(ms|[smhd])$/) ?? [];
+  if (!(number > 0)) {
+    throw new Error(`'${text}' is not a duration. Type one such as 30s, 10m, 2h or 7d, or never.`);
+  }
+  return number * { ms: 1, s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000 }[unit];
+}
+
 export const counted = (number, what) => `${whole(number)} ${what}${number === 1 ? '' : 's'}`;

@@ -99,6 +99,14 @@ final class Browser implements AutoCloseable {
     return driver.getWindowHandle();
   }
 
+  /** Gives the current tab this width, also below the least width of a window. */
+  void resize(int width) {
+    ((ChromeDriver) driver)
+        .executeCdpCommand(
+            "Emulation.setDeviceMetricsOverride",
+            Map.of("width", width, "height", 900, "deviceScaleFactor", 1, "mobile", false));
+  }
+
   void turnTo(String tab) {
     driver.switchTo().window(tab);
   }

@@ -108,6 +108,10 @@ class ConsoleClusterTest {
     browser.text(
         "#keyspace-rows tr:last-child",
         "presence leaderless memory memory noeviction 1 11 B"::equals);
+    browser.resize(1440);
+    browser.text("#nodes .role:not(:empty)", "primary"::equals);
+    browser.text("#nodes tr:last-child", text -> text.matches("(?s).* of .* of .*"));
+    assertThat(browser.all("#nodes tr")).allMatch(row -> row.getRect().height < 50, "one line");
     assertThat(browser.run(OVERFLOW_WITH_LONG_TEXTS)).as("pixels to scroll").isEqualTo(0L);
   }
 
@@ -146,6 +150,21 @@ class ConsoleClusterTest {
     browser.click("#nodes button[aria-label='Promote node-%d']".formatted(next));
     assertThat(confirm()).isEqualTo("node-%d is the primary.".formatted(next));
     browser.text("#nodes tr:nth-child(%d) .role".formatted(next + 1), "primary"::equals);
+    browser.text("#operation-rows", text -> text.contains("new-primary node-%d ".formatted(next)));
+  }
+
+  @Test
+  void crashOfThePrimaryAndItsSuccessorAreAmongTheOperations() {
+    String primary = browser.text("#nodes tr:has(.role:not(:empty)) .name", _ -> true);
+    int killed = Integer.parseInt(primary.substring("node-".length()));
+    browser.openTab(cluster.console((killed + 1) % 3, ""));
+    browser.text("#operation-rows", text -> text.contains("join " + primary));
+
+    cluster.kill(killed);
+
+    browser.text("#operation-rows", text -> text.contains("crash " + primary));
+    assertThat(browser.text("#operation-rows", text -> text.contains("replaces " + primary)))
+        .doesNotContain("leave");
   }
 
   @Test

@@ -12,7 +12,9 @@ import dev.memdi.testing.Await;
 import dev.memdi.testing.SharedClusters;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -35,6 +37,25 @@ class ConsoleKeysTest {
       location.hash = arguments[0];
       """;
 
+  /** Clicks Stop while the first DEL is in flight. */
+  private static final String STOP_AT_FIRST_DELETION =
+      """
+      const send = window.fetch;
+      window.fetch = (url, options) => {
+        if (options.body?.includes('"DEL"')) {
+          window.fetch = send;
+          document.getElementById('bulk-no').click();
+        }
+        return send(url, options);
+      };
+      """;
+
+  private static final String IS_ANY_CELL_CLIPPED =
+      """
+      return [...document.querySelectorAll('#elements :is(th, td)')]
+        .some((cell) => cell.scrollWidth > cell.clientWidth || cell.scrollHeight > cell.clientHeight);
+      """;
+
   private static Browser browser;
   private static ConsoleCluster cluster;
   private static Texts store;
@@ -50,6 +71,7 @@ class ConsoleKeysTest {
                   { name = default }
                   { name = presence, mode = leaderless }
                   { name = lists, mode = leaderless, merge = siblings }
+                  { name = strict, mode = leaderless, merge = siblings, blind = refuse }
                 ]
                 """);
     store = cluster.node(0).keyValues().texts();
@@ -217,7 +239,7 @@ class ConsoleKeysTest {
     browser.click("#type-filter option:nth-child(5)");
     browser.text("#rows", text -> text.matches("<b>q list \\d+ B"));
     browser.click("#rows a");
-    browser.text("#elements tr:nth-child(3)", text -> text.startsWith("2 c"));
+    browser.text("#elements tr:nth-child(3)", text -> text.matches("(?s)2\\s+c\\s.*"));
 
     browser.openTab(cluster.console(0, "#keys/default@5//db%3As"));
     browser.awaitValue("#value", "five");
@@ -320,7 +342,7 @@ class ConsoleKeysTest {
   void commandsUseTheChosenKeyspaceAndLongRepliesAreRefused() {
     browser.openTab(cluster.console(0, "#commands"));
     assertThat(replies("eval \"return string.rep('x', 5000000)\" 0")).contains("exceed 4 MiB");
-    browser.click("#command-keyspace option:last-child");
+    browser.click("#command-keyspace option:nth-child(3)");
     assertThat(replies("set cli:where here")).isEqualTo("OK");
     assertThat(cluster.node(0).keyspace("lists").texts().get("cli:where")).contains("here");
     enter("flushall");
@@ -584,8 +606,8 @@ class ConsoleKeysTest {
     browser.click("#element-cancel");
 
     browser.click("[aria-label='Edit 4']");
-    browser.awaitValue("#element-value", "AP8=");
-    browser.type("#element-value", "AP8B");
+    browser.awaitValue("#element-value", "00 ff");
+    browser.type("#element-value", "00ff01");
     browser.click("#element-save");
     browser.text("#collection-news", "Saved."::equals);
     browser.click("[aria-label='Remove 3']");
@@ -656,6 +678,142 @@ class ConsoleKeysTest {
   }
 
   @Test
+  void streamShowsTimesAndFitsAPhoneWhoseOtherPagesKeepTheirForms() {
+    String value = "<b>two espresso cups and a milk jug</b>";
+    call("XADD", "timed", "7-0", "n", "chosen");
+    call("XADD", "timed", "1700000000123-0", "order", value);
+    browser.openTab(keys("/timed"));
+    browser.click("#element-order option:last-child");
+    browser.text("#elements .preview", ("order: " + value)::equals);
+    browser.text("#elements small", text -> text.matches("2023-11-1[45] \\d\\d:\\d\\d:20\\.123"));
+    browser.text("#elements tr:last-child th", "7-0"::equals);
+    for (int width : List.of(1440, 390)) {
+      browser.resize(width);
+      assertThat(browser.run(IS_ANY_CELL_CLIPPED)).as("at %d pixels", width).isEqualTo(false);
+    }
+
+    browser.click("#to-users");
+    browser.text("#user-form", text -> text.contains("Apply"));
+    browser.click("#to-terminal");
+    browser.text("#terminal .tools", text -> text.contains("Keyspace"));
+  }
+
+  /** Adds 1,200 elements with one command. */
+  private static void fill(String command, String key, IntFunction<Stream<String>> element) {
+    Stream<String> elements = IntStream.range(0, 1200).mapToObj(element).flatMap(words -> words);
+    call(Stream.concat(Stream.of(command, key), elements).toArray(String[]::new));
+  }
+
+  @Test
+  void listAndSortedSetAreReversedAndSearched() {
+    fill("ZADD", "top", i -> Stream.of("" + i, "Player-" + i));
+    browser.openTab(keys("/top"));
+    browser.click("#element-order option:last-child");
+    browser.text("#elements th", "Player-1199"::equals);
+    browser.click("#element-next");
+    browser.text("#elements th", "Player-1149"::equals);
+    browser.type("#element-search", "player*-*99" + Keys.ENTER);
+    browser.text("#element-matches", "21 found among 1,200 examined"::equals);
+    browser.text("#elements tr:last-child th", "Player-99"::equals);
+
+    fill("RPUSH", "tail", i -> Stream.of("job " + (i + 1)));
+    browser.run("location.hash = '#keys/default//tail'");
+    browser.text("#elements .preview", "job 1"::equals);
+    browser.click("#element-order option:last-child");
+    browser.text("#elements th", "1199"::equals);
+    browser.type("#element-search", "job 12" + Keys.ENTER);
+    browser.text("#element-matches", "12 found among 1,200 examined"::equals);
+    browser.click("[aria-label='Remove 11']");
+    browser.click("#dialog-yes");
+    browser.text("#element-matches", "11 found among 1,199 examined"::equals);
+    assertThat(call("LPOS", "tail", "job 12")).isEqualTo(ReplyValue.NULL);
+  }
+
+  @Test
+  void hashIsSearchedAndItsFieldsKeepTheirTtls() {
+    fill("HSET", "tokens", i -> Stream.of("f" + i, i == 999 ? "<b>needle" : "hay"));
+    call("HEXPIRE", "tokens", "900000", "FIELDS", "1", "f999");
+    browser.openTab(keys("/tokens"));
+    browser.type("#element-search", "hay" + Keys.ENTER);
+    browser.text("#element-matches", text -> text.startsWith("500 found among 500 examined. The"));
+    browser.type("#element-search", "<b>" + Keys.ENTER);
+    browser.text("#elements th", "f999\nexpires in 10 days"::equals);
+
+    browser.click("[aria-label='Edit f999']");
+    browser.type("#element-value", "<b>pin");
+    browser.click("#element-save");
+    browser.text("#elements .preview", "<b>pin"::equals);
+    browser.text("#elements small", "expires in 10 days"::equals);
+    browser.click("[aria-label='Edit f999']");
+    browser.type("#element-ttl", "soon" + Keys.ENTER);
+    browser.text("#collection-news", text -> text.startsWith("'soon' is not a duration"));
+    browser.type("#element-ttl", "100h" + Keys.ENTER);
+    browser.text("#elements small", "expires in 4 days"::equals);
+    browser.click("[aria-label='Edit f999']");
+    browser.type("#element-ttl", "never" + Keys.ENTER);
+    browser.text("#elements th", "f999"::equals);
+  }
+
+  /** These bytes are valid UTF-8. */
+  @Test
+  void bitmapIsShownInHexWithItsBits() {
+    call("SETBIT", "bits:\u0001", "7", "1");
+    call("SETBIT", "bits:\u0001", "22", "1");
+    browser.openTab(keys("bits%3A"));
+    browser.text("#rows", "\\x01 hex 01 00 02 3 B"::equals);
+    browser.click("#rows a");
+    browser.awaitValue("#value", "01 00 02");
+    browser.text("#hex small", "As a bitmap: 2 of 24 bits set, at 7, 22"::equals);
+  }
+
+  private static void confirmBulkDeletion(String keys) {
+    browser.text("#bulk-yes", ("Delete " + keys)::equals);
+    assertThat(browser.isEnabled("#bulk-yes")).isFalse();
+    browser.type("#bulk-typed", "delete");
+    browser.click("#bulk-yes");
+  }
+
+  @Test
+  void bulkDeletionStopsAndSparesWhatItsFilterDoesNotMatch() {
+    store.set("old:<b>:x", "in database 0");
+    browser.openTab(cluster.console(0, "#commands"));
+    replies(
+        "select 7",
+        "eval \"for i = 1, 600 do redis.call('mset', 'old:'..i..':x', 1, 'old:'..i..':y', 1) end\" 0",
+        "mset old:<b>:x 1 \"old:\\xff:x\" 1 new:1:x 1",
+        "sadd old:set:x a");
+    browser.openTab(cluster.console(0, "#keys/default@7/=old%3A*%3Ax;string"));
+    browser.click("#delete-keys");
+    browser.text(
+        "#bulk-filter", "Keys that match \"old:*:x\" in default[7], of the type string"::equals);
+    browser.run(STOP_AT_FIRST_DELETION);
+    confirmBulkDeletion("602 keys");
+    browser.text("#bulk-state", "Stopped: 100 of 602 keys deleted."::equals);
+    browser.click("#bulk-no");
+
+    browser.click("#delete-keys");
+    browser.run("location.hash = '#keys/default@7/'"); // as the browser's Back does
+    confirmBulkDeletion("502 keys");
+    browser.text("#bulk-state", "Done: 502 keys deleted."::equals);
+    browser.text("#count", "602 keys"::equals);
+    assertThat(store.get("old:<b>:x")).contains("in database 0");
+  }
+
+  @Test
+  void bulkDeletionWorksWhereWritesNeedAContext() {
+    Texts strict = cluster.node(0).keyspace("strict").texts();
+    strict.sets().addAll("gone:<b>", List.of("a"));
+    strict.sets().addAll("kept", List.of("a"));
+    browser.openTab(cluster.console(0, "#keys/strict/gone%3A"));
+    browser.click("#delete-keys");
+    browser.text("#bulk-keys", "gone:<b>"::equals);
+    confirmBulkDeletion("1 key");
+    browser.text("#bulk-state", "Done: 1 key deleted."::equals);
+    assertThat(strict.sets().contains("gone:<b>", "a")).isFalse();
+    assertThat(strict.sets().contains("kept", "a")).isTrue();
+  }
+
+  @Test
   void largeSetIsReadInPagesAndGetsAMember() {
     var sets = cluster.node(0).keyspace("lists").texts().sets();
     sets.addAll("tags", IntStream.range(100, 160).mapToObj(Integer::toString).toList());
@@ -695,8 +853,12 @@ class ConsoleKeysTest {
     Bytes binary = Bytes.wrap(new byte[] {0, -1, 13, 10, 65});
     cluster.node(0).keyValues().set(Key.utf8("bytes"), binary).toCompletableFuture().join();
     browser.openTab(keys("/bytes"));
-    browser.awaitValue("#value", "AP8NCkE=");
-    browser.type("#value", "AP8NCkI=");
+    browser.awaitValue("#value", "00 ff 0d 0a 41");
+    browser.text("#hex pre", text -> text.matches("0000 +00 ff 0d 0a 41 +\\.{4}A"));
+    browser.type("#value", "00 ff 0");
+    browser.click("#save");
+    browser.text("#news", text -> text.startsWith("This is not hexadecimal"));
+    browser.type("#value", "00 FF 0d 0a 42");
     browser.click("#save");
     browser.text("#news", "Saved."::equals);
     assertThat(stored("bytes")).containsExactly(0, -1, 13, 10, 66);

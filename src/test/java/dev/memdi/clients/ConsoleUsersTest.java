@@ -64,6 +64,25 @@ class ConsoleUsersTest {
   }
 
   @Test
+  void bulkDeletionSparesKeysThatTheUserMayOnlyRead() {
+    try (Browser browser = Browser.start(home)) {
+      browser.open(console(SecureCluster.SHOP, SecureCluster.SHOP_SECRET, "#commands"));
+      browser.type("#command", "MSET till:own:a 1 till:own:b 2 till:other 3" + Keys.ENTER);
+      browser.text("#replies[aria-busy=false] pre", "OK"::equals);
+    }
+    try (Browser browser = Browser.start(home)) {
+      browser.open(console(SecureCluster.TILL, SecureCluster.TILL_SECRET, "#keys/default/till%3A"));
+      browser.click("#delete-keys");
+      browser.text("#bulk-state", text -> text.endsWith("to delete 1 other matching key."));
+      browser.text("#bulk-keys", "till:own:a\ntill:own:b"::equals);
+      browser.type("#bulk-typed", "delete");
+      browser.click("#bulk-yes");
+      browser.text("#bulk-state", "Done: 2 keys deleted."::equals);
+      browser.text("#rows", "other 3 1 B"::equals);
+    }
+  }
+
+  @Test
   void userWithoutOperateSeesNoCommandButtons() {
     try (Browser browser = Browser.start(home)) {
       browser.open(console(SecureCluster.ADA, SecureCluster.ADA_PASSWORD, ""));

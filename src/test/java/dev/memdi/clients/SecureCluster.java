@@ -38,6 +38,11 @@ final class SecureCluster implements AutoCloseable {
 
   static final String ADA_PASSWORD = "correct-horse";
 
+  /** Reads all keys, and writes those that start with "till:own:". */
+  static final String TILL = "till";
+
+  static final String TILL_SECRET = Secrets.generate();
+
   static final char[] TRUST_STORE_PASSWORD = "changeit".toCharArray();
 
   private static final int NODES = 3;
@@ -74,9 +79,16 @@ final class SecureCluster implements AutoCloseable {
     return """
     users.%s { roles = [ writer ], secrets = [ "%s" ] }
     users.%s { roles = [ writer, monitor ], secrets = [ "%s" ] }
+    roles.tills = [ "read default/", "write default/till:own:" ]
+    users.%s { roles = [ tills ], secrets = [ "%s" ] }
     """
         .formatted(
-            SHOP, Secrets.storedGenerated(SHOP_SECRET), ADA, Secrets.storedPassword(ADA_PASSWORD));
+            SHOP,
+            Secrets.storedGenerated(SHOP_SECRET),
+            ADA,
+            Secrets.storedPassword(ADA_PASSWORD),
+            TILL,
+            Secrets.storedGenerated(TILL_SECRET));
   }
 
   private Config config(int node, Path users) {
