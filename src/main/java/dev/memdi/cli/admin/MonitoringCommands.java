@@ -150,8 +150,8 @@ public final class MonitoringCommands {
   @Command(
       name = "operations",
       description = {
-        "Lists what was done to the cluster, the oldest first: nodes that joined, left or"
-            + " restarted, and the commands of operators.",
+        "Lists what was done to the cluster, the oldest first: nodes that joined, left,"
+            + " crashed or restarted, new primaries, and the commands of operators.",
         ""
       })
   public static final class Operations extends ClusterCommand {
