@@ -6,11 +6,11 @@
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
 
-  <!-- It pins versions of libraries that memdi uses as well: Netty 4.1, for one. -->
+  <!-- It pins versions of libraries that memdi uses as well. The test also runs Boot 3, with Netty 4.1. -->
   <parent>
     <groupId>org.springframework.boot</groupId>
     <artifactId>spring-boot-starter-parent</artifactId>
-    <version>3.5.16</version>
+    <version>4.2.0</version>
   </parent>
 
   <groupId>example</groupId>

@@ -61,8 +61,27 @@ class MavenProjectIT {
   }
 
   @Test
-  void runsInSpringBootApplication() throws Exception {
-    Path project = maven(copyOf("spring-boot"), "package");
+  void runsInSpringBoot4Application() throws Exception {
+    assertCacheWorks(copyOf("spring-boot"));
+  }
+
+  @Test
+  void runsInSpringBoot3Application() throws Exception {
+    Path project = copyOf("spring-boot");
+    Path sources = project.resolve("src/main/java/example");
+    replace(project.resolve("pom.xml"), "4.2.0", "3.5.16");
+    replace(sources.resolve("OnlyCache.java"), "cache.autoconfigure", "autoconfigure.cache");
+    Files.delete(sources.resolve("CacheWrites.java"));
+    assertCacheWorks(project);
+  }
+
+  private static void replace(Path file, String text, String replacement) throws IOException {
+    assertThat(file).content().contains(text);
+    Files.writeString(file, Files.readString(file).replace(text, replacement));
+  }
+
+  private void assertCacheWorks(Path project) throws Exception {
+    maven(project, "package");
 
     assertThat(
             TestCommand.run(
@@ -70,6 +89,7 @@ class MavenProjectIT {
         .contains("read over HTTP: 1", "counted by two nodes: 2")
         .contains("tea: 1, then 1\n", "tea has changed: 2, then 2\n")
         .contains("all have changed: 4, milk: 5\n", "tea has a time to live: true\n")
+        .contains("misses after a put: 0, evicted values: 0\n")
         .contains("a node was killed: 4\n", "milk is still there: 5\n")
         .contains("type=jcache gives MemdiCachingProvider", "Provider gives MemdiCachingProvider");
   }
@@ -79,9 +99,7 @@ class MavenProjectIT {
   void springBootApplicationThatNamesNoProviderKeepsItsCache(String boot, String cachePackage)
       throws Exception {
     Path project = copyOf("spring-jcache");
-    Path source = project.resolve("example/Applications.java");
-    Files.writeString(
-        source, Files.readString(source).replace("autoconfigure.cache", cachePackage));
+    replace(project.resolve("example/Applications.java"), "autoconfigure.cache", cachePackage);
     int port = Ports.free();
     Process node = startNode(port);
     try (MemdiClient client =

@@ -116,9 +116,25 @@ public class Application {
             System.out.println("tea has a time to live: " + found.orElseThrow().ttl().isPresent()))
         .toCompletableFuture()
         .join();
+    evictOften(prices);
     cluster.kill(cluster.leaderOf(tea));
     System.out.println("a node was killed: " + patiently(prices, "tea"));
     System.out.println("milk is still there: " + patiently(prices, "milk"));
+  }
+
+  /** With asynchronous writes, most of these reads would overtake the write before them. */
+  private static void evictOften(Prices prices) {
+    int misses = 0;
+    int stale = 0;
+    for (int round = 0; round < 50; round++) {
+      int first = prices.of("coffee");
+      int cached = prices.of("coffee");
+      misses += cached == first ? 0 : 1;
+      prices.changed("coffee");
+      stale += prices.of("coffee") > cached ? 0 : 1;
+      prices.changed("coffee");
+    }
+    System.out.println("misses after a put: " + misses + ", evicted values: " + stale);
   }
 
   /** Asks again if a command was under way to the node that was killed. */
