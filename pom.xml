@@ -79,8 +79,11 @@
     <maven-compiler-plugin.version>3.14.1</maven-compiler-plugin.version>
     <maven-dependency-plugin.version>3.9.0</maven-dependency-plugin.version>
     <maven-enforcer-plugin.version>3.6.2</maven-enforcer-plugin.version>
+    <maven-install-plugin.version>3.1.4</maven-install-plugin.version>
     <maven-jar-plugin.version>3.5.0</maven-jar-plugin.version>
+    <maven-javadoc-plugin.version>3.12.0</maven-javadoc-plugin.version>
     <maven-resources-plugin.version>3.4.0</maven-resources-plugin.version>
+    <maven-source-plugin.version>3.4.0</maven-source-plugin.version>
     <maven-toolchains-plugin.version>3.3.0</maven-toolchains-plugin.version>
     <protobuf-maven-plugin.version>3.10.3</protobuf-maven-plugin.version> <!-- later ones need Maven 3.9 -->
     <spotless-maven-plugin.version>3.11.0</spotless-maven-plugin.version>
@@ -1139,6 +1142,74 @@
                 </data>
               </dataSet>
             </configuration>
+          </execution>
+        </executions>
+      </plugin>
+
+      <!-- The jars of sources and Javadoc are for an IDE, so only mvn install takes the time. Maven's own
+           execution would install before they are made: a later one replaces it. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-source-plugin</artifactId>
+        <version>${maven-source-plugin.version}</version>
+        <executions>
+          <execution>
+            <id>sources</id>
+            <phase>install</phase>
+            <goals>
+              <goal>jar-no-fork</goal>
+            </goals>
+            <configuration>
+              <excludeResources>true</excludeResources>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-javadoc-plugin</artifactId>
+        <version>${maven-javadoc-plugin.version}</version>
+        <executions>
+          <execution>
+            <id>javadoc</id>
+            <phase>install</phase>
+            <goals>
+              <goal>jar</goal>
+            </goals>
+            <configuration>
+              <show>public</show>
+              <doclint>none</doclint>
+              <quiet>true</quiet>
+              <release>${java.release}</release>
+              <sourceFileIncludes>
+                <sourceFileInclude>dev/memdi/*.java</sourceFileInclude>
+                <sourceFileInclude>dev/memdi/api/*.java</sourceFileInclude>
+                <sourceFileInclude>dev/memdi/engine/*.java</sourceFileInclude>
+                <sourceFileInclude>dev/memdi/jcache/*.java</sourceFileInclude>
+                <sourceFileInclude>dev/memdi/pekko/*.java</sourceFileInclude>
+                <sourceFileInclude>dev/memdi/testkit/*.java</sourceFileInclude>
+              </sourceFileIncludes>
+              <sourceFileExcludes>
+                <sourceFileExclude>dev/memdi/Main.java</sourceFileExclude>
+              </sourceFileExcludes>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-install-plugin</artifactId>
+        <version>${maven-install-plugin.version}</version>
+        <executions>
+          <execution>
+            <id>default-install</id>
+            <phase>none</phase>
+          </execution>
+          <execution>
+            <id>install-all-jars</id>
+            <goals>
+              <goal>install</goal>
+            </goals>
           </execution>
         </executions>
       </plugin>

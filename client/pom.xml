@@ -105,6 +105,8 @@
             </goals>
             <configuration>
               <version>[21,)</version>
+              <!-- Also if it is Maven's own JDK: else the smoke test runs on any java of the PATH. -->
+              <useJdk>Never</useJdk>
             </configuration>
           </execution>
         </executions>
@@ -200,6 +202,83 @@
                 <argument>${project.basedir}/SmokeTest.java</argument>
               </arguments>
             </configuration>
+          </execution>
+        </executions>
+      </plugin>
+
+      <!-- The jars of sources and Javadoc are for an IDE, so only mvn install takes the time. Maven's own
+           execution would install before they are made: a later one replaces it. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-source-plugin</artifactId>
+        <version>3.4.0</version>
+        <executions>
+          <execution>
+            <id>sources</id>
+            <phase>install</phase>
+            <goals>
+              <goal>jar-no-fork</goal>
+            </goals>
+            <configuration>
+              <excludeResources>true</excludeResources>
+              <includes>dev/memdi/*.java,dev/memdi/api/**,dev/memdi/client/**,dev/memdi/jcache/**</includes>
+              <excludes>
+                <exclude>dev/memdi/CannotStartException.java</exclude>
+                <exclude>dev/memdi/Main.java</exclude>
+                <exclude>dev/memdi/Memdi.java</exclude>
+              </excludes>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-javadoc-plugin</artifactId>
+        <version>3.12.0</version>
+        <executions>
+          <execution>
+            <id>javadoc</id>
+            <phase>install</phase>
+            <goals>
+              <goal>jar</goal>
+            </goals>
+            <configuration>
+              <show>public</show>
+              <doclint>none</doclint>
+              <quiet>true</quiet>
+              <!-- Javadoc finds the internal classes in the jar of sources. In their folder it would
+                   also read those of the node. -->
+              <legacyMode>true</legacyMode>
+              <additionalOptions>-sourcepath '${project.build.directory}/${project.build.finalName}-sources.jar'</additionalOptions>
+              <sourceFileIncludes>
+                <sourceFileInclude>dev/memdi/*.java</sourceFileInclude>
+                <sourceFileInclude>dev/memdi/api/*.java</sourceFileInclude>
+                <sourceFileInclude>dev/memdi/jcache/*.java</sourceFileInclude>
+              </sourceFileIncludes>
+              <sourceFileExcludes>
+                <sourceFileExclude>dev/memdi/CannotStartException.java</sourceFileExclude>
+                <sourceFileExclude>dev/memdi/Main.java</sourceFileExclude>
+                <sourceFileExclude>dev/memdi/Memdi.java</sourceFileExclude>
+                <sourceFileExclude>dev/memdi/package-info.java</sourceFileExclude>
+              </sourceFileExcludes>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-install-plugin</artifactId>
+        <version>3.1.4</version>
+        <executions>
+          <execution>
+            <id>default-install</id>
+            <phase>none</phase>
+          </execution>
+          <execution>
+            <id>install-all-jars</id>
+            <goals>
+              <goal>install</goal>
+            </goals>
           </execution>
         </executions>
       </plugin>
