@@ -282,6 +282,9 @@ public final class Memdi implements Extension {
 
   private Optional<InetSocketAddress> openResp() {
     NodeAccess.check(OpenPorts.resp(settings.node()), access, settings);
+    if (settings.node().resp().enabled()) {
+      var _ = RedisGateway.of(system).server(); // waits for a server that is starting on demand
+    }
     return settings.node().resp().enabled()
         ? Optional.of(
             Objects.requireNonNullElseGet(respWithoutPort.poll(), this::startResp)

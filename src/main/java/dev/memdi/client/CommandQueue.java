@@ -63,6 +63,8 @@ final class CommandQueue {
           replies.add(Optional.of(socket.next()));
         }
       } catch (IOException | RuntimeException e) {
+        // the sender learns of it below
+      } finally {
         socket.close();
         replies.add(Optional.empty());
       }

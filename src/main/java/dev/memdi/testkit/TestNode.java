@@ -64,7 +64,8 @@ final class TestNode {
                 Map.entry("memdi.cluster.port", port),
                 Map.entry("memdi.cluster.seeds", seeds.stream().map(seed -> seed.address).toList()),
                 Map.entry(LinkGate.TEST_MODE, true)));
-    config = sandbox.configure(identity.withFallback(settings), fullyEquipped);
+    config =
+        sandbox.configure(identity.withFallback(settings), fullyEquipped, name.equals("node-0"));
     open.clear();
     isolated = false;
     ActorSystem<Void> system =

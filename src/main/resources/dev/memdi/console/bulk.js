@@ -77,6 +77,13 @@ async function deleteKeys(keyspace, names) {
   try {
     return await call(places[0], 'DEL', ...places.slice(1).map(keyOf));
   } catch (problem) {
+    if (problem.status === 403) { // `mayWrite` knows only the start of the user's patterns
+      let allowed = 0;
+      for (const name of names.length > 1 ? names : []) {
+        allowed += await deleteKeys(keyspace, [name]);
+      }
+      return allowed;
+    }
     if (problem.fields?.type !== 'urn:memdi:context-missing') {
       throw problem;
     }

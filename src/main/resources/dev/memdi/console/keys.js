@@ -30,11 +30,20 @@ export const linkTo = (keyspace, folder = '', key = '') =>
 
 const isSearch = () => shown.folder.startsWith(PATTERN);
 
+/** A name as it is in a pattern. A label would spell its control characters, and so match other keys. */
+function typed(name) {
+  try {
+    return decodeURIComponent(name);
+  } catch {
+    return label(name);
+  }
+}
+
 /** What the folder asks for. A search has the form `=pattern;type;largest`. */
 function wanted() {
-  const literal = label(shown.folder).replace(/[*?[\\]/g, '\\$&');
+  const literal = typed(shown.folder).replace(/[*?[\\]/g, '\\$&');
   const [pattern, type = '', largest] = shown.folder.slice(1).split(';');
-  return isSearch() ? { pattern: label(pattern), type, largest } : { pattern: `${literal}*`, type: '' };
+  return isSearch() ? { pattern: typed(pattern), type, largest } : { pattern: `${literal}*`, type: '' };
 }
 
 function find({ pattern, type, largest }) {

@@ -48,9 +48,12 @@ class ApplicationSettingsTest {
     Path data;
     try (MemdiTestKit cluster = inApplication(() -> MemdiTestKit.start(2))) {
       assertThat(cluster.keyValues(0).texts().increment("visits", 1)).isEqualTo(1);
-      assertThat(get(cluster.redisUri(1))).isEqualTo("1");
       assertThatThrownBy(() -> new Socket("127.0.0.1", productionPort).close())
           .isInstanceOf(ConnectException.class);
+      assertThat(cluster.node(0).serveResp().orElseThrow().getPort())
+          .as("as in release 0.3")
+          .isEqualTo(productionPort);
+      assertThat(get(cluster.redisUri(1))).isEqualTo("1");
       assertThatThrownBy(() -> cluster.httpUri(0)).hasMessageContaining("http.enabled = on");
 
       Config config = cluster.node(0).system().settings().config();
@@ -96,6 +99,17 @@ class ApplicationSettingsTest {
 
     assertThat(own.entrySet()).hasSize(1);
     assertThat(own.getString("shop.currency")).isEqualTo("CHF");
+  }
+
+  @Test
+  void extensionAlsoFiltersAConfigurationWithSubstitutions() throws IOException {
+    Config given = ConfigFactory.parseString("shop.label = ${shop.currency}-prices");
+
+    Config own =
+        inApplication(() -> Sandbox.withoutInherited(given.withFallback(ConfigFactory.load())));
+
+    assertThat(own.root().keySet()).contains("shop");
+    assertThat(own.hasPath("memdi.node.data")).isFalse();
   }
 
   private static String get(URI uri) {
