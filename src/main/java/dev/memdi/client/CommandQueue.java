@@ -109,9 +109,13 @@ final class CommandQueue {
     if (closed.isDone()) {
       giveUpQueued();
     } else if (started.compareAndSet(false, true)) {
-      Thread sender = Thread.ofVirtual().name("memdi-commands-send").start(this::run);
-      var unused = closed.thenRun(sender::interrupt);
+      startSender();
     }
+  }
+
+  private void startSender() {
+    Thread sender = Thread.ofVirtual().name("memdi-commands-send").start(this::run);
+    var ignored = closed.thenRun(sender::interrupt);
   }
 
   private static void unlessDone(CompletableFuture<?> done, long nanos, Runnable action) {

@@ -68,14 +68,18 @@ public final class Subscriber {
                 events.refused(why);
               }
             });
-    var unused =
+    endUnlessBegun(over, timeout);
+    return () -> over.cancel(false);
+  }
+
+  private void endUnlessBegun(CompletableFuture<Refusal> over, Duration timeout) {
+    var ignored =
         begun
             .orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS)
             .exceptionally(late -> {
               over.complete(new Refusal.Unavailable("not subscribed: " + lastFailure));
               return null;
             });
-    return () -> over.cancel(false);
   }
 
   private void run(CompletableFuture<Refusal> over) {
