@@ -28,6 +28,9 @@ final class AuditTrail implements AuditLog {
   /** Denials stay in memory, and a key may have 64 KiB. So their targets are cut. */
   static final int LONGEST_DENIED = 2_000;
 
+  /** Any key fits. An argument may have 16 MiB, and its escapes would take six times as much. */
+  static final int LONGEST_TARGET = 128 << 10;
+
   private static final Logger LOG = LoggerFactory.getLogger("memdi.audit");
 
   private final String node;
@@ -67,10 +70,8 @@ final class AuditTrail implements AuditLog {
 
   @Override
   public void record(Caller caller, String action, String target, Outcome outcome) {
-    String kept =
-        outcome == Outcome.DENIED && target.length() > LONGEST_DENIED
-            ? target.substring(0, LONGEST_DENIED) + "…"
-            : target;
+    int longest = outcome == Outcome.DENIED ? LONGEST_DENIED : LONGEST_TARGET;
+    String kept = target.length() > longest ? target.substring(0, longest) + "…" : target;
     add(
         new Entry(
             clock.epochMillis(), caller.user().name(), caller.origin(), action, kept, outcome));

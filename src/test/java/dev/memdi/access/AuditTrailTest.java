@@ -70,6 +70,16 @@ class AuditTrailTest {
   }
 
   @Test
+  void aLineHasAnyKeyWholeButNotAnArgumentOfMegabytes() {
+    String key = "k".repeat(65_536);
+    audit.record(shop, "write", key, Outcome.DONE);
+    assertThat(lines()).singleElement().asString().contains('"' + key + '"');
+
+    audit.record(shop, "acl|getuser", "\0".repeat(4 << 20), Outcome.DONE);
+    assertThat(lines().getFirst().length()).isLessThan(1 << 20);
+  }
+
+  @Test
   void longKeyOfADenialIsCut() {
     audit.record(shop, "write", "k".repeat(65_536), AuditLog.Outcome.DENIED);
 
