@@ -19,7 +19,9 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -42,6 +44,7 @@ final class ReleasedClient {
   private static final List<String> WITH_LEADERS = List.of("default", "orders");
   private static final List<String> LEADERLESS = List.of("presence", "carts");
   private static final int PROGRESS = 20;
+  private static final int IN_FLIGHT = 64;
 
   /** Leaves most of the CPU to the nodes. */
   private static final Duration BETWEEN_WRITES = Duration.ofMillis(25);
@@ -214,10 +217,22 @@ final class ReleasedClient {
 
     void check() {
       KeyValues reader = LEADERLESS.contains(keyspace) ? store.with(Consistency.QUORUM) : store;
-      for (String key : acknowledged) {
-        expect(key + " in " + keyspace, Optional.of(key), reader.texts().get(key));
+      // A slow run has more keys and longer round trips, so reads are in flight together.
+      List<String> keys = List.copyOf(acknowledged);
+      for (int from = 0; from < keys.size(); from += IN_FLIGHT) {
+        List<String> some = keys.subList(from, Math.min(from + IN_FLIGHT, keys.size()));
+        try (var readers = Executors.newVirtualThreadPerTaskExecutor()) {
+          some.stream()
+              .map(key -> CompletableFuture.runAsync(() -> check(reader, key), readers))
+              .toList()
+              .forEach(CompletableFuture::join);
+        }
       }
       System.out.println(keyspace + " has all " + acknowledged.size() + " acknowledged writes");
+    }
+
+    private void check(KeyValues reader, String key) {
+      expect(key + " in " + keyspace, Optional.of(key), reader.texts().get(key));
     }
   }
 }
