@@ -260,9 +260,10 @@ final class PendingRequests {
         || !(pending.request.operation() instanceof Operation.Write write)) {
       return Optional.empty();
     }
+    boolean contended = view.nodes().size() > 1 && !pending.isRestoring();
     int copies =
         Math.max(
-            MessageCopies.bySize(pending.bytes, pending.oversized),
+            MessageCopies.bySize(pending.bytes, pending.oversized, contended),
             pending.isRestoring() ? 0 : MessageCopies.byKind(write));
     return MessageCopies.refusal(limits.bounds(level), pending.bytes, memory.freeForData(), copies);
   }

@@ -34,6 +34,7 @@ import dev.memdi.edge.http.data.ManualClock;
 import dev.memdi.routing.memory.HeapGuard;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -430,6 +431,23 @@ class PendingRequestsTest {
             new ClusterView(List.of(ClusterLimitsTest.node(ClusterView.Node.LATEST))));
     assertThat(session.add(setOf(5 << 20), 0, PacedCallback.of(_ -> {}))).isEmpty();
     return session;
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, false", "3, true"})
+  void largeWriteLeavesRoomForThoseOfOtherNodes(int nodes, boolean refused) {
+    Settings small =
+        Settings.from(
+            ConfigFactory.parseString("memdi.limits { command-memory = 110MiB, value = 24MiB }"));
+    var session =
+        new PendingRequests(0, 1, small::limits, 1 << 20, new Latencies(), memory, granted::add);
+    ClusterView.Node node = ClusterLimitsTest.node(ClusterView.Node.LATEST);
+    var _ = session.viewChanged(new ClusterView(Collections.nCopies(nodes, node)));
+
+    Optional<Refusal> refusal = session.add(setOf(20 << 20), 0, PacedCallback.of(_ -> {}));
+
+    assertThat(refusal.map(Refusal.TooLarge.class::cast).map(Refusal.TooLarge::what))
+        .isEqualTo(Optional.of(Refusal.TooLarge.MEMORY).filter(_ -> refused));
   }
 
   @Test

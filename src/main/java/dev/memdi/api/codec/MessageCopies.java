@@ -38,9 +38,13 @@ public final class MessageCopies {
    * so that a restore can always write it.
    *
    * @param oversized whether it is larger than a request of that release.
+   * @param contended whether other nodes may begin such writes at the same time.
    */
-  public static int bySize(long bytes, boolean oversized) {
-    return oversized ? COUNT : bytes > EARLIER_VALUE ? AT_ONCE : 0;
+  public static int bySize(long bytes, boolean oversized, boolean contended) {
+    if (bytes <= EARLIER_VALUE && !oversized) {
+      return 0;
+    }
+    return oversized || contended ? COUNT : AT_ONCE;
   }
 
   /** The copies that count for a large write whose execution makes further ones. */
