@@ -35,7 +35,7 @@ class HeavyWritesIT {
           write(cluster, 3, i -> new String[] {"SADD", "k" + i, value.substring(0, bytes)});
           write(cluster, 3, i -> new String[] {"ZINCRBY", "k" + i, "1", value.substring(0, bytes)});
         }
-        for (int bytes : new int[] {10_500_000, 8_000_000, 5_400_000, 3_600_000}) {
+        for (int bytes : new int[] {10_500_000, 8_000_000, 5_400_000, 3_350_000, 2_400_000}) {
           String part = value.substring(0, bytes);
           write(cluster, 3, i -> new String[] {"MSET", "{" + i + "}1", part, "{" + i + "}2", part});
           write(cluster, 3, i -> new String[] {"MSET", "a" + i, part, "b" + i, part});

@@ -264,7 +264,7 @@ final class PendingRequests {
     int copies =
         Math.max(
             MessageCopies.bySize(pending.bytes, pending.oversized, contended),
-            pending.isRestoring() ? 0 : MessageCopies.byKind(write));
+            pending.isRestoring() ? 0 : MessageCopies.byKind(write, contended));
     return MessageCopies.refusal(limits.bounds(level), pending.bytes, memory.freeForData(), copies);
   }
 

@@ -20,6 +20,9 @@ public final class MessageCopies {
   /** A coordinator also holds the request, its effects and its messages to each shard. */
   private static final int COORDINATED = 10;
 
+  /** It may hold such requests of several nodes at once. */
+  private static final int COORDINATED_CONTENDED = 16;
+
   /** The largest value of memdi 0.2 with its key. */
   private static final long EARLIER_VALUE = 17 << 20;
 
@@ -48,13 +51,13 @@ public final class MessageCopies {
   }
 
   /** The copies that count for a large write whose execution makes further ones. */
-  public static int byKind(Operation.Write write) {
+  public static int byKind(Operation.Write write, boolean contended) {
     Operation inner = write instanceof Operation.Exec exec ? exec.steps() : write;
     List<Step> steps = inner instanceof Operation.Steps all ? all.steps() : List.of();
     if (steps.stream().anyMatch(MessageCopies::hasLargeElement)) {
       return WITH_LARGE_ELEMENT;
     } else if (write instanceof Operation.Exec) {
-      return COORDINATED;
+      return contended ? COORDINATED_CONTENDED : COORDINATED;
     }
     return steps.stream().anyMatch(Step.Call.class::isInstance) ? COUNT : 0;
   }
