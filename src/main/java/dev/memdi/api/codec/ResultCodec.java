@@ -38,7 +38,7 @@ public final class ResultCodec {
     if (in.takeByte() != PAGE) {
       throw new MalformedBytesException("expected a page");
     }
-    var _ = in.takeBoolean();
+    var ignored = in.takeBoolean();
     return in.takeCount("entries");
   }
 
