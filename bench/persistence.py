@@ -33,7 +33,8 @@ query = jdbc-read-journal
 class Postgres:
     def __init__(self, folder, schema):
         self.folder = os.path.join(folder, "postgres")
-        self.programs = os.path.dirname(shutil.which("initdb") or max(glob.glob("/usr/lib/postgresql/*/bin/initdb")))
+        initdb = shutil.which("initdb") or max(glob.glob("/usr/lib/postgresql/*/bin/initdb"))
+        self.programs = os.path.dirname(os.path.realpath(initdb))
         self.user = "postgres" if os.getuid() == 0 else None  # it refuses to run as root
         os.mkdir(self.folder)
         if self.user:
