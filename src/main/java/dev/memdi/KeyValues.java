@@ -22,7 +22,7 @@ import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
 import dev.memdi.api.Step;
 import dev.memdi.client.Backend;
-import dev.memdi.client.CommandRoute;
+import dev.memdi.client.CommandTarget;
 import dev.memdi.client.RedisConnections;
 import java.time.Duration;
 import java.util.List;
@@ -178,11 +178,11 @@ public final class KeyValues {
   <T> Wait<T> begin(List<Bytes> words, boolean reads, Function<ReplyValue, T> reader) {
     CompletableFuture<Outcome> outcome = new CompletableFuture<>();
     Runnable cancel = () -> {};
-    Optional<String> error = CommandRoute.error(words);
+    Optional<String> error = CommandTarget.error(words);
     if (error.isPresent()) {
       outcome.complete(new Outcome.Refused(Refusal.Invalid.ofCommand(error.get())));
     } else {
-      switch (CommandRoute.of(words)) {
+      switch (CommandTarget.of(words)) {
         case SHARDS -> cancel = backend.call(words, reads, this::request, outcome::complete);
         case MESSAGES -> redis().call(words, effectiveTimeout(), outcome::complete);
         case SERVER ->

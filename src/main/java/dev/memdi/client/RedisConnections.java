@@ -39,12 +39,12 @@ public final class RedisConnections {
     this.commands = new CommandQueue(connector, closed);
   }
 
-  /** Runs a command of {@link CommandRoute#MESSAGES}. */
+  /** Runs a command of {@link CommandTarget#MESSAGES}. */
   public void call(List<Bytes> words, Duration timeout, Consumer<Outcome> whenDone) {
     messages.add(List.of(), words, timeout, whenDone);
   }
 
-  /** Runs a command of {@link CommandRoute#SERVER}. Empty options are those of the keyspace. */
+  /** Runs a command of {@link CommandTarget#SERVER}. Empty options are those of the keyspace. */
   public void call(
       String keyspace,
       Optional<Ack> ack,

@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
  * persistence IDs. Entry N of a stream has the ID {@code 0-N}. A stream refuses an ID that is not
  * above its last one, also after a deletion. That is the condition of each write.
  */
-record EventLog(Commands commands, KeyNames keys) {
+record EventLog(StoreCommands commands, KeyNames keys) {
   static final String EVENT = "event";
   static final String PERSISTENCE_ID = "id";
   static final String SEQUENCE_NR = "seq";
@@ -100,9 +100,9 @@ record EventLog(Commands commands, KeyNames keys) {
     return commands
         .call("XINFO", "STREAM", stream)
         .thenApply(reply -> {
-          List<ReplyValue> pairs = Commands.items(reply);
+          List<ReplyValue> pairs = StoreCommands.items(reply);
           int name = pairs.indexOf(ReplyValue.bulk(Bytes.utf8("last-generated-id")));
-          return numberOf(Commands.bytes(pairs.get(name + 1)).utf8());
+          return numberOf(StoreCommands.bytes(pairs.get(name + 1)).utf8());
         })
         .exceptionallyCompose(failure ->
             errorOf(failure).filter(line -> line.contains("no such key")).isPresent()
@@ -130,7 +130,7 @@ record EventLog(Commands commands, KeyNames keys) {
   }
 
   private static Optional<String> errorOf(Throwable failure) {
-    if (causeOf(failure) instanceof Commands.CommandFailedException script) {
+    if (causeOf(failure) instanceof StoreCommands.CommandFailedException script) {
       return Optional.ofNullable(script.getMessage());
     }
     return causeOf(failure) instanceof RefusedException refused

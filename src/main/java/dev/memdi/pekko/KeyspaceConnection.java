@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * opened at the first use, and again after a failure. Stages complete on the application's
  * dispatcher, and never on memdi's event loops. Thread-safe.
  */
-final class KeyspaceConnection implements Commands {
+final class KeyspaceConnection implements StoreCommands {
   private static final Logger LOG = LoggerFactory.getLogger(KeyspaceConnection.class);
   private static final String DEFAULTS = "memdi-adapters";
 

@@ -49,11 +49,11 @@ public final class MemdiDurableStateStore
     return connection
         .call("HMGET", connection.keys.state(persistenceId), "revision", "state")
         .thenApply(reply -> {
-          List<ReplyValue> both = Commands.items(reply);
+          List<ReplyValue> both = StoreCommands.items(reply);
           if (!(both.getFirst() instanceof ReplyValue.Bulk(Bytes revision))) {
             return new GetObjectResult<>(Optional.empty(), 0);
           }
-          Optional<Bytes> stored = Optional.of(Commands.bytes(both.getLast()));
+          Optional<Bytes> stored = Optional.of(StoreCommands.bytes(both.getLast()));
           return new GetObjectResult<>(
               stored.filter(it -> !it.isEmpty()).map(format::decodeState),
               Long.parseLong(revision.utf8()));
@@ -89,7 +89,7 @@ public final class MemdiDurableStateStore
     return connection
         .call("EVAL", WRITE, 1, key, revision - 1, revision, state)
         .thenCompose(reply -> {
-          long found = Long.parseLong(Commands.bytes(reply).utf8());
+          long found = Long.parseLong(StoreCommands.bytes(reply).utf8());
           return found == revision - 1
               ? CompletableFuture.completedStage(Done.done())
               : CompletableFuture.failedStage(

@@ -97,12 +97,12 @@ public final class MemdiJournal extends AsyncWriteJournal {
   public Future<Void> doAsyncReplayMessages(
       String persistenceId, long from, long to, long max, Consumer<PersistentRepr> callback) {
     return ScalaFutures.ofVoid(
-        new LogCursor.Range(
+        new EventCursor.Range(
                 connection,
                 connection.keys.events(persistenceId),
                 from - 1,
                 to,
-                LogCursor.Gaps.ANYWHERE)
+                EventCursor.Gaps.ANYWHERE)
             .stored()
             .take(max)
             .runForeach(
@@ -110,8 +110,8 @@ public final class MemdiJournal extends AsyncWriteJournal {
                     callback.accept(
                         format.decodeEvent(
                             persistenceId,
-                            LogCursor.numberOf(entry),
-                            LogCursor.field(entry, EventLog.EVENT))),
+                            EventCursor.numberOf(entry),
+                            EventCursor.field(entry, EventLog.EVENT))),
                 system));
   }
 

@@ -3,8 +3,8 @@ package dev.memdi.pekko;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.memdi.Streams;
-import dev.memdi.pekko.LogCursor.Gaps;
-import dev.memdi.pekko.LogCursor.Range;
+import dev.memdi.pekko.EventCursor.Gaps;
+import dev.memdi.pekko.EventCursor.Range;
 import java.util.List;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.ExtendedActorSystem;
@@ -75,7 +75,7 @@ public final class MemdiReadJournal
 
   @Override
   public Source<EventEnvelope, NotUsed> eventsByPersistenceId(String id, long from, long to) {
-    return events(id, from, to).live().mapConcat(it -> envelopes(it, id, LogCursor.numberOf(it)));
+    return events(id, from, to).live().mapConcat(it -> envelopes(it, id, EventCursor.numberOf(it)));
   }
 
   @Override
@@ -83,7 +83,7 @@ public final class MemdiReadJournal
       String id, long from, long to) {
     return events(id, from, to)
         .current()
-        .mapConcat(it -> envelopes(it, id, LogCursor.numberOf(it)));
+        .mapConcat(it -> envelopes(it, id, EventCursor.numberOf(it)));
   }
 
   @Override
@@ -115,19 +115,19 @@ public final class MemdiReadJournal
   }
 
   private List<EventEnvelope> envelopesOfTag(Streams.Entry entry) {
-    String sequenceNr = LogCursor.field(entry, EventLog.SEQUENCE_NR).utf8();
+    String sequenceNr = EventCursor.field(entry, EventLog.SEQUENCE_NR).utf8();
     return envelopes(entry, idOf(entry), Long.parseLong(sequenceNr));
   }
 
   private static String idOf(Streams.Entry entry) {
-    return KeyNames.unescape(LogCursor.field(entry, EventLog.PERSISTENCE_ID).utf8());
+    return KeyNames.unescape(EventCursor.field(entry, EventLog.PERSISTENCE_ID).utf8());
   }
 
   /** The journal's event adapters may turn one stored event into none or several. */
   private List<EventEnvelope> envelopes(Streams.Entry entry, String id, long sequenceNr) {
     PersistentRepr stored =
-        format.decodeEvent(id, sequenceNr, LogCursor.field(entry, EventLog.EVENT));
-    Offset offset = Offset.sequence(LogCursor.numberOf(entry));
+        format.decodeEvent(id, sequenceNr, EventCursor.field(entry, EventLog.EVENT));
+    Offset offset = Offset.sequence(EventCursor.numberOf(entry));
     var events =
         adapters.get(stored.payload().getClass()).fromJournal(stored.payload(), stored.manifest());
     return CollectionConverters.asJava(events.events()).stream()

@@ -104,8 +104,8 @@ public final class MemdiSnapshotStore extends SnapshotStore {
     return connection
         .call("HKEYS", key)
         .thenApply(reply ->
-            Commands.items(reply).stream()
-                .map(field -> Long.parseLong(Commands.bytes(field).utf8()))
+            StoreCommands.items(reply).stream()
+                .map(field -> Long.parseLong(StoreCommands.bytes(field).utf8()))
                 .filter(it -> it >= criteria.minSequenceNr() && it <= criteria.maxSequenceNr())
                 .sorted(Comparator.reverseOrder())
                 .toList());

@@ -72,7 +72,7 @@ class EventLogTest {
         .isTrue();
   }
 
-  private static final class Run implements Commands {
+  private static final class Run implements StoreCommands {
     private final KeyValues store = SharedClusters.oneNode().keyValues(0);
     private final Bug bug;
     private final Random random;
@@ -164,7 +164,7 @@ class EventLogTest {
 
     private List<String> read(Bytes stream) {
       return await(store.streams().range(new Key(stream), "-", "+", 1000)).stream()
-          .map((Streams.Entry entry) -> LogCursor.field(entry, EventLog.EVENT).utf8())
+          .map((Streams.Entry entry) -> EventCursor.field(entry, EventLog.EVENT).utf8())
           .toList();
     }
 

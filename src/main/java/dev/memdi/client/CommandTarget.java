@@ -10,7 +10,7 @@ import java.util.Set;
  * Where a command of {@code KeyValues.call} runs. The client has no table of commands, so this
  * lists those that no shard runs. A test compares it with the table.
  */
-public enum CommandRoute {
+public enum CommandTarget {
   /** A request to the shards of its keys; see {@link Backend#call}. */
   SHARDS,
   /** A node's Redis server, on the connection for quick commands that need no keyspace. */
@@ -32,7 +32,7 @@ public enum CommandRoute {
   }
 
   /** The route of a command that has a name. The server explains a missing argument best. */
-  public static CommandRoute of(List<Bytes> words) {
+  public static CommandTarget of(List<Bytes> words) {
     String name = word(words, 0);
     if (OF_MESSAGES.contains(name)) {
       return MESSAGES;

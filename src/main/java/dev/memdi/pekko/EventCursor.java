@@ -12,7 +12,7 @@ import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
 
 /** Reads a range of one stream of the {@link EventLog}. */
-final class LogCursor extends StreamCursor {
+final class EventCursor extends StreamCursor {
   /** Where entries may be missing. Anywhere else, that fails the stream. */
   enum Gaps {
     ANYWHERE,
@@ -23,7 +23,7 @@ final class LogCursor extends StreamCursor {
   /** The entries of a stream above {@code after}, up to {@code last}. */
   record Range(KeyspaceConnection connection, Bytes stream, long after, long last, Gaps gaps) {
     Source<Streams.Entry, NotUsed> stored() {
-      return entries(() -> CompletableFuture.completedStage(new LogCursor(this, last, false)));
+      return entries(() -> CompletableFuture.completedStage(new EventCursor(this, last, false)));
     }
 
     /** Ends at the last entry that exists when it starts. */
@@ -31,12 +31,12 @@ final class LogCursor extends StreamCursor {
       return entries(() ->
           new EventLog(connection, connection.keys)
               .highest(stream)
-              .thenApply(highest -> new LogCursor(this, Math.min(last, highest), false)));
+              .thenApply(highest -> new EventCursor(this, Math.min(last, highest), false)));
     }
 
     /** Waits for the entries that do not exist yet. */
     Source<Streams.Entry, NotUsed> live() {
-      return entries(() -> CompletableFuture.completedStage(new LogCursor(this, last, true)));
+      return entries(() -> CompletableFuture.completedStage(new EventCursor(this, last, true)));
     }
   }
 
@@ -46,7 +46,7 @@ final class LogCursor extends StreamCursor {
   private long after;
   private Gaps gaps;
 
-  private LogCursor(Range range, long last, boolean live) {
+  private EventCursor(Range range, long last, boolean live) {
     super(live);
     this.connection = range.connection;
     this.stream = new Key(range.stream);

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /** Runs Redis commands for the plugins of Pekko Persistence. */
-interface Commands {
+interface StoreCommands {
   /** A script has ended with that error. */
   final class CommandFailedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
