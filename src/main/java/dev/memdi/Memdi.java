@@ -311,19 +311,22 @@ public final class Memdi implements Extension {
   }
 
   private RespEdge startResp() {
-    return RespEdge.start(
-        system,
-        LoopExecutor.threadsOf(system).toCompletableFuture().join(),
-        live,
-        id,
-        version(),
-        routers,
-        administration,
-        access,
-        channels,
-        placement,
-        new SystemClock(),
-        meters);
+    RespEdge edge =
+        RespEdge.start(
+            system,
+            LoopExecutor.threadsOf(system).toCompletableFuture().join(),
+            live,
+            id,
+            version(),
+            routers,
+            administration,
+            access,
+            channels,
+            placement,
+            new SystemClock(),
+            meters);
+    RedisGateway.of(system).register(edge.acceptLocally(system));
+    return edge;
   }
 
   /**

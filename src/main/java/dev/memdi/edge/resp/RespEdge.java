@@ -141,8 +141,7 @@ public final class RespEdge {
   }
 
   /**
-   * Starts a server without a port, which {@link RedisGateway} reaches. It stops with the actor
-   * system.
+   * Starts a server without a port. It stops with the actor system.
    *
    * @param threads event loops for the network; they must outlive the server
    * @param version the version of memdi that {@code INFO} reports
@@ -212,10 +211,14 @@ public final class RespEdge {
         .watchClients(
             () -> edge.rejecting && edge.isFull(),
             "new Redis clients are rejected; raise memdi.node.resp.max-clients or ulimit -n");
-    LocalConnections local = new LocalConnections(backend, node);
-    RedisGateway.of(system).register(local);
-    var _ = system.getWhenTerminated().thenRun(local::stop);
     return edge;
+  }
+
+  /** Starts to accept connections without a socket, until the actor system has stopped. */
+  public RedisGateway.Server acceptLocally(ActorSystem<?> system) {
+    LocalConnections local = new LocalConnections(backend, node);
+    var _ = system.getWhenTerminated().thenRun(local::stop);
+    return local;
   }
 
   /**

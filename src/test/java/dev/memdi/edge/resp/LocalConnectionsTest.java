@@ -67,8 +67,9 @@ class LocalConnectionsTest {
   private final AtomicReference<Runnable> duringRead = new AtomicReference<>(() -> {});
   private final CompletableFuture<EventExecutor> submitter = new CompletableFuture<>();
   private volatile CompletableFuture<Void> maySubmit = CompletableFuture.completedFuture(null);
-  private final int port =
-      RespNode.serve(node, "", node.routers().with(EmptyTable::new), FixedAccess.OPEN);
+  private final RespEdge edge = RespNode.edgeOf(node, "", node.routers().with(EmptyTable::new));
+  private final RedisGateway.Server local = edge.acceptLocally(node.system());
+  private final int port = edge.listen(node.system()).toCompletableFuture().join().getPort();
   private final RawRespClient other = new RawRespClient(port);
   private final AtomicReference<String> replies = new AtomicReference<>("");
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
@@ -79,16 +80,13 @@ class LocalConnectionsTest {
   }
 
   private RedisGateway.Connection connect(String requests) {
-    return RedisGateway.of(node.system())
-        .server()
-        .orElseThrow()
-        .connect(
-            FixedAccess.OPEN.anonymous(new Origin("http", "192.0.2.7")),
-            "default",
-            0,
-            Bytes.utf8(requests),
-            bytes -> !replies.accumulateAndGet(Bytes.wrap(bytes).utf8(), String::concat).isEmpty(),
-            () -> closed.complete(null));
+    return local.connect(
+        FixedAccess.OPEN.anonymous(new Origin("http", "192.0.2.7")),
+        "default",
+        0,
+        Bytes.utf8(requests),
+        bytes -> !replies.accumulateAndGet(Bytes.wrap(bytes).utf8(), String::concat).isEmpty(),
+        () -> closed.complete(null));
   }
 
   private String repliesTo(String requests) {

@@ -125,15 +125,13 @@ public final class RespNode implements AutoCloseable {
 
   /** A further server of a node, which does not listen yet. */
   static RespEdge edgeOf(Memdi node, String settings) {
+    return edgeOf(node, settings, node.routers());
+  }
+
+  static RespEdge edgeOf(Memdi node, String settings, Routers routers) {
     LeaderDirectory leaders = new LeaderDirectory(node.routers().keyspaces().shards());
     return edge(
-        node.system(),
-        node,
-        settings,
-        node.routers(),
-        FixedAccess.OPEN,
-        leaders,
-        node.administration());
+        node.system(), node, settings, routers, FixedAccess.OPEN, leaders, node.administration());
   }
 
   private static RespEdge edge(
