@@ -64,8 +64,9 @@ final class HeavyCommands {
   /** The limits of a message and a value, and those of docs/memory.md on a write's copies. */
   private static List<Long> thresholds(SmallHeaps.Fill fill) {
     long room = 74L * MIB + fill.freeBytes();
-    return Stream.of(
-            32L * MIB, room / 5, 17L * MIB, room / 8, room / 10, room / 16, 4L * MIB, MAX_KEY)
+    return Stream.concat(
+            Stream.of(32L * MIB, 17L * MIB, 4L * MIB, MAX_KEY),
+            Stream.of(5, 7, 8, 10, 16).map(copies -> room / copies))
         .filter(bytes -> bytes <= 32L * MIB)
         .sorted(Collections.reverseOrder())
         .toList();

@@ -434,8 +434,8 @@ class PendingRequestsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"1, false", "3, true"})
-  void largeWriteLeavesRoomForThoseOfOtherNodes(int nodes, boolean refused) {
+  @CsvSource({"1, 20, false", "3, 20, true", "1, 16, false", "3, 16, true", "3, 15, false"})
+  void largeWriteLeavesRoomForThoseOfOtherNodes(int nodes, int mebibytes, boolean refused) {
     Settings small =
         Settings.from(
             ConfigFactory.parseString("memdi.limits { command-memory = 110MiB, value = 24MiB }"));
@@ -444,7 +444,7 @@ class PendingRequestsTest {
     ClusterView.Node node = ClusterLimitsTest.node(ClusterView.Node.LATEST);
     var _ = session.viewChanged(new ClusterView(Collections.nCopies(nodes, node)));
 
-    Optional<Refusal> refusal = session.add(setOf(20 << 20), 0, PacedCallback.of(_ -> {}));
+    Optional<Refusal> refusal = session.add(setOf(mebibytes << 20), 0, PacedCallback.of(_ -> {}));
 
     assertThat(refusal.map(Refusal.TooLarge.class::cast).map(Refusal.TooLarge::what))
         .isEqualTo(Optional.of(Refusal.TooLarge.MEMORY).filter(_ -> refused));

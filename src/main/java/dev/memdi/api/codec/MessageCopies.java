@@ -17,6 +17,9 @@ public final class MessageCopies {
   /** These copies, and the leftovers of earlier messages. */
   public static final int COUNT = 8;
 
+  /** A leader may hold the values of three nodes at once, besides the copies of one. */
+  private static final int CONTENDED_VALUE = AT_ONCE + 2;
+
   /** A coordinator also holds the request, its effects and its messages to each shard. */
   private static final int COORDINATED = 10;
 
@@ -37,15 +40,15 @@ public final class MessageCopies {
   private MessageCopies() {}
 
   /**
-   * The copies that count for a large write. None count for one value that memdi 0.2 could store,
-   * so that a restore can always write it.
+   * The copies that count for a large write. One value that memdi 0.2 could store counts only under
+   * contention, so that a restore can always write it.
    *
    * @param oversized whether it is larger than a request of that release.
    * @param contended whether other nodes may begin such writes at the same time.
    */
   public static int bySize(long bytes, boolean oversized, boolean contended) {
     if (bytes <= EARLIER_VALUE && !oversized) {
-      return 0;
+      return contended ? CONTENDED_VALUE : 0;
     }
     return oversized || contended ? COUNT : AT_ONCE;
   }
