@@ -28,11 +28,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * Three nodes send each other large values: many with small heaps, and huge ones with large heaps.
  */
 @Tag("long")
+@Isolated("no node may miss a heartbeat")
 class LargeMessagesIT {
   private static final String SMALL = "s".repeat(100_000);
   private static final String LARGE = "l".repeat(1 << 20);

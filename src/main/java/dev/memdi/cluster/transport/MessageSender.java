@@ -73,6 +73,18 @@ public final class MessageSender {
     return admitted.test(address);
   }
 
+  /**
+   * Sends a reply that its receiver requests again if it is lost. Drops a large one while many
+   * bytes are in flight, since the replies to a slow node would otherwise fill the heap.
+   */
+  public <T> void sendUnlessCongested(ActorRef<T> to, T message, int sizeEstimate) {
+    if (sizeEstimate <= largestOrdinary || !to.path().address().hasGlobalScope()) {
+      send(to, message, sizeEstimate);
+    } else if (!transfers.isCongested() && !transfers.send(to, message, sizeEstimate)) {
+      send(to, message, sizeEstimate); // some node can't join fragments
+    }
+  }
+
   /** Sends a message that takes about {@code sizeEstimate} bytes. */
   public <T> void send(ActorRef<T> to, T message, int sizeEstimate) {
     Address node = to.path().address();

@@ -72,6 +72,12 @@ public final class Transfers implements Extension {
     return bytesByReceiver.isEmpty() ? 0 : bytesByReceiver.getOrDefault(to.path(), 0L);
   }
 
+  /** Whether the outgoing messages take an eighth of the heap. */
+  boolean isCongested() {
+    long bytes = bytesByReceiver.values().stream().mapToLong(Long::longValue).sum();
+    return bytes > Runtime.getRuntime().maxMemory() / 8;
+  }
+
   void count(ActorRef<?> to, long more) {
     bytesByReceiver.merge(to.path(), more, (a, b) -> a + b == 0 ? null : a + b);
   }

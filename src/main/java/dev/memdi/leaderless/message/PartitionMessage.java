@@ -24,6 +24,11 @@ public sealed interface PartitionMessage extends PartitionCommand {
   /** The name of the node that sends it. */
   String from();
 
+  default boolean isReadResponse() {
+    return (this instanceof Compressed compressed ? compressed.report() : this)
+        instanceof ReadResponse;
+  }
+
   /** The approximate size. */
   default int sizeEstimate() {
     long size =

@@ -262,7 +262,14 @@ public final class KeyspacePartitions {
   private static PartitionTransport transport(
       PartitionPlan plan, ActorLocator locator, MessageSender sender) {
     PeerSender<PartitionMessage> transport = new PeerSender<>(plan.actorName(), locator, sender);
-    return (address, message) -> transport.send(address, message, message.sizeEstimate());
+    return (address, message) -> {
+      // A quorum read ends with its fastest replicas, so nothing limits the responses of the rest.
+      if (message.isReadResponse()) {
+        transport.sendUnlessCongested(address, message, message.sizeEstimate());
+      } else {
+        transport.send(address, message, message.sizeEstimate());
+      }
+    };
   }
 
   private PartitionStorage storage(

@@ -24,12 +24,19 @@ final class PeerSender<M> {
   }
 
   void send(String address, M message, int sizeEstimate) {
-    if (!sender.maySendTo(address)) {
-      return;
+    if (sender.maySendTo(address)) {
+      sender.send(actorAt(address), message, sizeEstimate);
     }
-    sender.send(
-        known.computeIfAbsent(address, there -> locator.actorAt(there, path)),
-        message,
-        sizeEstimate);
+  }
+
+  /** See {@link MessageSender#sendUnlessCongested}. */
+  void sendUnlessCongested(String address, M message, int sizeEstimate) {
+    if (sender.maySendTo(address)) {
+      sender.sendUnlessCongested(actorAt(address), message, sizeEstimate);
+    }
+  }
+
+  private ActorRef<M> actorAt(String address) {
+    return known.computeIfAbsent(address, there -> locator.actorAt(there, path));
   }
 }

@@ -114,6 +114,27 @@ class MessageSenderTest {
   }
 
   @Test
+  void largeReplyIsDroppedWhileOthersFillTheHeap() {
+    ActorRef<Answers> to = there.receiverSeenFrom(here);
+    Transfers transfers = Transfers.of(here.kit.system());
+    long backlog = Runtime.getRuntime().maxMemory() / 4;
+    transfers.allow(true);
+    try {
+      transfers.count(here.receiver.getRef(), backlog);
+      here.post.sendUnlessCongested(to, answers(2 * MIB), 2 * MIB);
+      here.post.sendUnlessCongested(to, answers(100), 100);
+      transfers.count(here.receiver.getRef(), -backlog);
+      assertThat(there.receiver.receiveMessage(LONG)).isEqualTo(answers(100));
+
+      here.post.sendUnlessCongested(to, answers(MIB), MIB);
+    } finally {
+      transfers.allow(false);
+    }
+
+    assertThat(there.receiver.receiveMessage(LONG)).isEqualTo(answers(MIB));
+  }
+
+  @Test
   void messageAboveTheWindowArrivesInFragmentsOnceAllNodesCanJoinThem() {
     ActorRef<Answers> to = there.receiverSeenFrom(here);
     Answers first = answers(4 * MIB);
