@@ -19,12 +19,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * Three nodes store the union of large sorted sets, in one shard and over both. {@code
  * -Dmembers=5000000} chooses the size.
  */
 @Tag("long")
+@Isolated // it demands that no election happens
 class LongCommandIT {
   private static final int MEMBERS = Integer.getInteger("members", 1_000_000);
   private static final int SHARDS = 2;

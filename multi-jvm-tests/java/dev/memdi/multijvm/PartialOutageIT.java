@@ -12,6 +12,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import redis.clients.jedis.Connection;
@@ -20,6 +21,7 @@ import redis.clients.jedis.Protocol;
 
 /** A machine or a link drops all packets. The nodes that are left serve all commands. */
 @Tag("long")
+@Isolated // it demands recovery within seconds
 class PartialOutageIT {
   private static final CuttableWiring WIRING = new CuttableWiring();
   private static final int TIMEOUT_MILLIS = 30_000;

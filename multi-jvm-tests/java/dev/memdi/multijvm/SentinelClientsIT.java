@@ -29,6 +29,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.Isolated;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.JedisPoolConfig;
 import redis.clients.jedis.JedisSentinelPool;
@@ -40,6 +41,7 @@ import redis.clients.jedis.params.ClientKillParams;
  * others.
  */
 @Tag("long")
+@Isolated // it demands recovery within seconds
 class SentinelClientsIT {
   private static final String HOST = "127.0.0.1";
   private static final String SECRET = "a-secret-of-the-test";
