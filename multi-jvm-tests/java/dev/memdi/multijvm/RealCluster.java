@@ -7,6 +7,7 @@ import dev.memdi.api.Ack;
 import dev.memdi.api.NodeId;
 import dev.memdi.raft.core.ReplicaIdentity;
 import dev.memdi.testing.Await;
+import dev.memdi.testing.EventLoopChoice;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpResponse;
@@ -173,7 +174,9 @@ final class RealCluster
 
   @Override
   public void beforeAll(ExtensionContext tests) throws Exception {
-    folder = Path.of("target", "multi-jvm", tests.getRequiredTestClass().getSimpleName());
+    String name = tests.getRequiredTestClass().getSimpleName();
+    settings.putIfAbsent(EventLoopChoice.SETTING, Integer.toString(EventLoopChoice.of(name)));
+    folder = Path.of("target", "multi-jvm", name);
     delete(folder);
   }
 
