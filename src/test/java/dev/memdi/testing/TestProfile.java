@@ -16,9 +16,14 @@ public final class TestProfile {
 
   /**
    * Returns the first seed of simulations that must pass with every seed. It is 1, unless {@code
-   * -Dtest.seed} names another. CI derives one from the commit.
+   * -Dtest.seed} names another. CI derives one from the commit for its slices.
    */
   public static long firstSeed() {
     return Long.getLong("test.seed", 1);
+  }
+
+  /** Returns whether jqwik draws its own seeds: in the full profile, unless a seed is given. */
+  static boolean drawsSeeds() {
+    return isFull() && Long.getLong("test.seed") == null;
   }
 }
