@@ -92,7 +92,8 @@
     <!-- The default build. The profiles at the end of this file add the rest. -->
     <test.excluded>long, soak</test.excluded>
     <test.full>false</test.full>
-    <test.progress>false</test.progress>
+    <!-- Tells BuildSummary which JVMs belong to one build. -->
+    <test.build>${maven.build.timestamp}</test.build>
     <test.logs.to-file>true</test.logs.to-file>
     <lint.skip>true</lint.skip>
     <packaging.skip>true</packaging.skip>
@@ -116,6 +117,9 @@
          under virtual time; Serial GC because the tests share few cores with Maven. It leaves no
          garbage in a full collection, since some tests measure the heap. -->
     <test.jvm.options>--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED --add-opens java.base/java.lang=ALL-UNNAMED --add-opens java.base/java.util.concurrent=ALL-UNNAMED -XX:+UseSerialGC -XX:MarkSweepDeadRatio=0 -Xmx4g</test.jvm.options>
+    <!-- Each collection stops both threads of tests, and a heap that grows needs many. Only Linux has
+         huge pages. -->
+    <test.jvm.heap>-Xms3g -XX:MetaspaceSize=512m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</test.jvm.heap>
     <test.jvm.c1>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</test.jvm.c1>
   </properties>
 
@@ -715,7 +719,11 @@
             <!-- It is over before optimised code pays for itself. -->
             <arg>-J-XX:TieredStopAtLevel=1</arg>
             <arg>-J-XX:+UseSerialGC</arg>
-            <arg>-J-Xms512m</arg>
+            <arg>-J-Xms1g</arg>
+            <arg>-J-XX:ReservedCodeCacheSize=240m</arg>
+            <!-- Only Linux has huge pages. -->
+            <arg>-J-XX:+IgnoreUnrecognizedVMOptions</arg>
+            <arg>-J-XX:+UseTransparentHugePages</arg>
           </compilerArgs>
         </configuration>
         <!-- The linters compile the sources a second time, into target/lint. So a build without them
@@ -817,7 +825,6 @@
           <!-- With several JVMs, Surefire would load the test classes in Maven's own, which may be too
                old for them. -->
           <forkCount>1</forkCount>
-          <printSummary>${test.progress}</printSummary>
           <!-- Logs go to target/surefire-reports. -->
           <redirectTestOutputToFile>${test.logs.to-file}</redirectTestOutputToFile>
           <environmentVariables>
@@ -826,6 +833,7 @@
           </environmentVariables>
           <systemPropertyVariables>
             <test.full>${test.full}</test.full>
+            <test.build>${test.build}</test.build>
             <memdi.log.level>WARN</memdi.log.level>
             <logback.configurationFile>dev/memdi/logback.xml</logback.configurationFile>
           </systemPropertyVariables>
@@ -835,7 +843,7 @@
           <execution>
             <id>default-test</id>
             <configuration>
-              <argLine>${test.jvm.options}</argLine>
+              <argLine>${test.jvm.options} ${test.jvm.heap}</argLine>
               <excludedGroups>cluster, ${test.excluded}</excludedGroups>
               <properties>
                 <configurationParameters>${test.parallel}</configurationParameters>
@@ -870,10 +878,10 @@
                the nodes. -->
           <argLine>${test.jvm.options} ${test.jvm.c1}</argLine>
           <excludedGroups>${test.excluded}</excludedGroups>
-          <printSummary>${test.progress}</printSummary>
           <redirectTestOutputToFile>${test.logs.to-file}</redirectTestOutputToFile>
           <systemPropertyVariables>
             <test.full>${test.full}</test.full>
+            <test.build>${test.build}</test.build>
             <logback.configurationFile>dev/memdi/logback.xml</logback.configurationFile>
             <memdi.jar>${project.build.directory}/${project.build.finalName}.jar</memdi.jar>
             <memdi.version>${project.version}</memdi.version>
@@ -1240,7 +1248,6 @@
         <test.processes.parallel>${test.parallel}</test.processes.parallel>
         <test.excluded>soak</test.excluded>
         <test.full>true</test.full>
-        <test.progress>true</test.progress>
       </properties>
     </profile>
     <!-- One slice of the long tests, as slices.txt lists them: mvn verify -Dslice=3 -->
@@ -1255,7 +1262,6 @@
         <start-cache.skip>false</start-cache.skip>
         <test.excluded>soak</test.excluded>
         <test.full>true</test.full>
-        <test.progress>true</test.progress>
       </properties>
     </profile>
     <!-- The first slice has the tests of the packages. -->
@@ -1281,7 +1287,6 @@
       </activation>
       <properties>
         <test.excluded>soak</test.excluded>
-        <test.progress>true</test.progress>
         <test.logs.to-file>false</test.logs.to-file>
       </properties>
     </profile>
@@ -1303,7 +1308,6 @@
       <properties>
         <test>SoakTest</test>
         <test.excluded>long</test.excluded>
-        <test.progress>true</test.progress>
         <test.logs.to-file>false</test.logs.to-file>
       </properties>
     </profile>

@@ -199,7 +199,7 @@ class ZoneFindingsTest {
 
   @Test
   void checkThatReadsAssignmentsIsNoticed() {
-    new PlantedBug("reads assignments in place of voters", "WarnsOfZoneLoss", 0)
+    new PlantedBug("reads assignments in place of voters", "WarnsOfZoneLoss", 1)
         .assertCaught(SEEDS, seed -> checkRandomShard(seed, true));
   }
 }

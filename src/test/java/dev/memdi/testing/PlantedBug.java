@@ -26,8 +26,8 @@ public record PlantedBug(String name, String check, long notedSeed) {
 
   /**
    * Runs the noted seed first, and then the seeds below {@code seeds} until the check fails. A
-   * change of the product can shift all schedules. The test then takes longer, and prints the seed
-   * to note.
+   * change of the product can shift all schedules. The test then takes longer, and the summary of
+   * the build names the seed to note.
    */
   public void assertCaught(long seeds, LongConsumer run) {
     Map<Long, Throwable> others = new TreeMap<>();
@@ -38,8 +38,9 @@ public record PlantedBug(String name, String check, long notedSeed) {
       } catch (AssertionError | RuntimeException failure) {
         if (isFromCheck(failure)) {
           if (seed != notedSeed) {
-            System.out.printf(
-                "Note seed %d instead of %d for the bug: %s%n", seed, notedSeed, name);
+            BuildSummary.note(
+                "Stale seed: note %d instead of %d for the bug: %s"
+                    .formatted(seed, notedSeed, name));
           }
           return;
         }
