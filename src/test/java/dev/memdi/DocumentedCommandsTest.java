@@ -6,8 +6,10 @@ import dev.memdi.documents.ShellPage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.MatchResult;
@@ -15,6 +17,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import picocli.CommandLine;
 
 /**
  * Every command that the documentation shows is run by a test, or stands in not-run.txt with the
@@ -89,6 +92,7 @@ class DocumentedCommandsTest {
 
   @Test
   void theOptionsOfEveryCommandExist() throws Exception {
+    Map<List<String>, CommandLine> parsers = new HashMap<>(); // they are slow to build
     for (Path page : pages()) {
       for (String command : ShellPage.commands(page)) {
         String line = command.replace("\\\n", " ").replaceAll("\\d?>+\\S+", "");
@@ -98,12 +102,17 @@ class DocumentedCommandsTest {
                   .results()
                   .map(word -> word.group().replace("'", ""))
                   .toArray(String[]::new);
-          assertThat(Main.commandLine(_ -> {}, arguments).parseArgs(arguments).errors())
-              .as(page + ": " + command)
-              .isEmpty();
+          CommandLine parser =
+              parsers.computeIfAbsent(choice(arguments), _ -> Main.commandLine(_ -> {}, arguments));
+          assertThat(parser.parseArgs(arguments).errors()).as(page + ": " + command).isEmpty();
         }
       }
     }
+  }
+
+  /** Returns the words by which {@link Main} chooses the subcommands that it builds. */
+  private static List<String> choice(String[] arguments) {
+    return Stream.of(arguments).limit(arguments[0].equals("cli") ? 2 : 1).toList();
   }
 
   @Test

@@ -25,6 +25,7 @@ import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A node that keeps its cached catalog in a file. */
@@ -100,6 +101,7 @@ class CatalogFileWriterTest {
   }
 
   @Test
+  @Tag("long")
   void aNodeGoesOnFromItsCacheAndHearsWhatItMissed() {
     OneShardRouter router = new OneShardRouter();
     set(router, "node/a");
@@ -116,6 +118,7 @@ class CatalogFileWriterTest {
 
   /** As when a catalog in memory was lost: its revisions start again. */
   @Test
+  @Tag("long")
   void aCacheOfAnEarlierLifeOfTheCatalogIsNotUsed() {
     OneShardRouter earlier = new OneShardRouter();
     set(earlier, "node/gone");

@@ -106,6 +106,7 @@ class NodeConnectionTest {
   }
 
   @Test
+  @Tag("long")
   void clientWaitsWhileTheNodeChecksItsPassword() throws Exception {
     try (SilentNode node =
         new SilentNode(ServerSocketFactory.getDefault(), Duration.ofMillis(2500))) {
@@ -148,6 +149,7 @@ class NodeConnectionTest {
   }
 
   @Test
+  @Tag("long")
   void connectionIsNotIdleWhileItSendsACall() throws Exception {
     try (SilentNode node = new SilentNode(ServerSocketFactory.getDefault())) {
       for (int round = 0; round < 100; round++) {

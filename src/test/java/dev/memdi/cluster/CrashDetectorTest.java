@@ -40,6 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(120)
 @Tag("cluster")
+@Tag("long")
 class CrashDetectorTest {
   private static final ActorTestKit KIT = ActorTestKit.create();
   private static final NodeId SELF = new NodeId("self", 1);

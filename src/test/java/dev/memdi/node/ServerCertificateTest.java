@@ -41,6 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A node with a second certificate, which is for servers only, and from another CA. */
 @Tag("cluster")
 @Timeout(120)
+@Tag("long")
 class ServerCertificateTest {
   private static final double DAY = Duration.ofDays(1).toSeconds();
 

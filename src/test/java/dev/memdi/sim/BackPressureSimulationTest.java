@@ -33,6 +33,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 
@@ -115,6 +116,7 @@ class BackPressureSimulationTest {
   }
 
   @Test
+  @Tag("long")
   void newReplicaNeedsOneSnapshotUnderLoad() {
     write(3 * MEMORY);
     replaceFollower(Duration.ofMillis(200));
@@ -129,6 +131,7 @@ class BackPressureSimulationTest {
 
   /** The heap has room for a fraction of the writes that arrive meanwhile. */
   @Test
+  @Tag("long")
   void longCopyHoldsNoWriteForLong() {
     write(3 * MEMORY);
     replaceFollower(Duration.ofMillis(1200));
@@ -166,6 +169,7 @@ class BackPressureSimulationTest {
   }
 
   @Test
+  @Tag("long")
   void stuckReceiverDelaysWritesOnlyOnce() {
     write(MEMORY);
     replaceFollower(FOR_EVER);

@@ -5,6 +5,7 @@ import dev.memdi.leaderless.core.LeaderlessRules;
 import dev.memdi.leaderless.core.version.DotSet;
 import dev.memdi.testing.PlantedBug;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -46,18 +47,21 @@ class DeletedHashesTest {
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
+  @Tag("long")
   void fieldsAreDeletedByAWriteEach(long seed) {
     play(run(seed).rules(LeaderlessRules.SOUND));
   }
 
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
+  @Tag("long")
   void replicasMoveFromNodeToNode(long seed) {
     play(run(seed).nodes(5).copies(3));
   }
 
   @ParameterizedTest
   @EnumSource(names = {"SYNC", "ASYNC"})
+  @Tag("long")
   void disksHaveIt(Durability durability) {
     Seeds.fixed(1, 2).forEach(seed -> play(run(seed).on(new LeaderlessDisks(durability))));
   }

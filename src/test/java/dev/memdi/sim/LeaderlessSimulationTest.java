@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -74,6 +75,7 @@ class LeaderlessSimulationTest {
   /** Two more nodes join while it goes on. */
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
+  @Tag("long")
   void nodesThatJoinGetEverything(long seed) {
     try (LeaderlessCluster cluster = new LeaderlessCluster(LeaderlessRun.of(seed).nodes(5))) {
       cluster.run();

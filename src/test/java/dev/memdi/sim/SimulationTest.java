@@ -21,7 +21,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Execution(ExecutionMode.CONCURRENT)
 class SimulationTest {
   private static final Coverage COVERAGE = new Coverage();
-  private static final int QUICK_SEEDS = 3;
+  private static final int QUICK_SEEDS = 1;
+  private static final int NEW_SEEDS = 3;
   private static final int ALL_SEEDS = 120;
 
   static LongStream seeds() {
@@ -34,7 +35,7 @@ class SimulationTest {
 
   /** The fixed seeds take all rare paths. The seeds of the build try new schedules. */
   private static LongStream withNewSeeds(LongStream fixed) {
-    return LongStream.concat(fixed, Seeds.any(QUICK_SEEDS, QUICK_SEEDS)).distinct();
+    return LongStream.concat(fixed, Seeds.any(QUICK_SEEDS, NEW_SEEDS)).distinct();
   }
 
   @ParameterizedTest(name = "seed {0}")

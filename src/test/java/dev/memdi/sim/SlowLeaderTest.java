@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.sim.engine.SimNode;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -11,6 +12,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * A shard's preferred leader pauses every few seconds. The others elect a new leader each time, and
  * each transfer back exposes the clients to the next pause.
  */
+@Tag("long")
 class SlowLeaderTest {
   private static final int PAUSES = 12;
   private static final Duration BETWEEN = Duration.ofSeconds(6);

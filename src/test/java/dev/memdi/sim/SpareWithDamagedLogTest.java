@@ -6,6 +6,7 @@ import dev.memdi.sim.engine.RunTrace;
 import dev.memdi.sim.engine.SimNode;
 import dev.memdi.sim.engine.World;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -13,6 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * A quarantined log is deleted even if its replica never recovers, because all replicas of its
  * shards are on other nodes.
  */
+@Tag("long")
 class SpareWithDamagedLogTest {
   private static final Duration WITHIN = Duration.ofSeconds(30);
   private static final Duration AT_ONCE = Duration.ofMillis(200);

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(120)
 @Tag("cluster")
+@Tag("long")
 class RemotingEndTest {
   /** As remoting does at times: the actor system can't end before its connection has. */
   static final class Waiting extends AbstractActor {

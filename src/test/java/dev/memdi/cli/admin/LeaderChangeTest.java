@@ -40,6 +40,7 @@ class LeaderChangeTest {
   }
 
   @Test
+  @Tag("long")
   void statusReportsAProblemThatLasts() {
     answer("/cluster/health", UNWELL, UNWELL);
 

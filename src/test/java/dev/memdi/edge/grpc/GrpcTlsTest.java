@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.time.Instant;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -80,6 +81,7 @@ class GrpcTlsTest extends GrpcEdgeFixture {
   }
 
   @Test
+  @Tag("long")
   void replacedCertificateIsShownWithoutARestart() throws IOException {
     assertThat(daysOfShown()).isEqualTo(29);
     certificates.issueServer(Duration.ofDays(60));

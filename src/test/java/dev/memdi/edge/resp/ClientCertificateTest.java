@@ -53,6 +53,7 @@ class ClientCertificateTest {
 
   /** Its last words arrive while its certificate is checked. */
   @Test
+  @Tag("long")
   void clientThatClosesItsSideAtOnceGetsItsAnswer() throws Exception {
     SSLSocketFactory sockets = certificates.client("shop").getSocketFactory();
     for (int i = 0; i < 20; i++) {

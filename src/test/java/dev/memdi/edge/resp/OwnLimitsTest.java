@@ -63,7 +63,6 @@ class OwnLimitsTest {
       strings = {
         "SETBIT {n}b 100000000 1",
         "SETRANGE {n}b 2000000 x",
-        "HRANDFIELD {n}h -9000000",
         "HSCAN {n}h 123456",
         "SET LONG 1",
         "SWAPDB 0 1",
@@ -80,6 +79,12 @@ class OwnLimitsTest {
     assertThat(exec("INCR n", refused.replace("LONG", "k".repeat(2000)), "INCR n"))
         .startsWith("-EXECABORT ");
     assertThat(client.call("GET", "n")).isEqualTo("nil");
+  }
+
+  @Test
+  @Tag("long")
+  void millionsOfRandomFieldsUndoTheirTransaction() {
+    refusedCommandUndoesItsTransaction("HRANDFIELD {n}h -9000000");
   }
 
   @Test

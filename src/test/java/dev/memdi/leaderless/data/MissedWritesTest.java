@@ -19,6 +19,7 @@ import dev.memdi.leaderless.message.PartitionSerializer;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A node that was away gets what it has missed, and little else. */
@@ -84,6 +85,7 @@ class MissedWritesTest {
   }
 
   @Test
+  @Tag("long")
   void nodeThatWasAwayGetsOnlyTheKeysThatHaveChanged() {
     write(KEYS);
     repair();

@@ -99,6 +99,7 @@ class RegistryClientTest {
   }
 
   @Test
+  @Tag("long")
   void namesARegistryThatDoesNotAnswer() throws IOException, Exception {
     assertThat(ask(new Address("127.0.0.1", Ports.free())).problem().orElseThrow())
         .contains("nothing listens");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.memdi.testing.TestProfile;
 import java.util.Locale;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -39,6 +40,7 @@ class PlacementSimulationTest {
   }
 
   @Test
+  @Tag("long")
   void thousandNodesComeToRestWhenSomeJoinAndSomeDie() {
     PlacementSimulation world =
         PlacementScenario.cluster(

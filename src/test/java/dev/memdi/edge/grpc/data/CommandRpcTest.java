@@ -87,6 +87,7 @@ class CommandRpcTest extends GrpcEdgeFixture {
   }
 
   @Test
+  @Tag("long")
   void blockingCommandRepliesAtTheTimeoutOfTheNode() {
     RunCommandResponse response = run("BLPOP never 0");
     waits.calls.clear();

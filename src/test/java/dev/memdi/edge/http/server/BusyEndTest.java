@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(120)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("cluster")
+@Tag("long")
 class BusyEndTest {
   private static final int PIPELINE = 120;
 

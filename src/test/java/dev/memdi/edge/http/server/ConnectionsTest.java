@@ -28,6 +28,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import org.apache.pekko.http.javadsl.settings.ServerSettings;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -227,6 +228,7 @@ public class ConnectionsTest extends HttpEdgeFixture {
   }
 
   @Test
+  @Tag("long")
   void anIdleConnectionIsClosed() throws Exception {
     try (RawHttpClient client = client()) {
       client.send(RawHttpClient.GET);
@@ -236,6 +238,7 @@ public class ConnectionsTest extends HttpEdgeFixture {
   }
 
   @Test
+  @Tag("long")
   void aWatchThatShowsLifeIsNotIdle() throws Exception {
     try (RawHttpClient client = client()) {
       client.send("GET /watch HTTP/1.1\r\nHost: a\r\n\r\n");
