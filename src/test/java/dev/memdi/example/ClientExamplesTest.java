@@ -31,7 +31,6 @@ import org.junit.jupiter.api.Timeout;
 /** The examples of the pages on the Java client and on frameworks work with the test kit, too. */
 @SharesClusters
 @Tag("cluster")
-@Tag("long")
 class ClientExamplesTest {
   private final MemdiTestKit cluster = SharedClusters.threeNodes().nodes();
 
