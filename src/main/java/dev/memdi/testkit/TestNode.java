@@ -110,9 +110,16 @@ final class TestNode {
     }
   }
 
-  /** The URI of a port that is open, or was before the node ended. */
+  /** The URI of a port that is open, or that the restart of the node will open. */
   URI uri(Protocol protocol, String scheme) {
     InetSocketAddress bound = clientAddresses.get(protocol);
+    int port = config.getInt(Sandbox.key(protocol.listener(), "port"));
+    if (bound == null
+        && port != 0
+        && config.getBoolean(Sandbox.key(protocol.listener(), "enabled"))) {
+      bound =
+          new InetSocketAddress(config.getString(Sandbox.key(protocol.listener(), "host")), port);
+    }
     if (bound == null) {
       throw new IllegalStateException(
           isRunning()

@@ -61,6 +61,18 @@ class MemdiClusterTest {
 
     @RegisterExtension final MemdiCluster memdi = MemdiCluster.ofNodes(1);
 
+    @Test
+    void killedNodeTellsTheAddressOfItsRestart() {
+      memdi.kill(0);
+      URI redis = memdi.redisUri(0);
+
+      memdi.restart(0);
+
+      try (Jedis jedis = new Jedis(redis, 60_000)) {
+        assertThat(jedis.ping()).isEqualTo("PONG");
+      }
+    }
+
     @RepeatedTest(2)
     void eachTestGetsItsOwnCluster() {
       assertThat(memdi.keyValues(0).texts().increment("visits", 1)).isEqualTo(1);
