@@ -27,6 +27,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
@@ -44,6 +46,8 @@ import org.apache.pekko.stream.javadsl.Sink;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The start by configuration, and the adapters beside those of Pekko Persistence. */
 @Tag("cluster")
@@ -51,6 +55,11 @@ import org.junit.jupiter.api.Test;
 @SharesClusters
 class AdaptersTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
+  private static final Duration LEASE = Duration.ofSeconds(6);
+  private static final String NO_PLUGINS =
+      """
+      pekko.persistence { journal.plugin = "", snapshot-store.plugin = "", state.plugin = "" }
+      """;
 
   private final List<ActorSystem<?>> systems = new ArrayList<>();
 
@@ -150,12 +159,31 @@ class AdaptersTest {
   void wrongSetupNamesWhatIsWrong() {
     assertThatThrownBy(() -> start(Applications.OWN_NODE + "memdi.cluster.shard = 3"))
         .hasStackTraceContaining("did you mean memdi.cluster.shards");
-    var plain = start("");
+    var plain = start(NO_PLUGINS);
     String line = "pekko.actor.typed.extensions += \"dev.memdi.pekko.MemdiNode\"";
     assertThatThrownBy(() -> Memdi.get(plain)).hasMessageContaining(line);
     assertThatThrownBy(() -> lease(plain, "l", "a")).hasStackTraceContaining(line);
     var unreached = start(url(Ports.free()));
     assertThat(await(new MemdiReadinessCheck(Adapter.toClassic(unreached)).get())).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"journal", "snapshot-store", "state"})
+  void pluginWithoutANodeFailsTheStart(String kind) {
+    String plugin = "pekko.persistence.%s.plugin = memdi-cluster-%s".formatted(kind, kind);
+
+    assertThatThrownBy(() -> start(NO_PLUGINS + plugin))
+        .hasMessageContaining("pekko.actor.typed.extensions += \"dev.memdi.pekko.MemdiNode\"");
+  }
+
+  @Test
+  void refusedKeyspaceStopsAnApplicationWithoutEntities() {
+    var system =
+        start(Applications.OWN_NODE + "memdi.keyspaces = [{ name = default, ack = leader }]");
+
+    assertThat(system.getWhenTerminated()).succeedsWithin(TIMEOUT);
+    assertThat(CoordinatedShutdown.get(system).getShutdownReason())
+        .hasValueSatisfying(reason -> assertThat(reason).hasToString("MEMDI_KEYSPACE_REFUSED"));
   }
 
   @Test
@@ -190,22 +218,40 @@ class AdaptersTest {
 
   @Test
   void holderThatIsCutOffLearnsOfItsLossBeforeAnotherHasTheLease() {
+    checkOneHolder(Runnable::run);
+  }
+
+  @Test
+  void plantedCallbackAfterTheTtlIsCaught() {
+    Executor late = CompletableFuture.delayedExecutor(LEASE.toSeconds(), TimeUnit.SECONDS);
+
+    assertThatThrownBy(() -> checkOneHolder(late)).hasMessageContaining("a lease has one holder");
+  }
+
+  /** Cuts the holder off. Its callback reaches it through {@code delivery}. */
+  private void checkOneHolder(Executor delivery) {
     ClientCluster cluster = SharedClusters.threeNodes();
-    var system = start(url(cluster.ports().getFirst()) + "memdi-lease.heartbeat-timeout = 6s");
+    var system =
+        start(
+            url(cluster.ports().getFirst())
+                + "memdi-lease.heartbeat-timeout = "
+                + LEASE.toMillis());
     Lease one = lease(system, "l", "one");
     Lease other = lease(system, "l", "other");
     CompletableFuture<String> lost = new CompletableFuture<>();
     assertThat(await(other.acquire())).isTrue();
     assertThat(await(one.acquire())).isFalse();
     assertThat(await(other.release())).isTrue();
-    assertThat(await(one.acquire(_ -> lost.complete(Thread.currentThread().getName())))).isTrue();
+    Runnable learn = () -> lost.complete(Thread.currentThread().getName());
+    assertThat(await(one.acquire(_ -> delivery.execute(learn)))).isTrue();
     assertThat(one.checkLease() && !other.checkLease()).isTrue();
 
     cluster.relays().forEach(relay -> relay.silence(true));
 
     KeyValues inside = cluster.nodes().keyValues(0);
     Await.that("the lease to expire", () -> !await(inside.contains(Key.utf8("pekko:lease:l"))));
-    assertThat(lost.getNow("not called")).contains("default-dispatcher");
+    assertThat(lost).as("a lease has one holder").isDone();
+    assertThat(lost.join()).contains("default-dispatcher");
     assertThat(one.checkLease()).isFalse();
   }
 
@@ -237,7 +283,7 @@ class AdaptersTest {
 
   @Test
   void watchGivesASlowStreamEachChange() {
-    var system = start("");
+    var system = start(NO_PLUGINS);
     KeyValues store = SharedClusters.oneNode().keyValues(0);
     var both =
         MemdiSources.watch(store, Bytes.utf8("w")).toMat(Sink.queue(), Keep.both()).run(system);
@@ -252,7 +298,7 @@ class AdaptersTest {
 
   @Test
   void consumerGetsItsUnacknowledgedEntriesAgainAndThenNewOnes() {
-    var system = start("");
+    var system = start(NO_PLUGINS);
     Streams streams = SharedClusters.oneNode().keyValues(0).streams();
     Key key = Key.utf8("jobs");
     Map<Bytes, Bytes> job = Map.of(Bytes.utf8("f"), Bytes.utf8("v"));
