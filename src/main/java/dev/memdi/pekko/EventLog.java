@@ -5,11 +5,14 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.ReplyValue;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.stream.Collectors;
 
 /**
@@ -17,34 +20,62 @@ import java.util.stream.Collectors;
  * persistence IDs. Entry N of a stream has the ID {@code 0-N}. A stream refuses an ID that is not
  * above its last one, also after a deletion. That is the condition of each write.
  */
-record EventLog(StoreCommands commands, KeyNames keys) {
+final class EventLog {
   static final String EVENT = "event";
   static final String PERSISTENCE_ID = "id";
   static final String SEQUENCE_NR = "seq";
 
   /**
-   * A script keeps its writes after an error, so nothing may fail after the first one. The keys are
-   * the entity's stream, that of the IDs, and those of the tags. After the persistence ID, each
-   * event has three arguments: its number, its bytes, and the positions of its tags' keys.
+   * Stores the writes of several entities, and returns the error of each, or "". A script keeps its
+   * changes after an error, so only the first event of a write may fail. The keys are the streams
+   * of the tags, of the IDs, and of each entity. The arguments are the number of tags, and each
+   * write's persistence ID and number of events. After these, each event has its number, its bytes,
+   * and the positions of its tags.
    */
   static final String APPEND =
       """
-      local isNew = redis.call('exists', KEYS[1]) == 0
-      for i = isNew and 2 or 3, #KEYS do
-        redis.call('xlen', KEYS[i])
-        if not redis.acl_check_cmd('xadd', KEYS[i], '*', 'id', '') then
-          return redis.error_reply('NOPERM this user may not write ' .. KEYS[i])
+      local ids, at, errors = ARGV[1] + 1, 2, {}
+      for k = 1, ids do
+        redis.call('xlen', KEYS[k])
+        if not redis.acl_check_cmd('xadd', KEYS[k], '*', 'id', '') then
+          return redis.error_reply('NOPERM this user may not write ' .. KEYS[k])
         end
       end
-      for i = 2, #ARGV, 3 do
-        redis.call('xadd', KEYS[1], '0-' .. ARGV[i], 'event', ARGV[i + 1])
-        for tag in string.gmatch(ARGV[i + 2], '%d+') do
-          redis.call('xadd', KEYS[tonumber(tag)], '0-*', 'id', ARGV[1], 'seq', ARGV[i], 'event', ARGV[i + 1])
+      for k = ids + 1, #KEYS do
+        local id, first, add = ARGV[at], at + 2, redis.pcall
+        local isNew = redis.call('exists', KEYS[k]) == 0
+        at, errors[k - ids] = first + 3 * ARGV[at + 1], ''
+        for i = first, at - 1, 3 do
+          local added = add('xadd', KEYS[k], '0-' .. ARGV[i], 'event', ARGV[i + 1])
+          if added.err then errors[k - ids] = added.err break end
+          if isNew then redis.call('xadd', KEYS[ids], '0-*', 'id', id) end
+          add, isNew = redis.call, false
+          for tag in string.gmatch(ARGV[i + 2], '%d+') do
+            redis.call('xadd', KEYS[tonumber(tag)], '0-*', 'id', id, 'seq', ARGV[i], 'event', ARGV[i + 1])
+          end
         end
       end
-      if isNew then redis.call('xadd', KEYS[2], '0-*', 'id', ARGV[1]) end
-      return 1
+      return errors
       """;
+
+  /** A request with more bytes of events has only one atomic write. */
+  static final int MAX_BYTES = 256 << 10;
+
+  private final StoreCommands commands;
+  private final KeyNames keys;
+  private final Executor afterBurst;
+  private final Map<List<String>, Group> gathering = new HashMap<>(); // guarded by this
+
+  EventLog(StoreCommands commands, KeyNames keys) {
+    this(commands, keys, Runnable::run);
+  }
+
+  /** Writes with the same tags share a script until {@code afterBurst} runs the task to send it. */
+  EventLog(StoreCommands commands, KeyNames keys, Executor afterBurst) {
+    this.commands = commands;
+    this.keys = keys;
+    this.afterBurst = afterBurst;
+  }
 
   record Event(long sequenceNr, Bytes stored, List<String> tags) {}
 
@@ -74,25 +105,76 @@ record EventLog(StoreCommands commands, KeyNames keys) {
                 : CompletableFuture.completedStage(reply));
   }
 
-  private CompletionStage<ReplyValue> appendByScript(String persistenceId, List<Event> events) {
+  private synchronized CompletionStage<ReplyValue> appendByScript(
+      String persistenceId, List<Event> events) {
     List<String> tags = events.stream().flatMap(event -> event.tags.stream()).distinct().toList();
-    List<Object> arguments = new ArrayList<>();
-    for (Event event : events) {
-      String positions =
-          event.tags.stream()
-              .map(tag -> Integer.toString(3 + tags.indexOf(tag)))
-              .collect(Collectors.joining(" "));
-      arguments.addAll(List.of(event.sequenceNr, event.stored, positions));
+    Group open = gathering.get(tags);
+    if (open != null && open.bytes + sizeOf(events) <= MAX_BYTES) {
+      return open.add(persistenceId, events);
     }
-    return commands.call(
-        "EVAL",
-        APPEND,
-        2 + tags.size(),
-        keys.events(persistenceId),
-        keys.persistenceIds(),
-        tags.stream().map(keys::tag).toList(),
-        KeyNames.escape(persistenceId),
-        arguments);
+    Group group = new Group(tags);
+    gathering.put(tags, group);
+    CompletionStage<ReplyValue> stored = group.add(persistenceId, events);
+    afterBurst.execute(group::send);
+    return stored;
+  }
+
+  static long sizeOf(List<Event> events) {
+    return events.stream().mapToLong(event -> event.stored.length()).sum();
+  }
+
+  /** The writes of one script. They have the same tags, so a faulty tag fails no other write. */
+  private final class Group {
+    private final List<String> tags;
+    private final List<Bytes> streams = new ArrayList<>();
+    private final List<Object> arguments = new ArrayList<>();
+    private final CompletableFuture<Void> closed = new CompletableFuture<>();
+    private final CompletionStage<ReplyValue> errors = closed.thenCompose(_ -> call());
+    private long bytes;
+
+    Group(List<String> tags) {
+      this.tags = tags;
+    }
+
+    CompletionStage<ReplyValue> add(String persistenceId, List<Event> events) {
+      int position = streams.size();
+      streams.add(keys.events(persistenceId));
+      bytes += sizeOf(events);
+      arguments.addAll(List.of(KeyNames.escape(persistenceId), events.size()));
+      for (Event event : events) {
+        String positions =
+            event.tags.stream()
+                .map(tag -> Integer.toString(1 + tags.indexOf(tag)))
+                .collect(Collectors.joining(" "));
+        arguments.addAll(List.of(event.sequenceNr, event.stored, positions));
+      }
+      return errors.thenApply(reply -> {
+        Bytes error = StoreCommands.bytes(StoreCommands.items(reply).get(position));
+        if (!error.isEmpty()) {
+          throw new StoreCommands.CommandFailedException(error.utf8());
+        }
+        return reply;
+      });
+    }
+
+    void send() {
+      synchronized (EventLog.this) {
+        gathering.remove(tags, this);
+      }
+      closed.complete(null);
+    }
+
+    private CompletionStage<ReplyValue> call() {
+      return commands.call(
+          "EVAL",
+          APPEND,
+          tags.size() + 1 + streams.size(),
+          tags.stream().map(keys::tag).toList(),
+          keys.persistenceIds(),
+          streams,
+          tags.size(),
+          arguments);
+    }
   }
 
   /** The highest number that a stream has ever had; 0 if there is no such stream. */
@@ -105,7 +187,8 @@ record EventLog(StoreCommands commands, KeyNames keys) {
           return numberOf(StoreCommands.bytes(pairs.get(name + 1)).utf8());
         })
         .exceptionallyCompose(failure ->
-            errorOf(failure).filter(line -> line.contains("no such key")).isPresent()
+            // Also as an unknown outcome, which the client reports if it has repeated the command.
+            String.valueOf(failure.getMessage()).endsWith("ERR no such key")
                 ? CompletableFuture.completedStage(0L)
                 : CompletableFuture.failedStage(failure));
   }

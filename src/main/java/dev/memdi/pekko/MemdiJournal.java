@@ -10,14 +10,19 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.apache.pekko.actor.ActorRef;
+import org.apache.pekko.actor.NoSerializationVerificationNeeded;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.japi.pf.ReceiveBuilder;
 import org.apache.pekko.persistence.AtomicWrite;
 import org.apache.pekko.persistence.PersistentRepr;
 import org.apache.pekko.persistence.journal.Tagged;
 import org.apache.pekko.persistence.journal.japi.AsyncWriteJournal;
+import scala.PartialFunction;
 import scala.concurrent.Future;
 import scala.jdk.javaapi.CollectionConverters;
+import scala.runtime.BoxedUnit;
 
 /**
  * The plugin {@code memdi-cluster-journal}: a replicated journal. Only an event that can't be
@@ -34,7 +39,16 @@ public final class MemdiJournal extends AsyncWriteJournal {
 
   public MemdiJournal(Config config) {
     connection = new KeyspaceConnection(system, config);
-    log = new EventLog(connection, connection.keys);
+    ActorRef self = self();
+    log = new EventLog(connection, connection.keys, send -> self.tell(new Send(send), self));
+  }
+
+  /** Waits in the mailbox behind the writes that have arrived, so that they share a request. */
+  private record Send(Runnable task) implements NoSerializationVerificationNeeded {}
+
+  @Override
+  public PartialFunction<Object, BoxedUnit> receivePluginInternal() {
+    return ReceiveBuilder.create().match(Send.class, send -> send.task.run()).build().onMessage();
   }
 
   /** The writes of one call come from one actor. None is tried after one that has failed. */
@@ -122,8 +136,6 @@ public final class MemdiJournal extends AsyncWriteJournal {
 
   /** Consecutive atomic writes that go into one request. */
   private static final class WriteBatch {
-    private static final int MAX_BYTES = 256 << 10;
-
     final String persistenceId;
     final List<EventLog.Event> events = new ArrayList<>();
     private long bytes;
@@ -133,10 +145,10 @@ public final class MemdiJournal extends AsyncWriteJournal {
     }
 
     static void add(String persistenceId, List<EventLog.Event> events, List<WriteBatch> batches) {
-      long size = events.stream().mapToLong(event -> event.stored().length()).sum();
+      long size = EventLog.sizeOf(events);
       if (batches.isEmpty()
           || !batches.getLast().persistenceId.equals(persistenceId)
-          || batches.getLast().bytes + size > MAX_BYTES) {
+          || batches.getLast().bytes + size > EventLog.MAX_BYTES) {
         batches.add(new WriteBatch(persistenceId));
       }
       batches.getLast().events.addAll(events);

@@ -2,6 +2,7 @@ package dev.memdi.pekko;
 
 import static dev.memdi.pekko.Applications.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.memdi.KeyValues;
 import dev.memdi.Streams;
@@ -70,6 +71,48 @@ class EventLogTest {
             IntStream.range(0, 20)
                 .anyMatch(it -> new Run(bug, it).violations().contains(invariant)))
         .isTrue();
+  }
+
+  @Test
+  void writesThatShareAScriptFailOneByOne() {
+    Run run = new Run(Bug.NONE, -1);
+    List<Runnable> requests = new ArrayList<>();
+    EventLog log = new EventLog(run, run.keys, requests::add);
+    await(run.log.append("stale", List.of(event(1, "old", "t"))));
+    await(run.call("SET", run.keys.events("text"), "x"));
+    await(run.call("SET", run.keys.tag("text"), "x"));
+
+    var first = log.append("a", List.of(event(1, "a1", "t"), event(2, "a2", "t")));
+    var stale = log.append("stale", List.of(event(1, "s1", "t"), event(2, "s2", "t")));
+    var wrongKey = log.append("text", List.of(event(1, "x1", "t")));
+    var wrongTag = log.append("c", List.of(event(1, "c1", "text")));
+    var last = log.append("b", List.of(event(1, "b1", "t")));
+    assertThat(requests).as("one request for each tag").hasSize(2).allSatisfy(Runnable::run);
+
+    await(first);
+    await(last);
+    assertThatThrownBy(() -> await(stale)).hasMessageContaining("another incarnation");
+    assertThatThrownBy(() -> await(wrongKey)).hasMessageContaining("WRONGTYPE");
+    assertThatThrownBy(() -> await(wrongTag)).hasMessageContaining("WRONGTYPE");
+    assertThat(run.read(run.keys.tag("t"))).containsExactly("old", "a1", "a2", "b1");
+    assertThat(run.read(run.keys.events("stale"))).containsExactly("old");
+    assertThat(run.read(run.keys.events("c"))).isEmpty();
+    assertThat(await(run.call("XLEN", run.keys.persistenceIds()))).isEqualTo(ReplyValue.integer(3));
+  }
+
+  private static EventLog.Event event(long number, String text, String tag) {
+    return new EventLog.Event(number, Bytes.utf8(text), List.of(tag));
+  }
+
+  /** The client can't tell that a command is a read, so it doubts the refusal of its retry. */
+  @Test
+  void newEntityRecoversDuringAFailover() {
+    var doubted =
+        new IllegalStateException(
+            "a node failed while it executed this, and then: the command failed: ERR no such key");
+    EventLog log = new EventLog(_ -> CompletableFuture.failedStage(doubted), new KeyNames(""));
+
+    assertThat(await(log.highest(Bytes.utf8("new")))).isZero();
   }
 
   private static final class Run implements StoreCommands {
