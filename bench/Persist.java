@@ -7,10 +7,12 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Props;
+import org.apache.pekko.actor.typed.SupervisorStrategy;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.persistence.query.Offset;
 import org.apache.pekko.persistence.query.PersistenceQuery;
@@ -27,13 +29,16 @@ import org.apache.pekko.persistence.typed.javadsl.EventSourcedBehavior;
  */
 public final class Persist {
   private static final int ENTITIES = 100;
+  private static final long PATIENCE = Duration.ofSeconds(20).toNanos();
 
   private record Write(String event, Runnable then) {}
 
   /** An event's first letter is its tag, unless that is "-". */
   private static final class Entity extends EventSourcedBehavior<Write, String, Integer> {
     Entity(int number) {
-      super(PersistenceId.ofUniqueId("entity-" + number));
+      super(
+          PersistenceId.ofUniqueId("entity-" + number),
+          SupervisorStrategy.restartWithBackoff(Duration.ofMillis(100), Duration.ofSeconds(1), 0));
     }
 
     @Override
@@ -59,7 +64,7 @@ public final class Persist {
 
   private final ActorSystem<Void> system = ActorSystem.create(Behaviors.empty(), "bench");
   private final List<ActorRef<Write>> entities = new ArrayList<>();
-  private final BlockingQueue<Long> arrivals = new LinkedBlockingQueue<>();
+  private final BlockingQueue<Long> delays = new LinkedBlockingQueue<>();
   private boolean reading;
 
   void main() throws InterruptedException {
@@ -75,22 +80,24 @@ public final class Persist {
     system.terminate();
   }
 
-  /** Each entity has one event of 100 bytes in flight. */
+  /** Each entity has one event of 100 bytes in flight. One that fails misses the rest of the round. */
   private double rate(String tag, long end) throws InterruptedException {
     long begun = System.nanoTime();
     LongAdder count = new LongAdder();
     CountDownLatch done = new CountDownLatch(ENTITIES);
     entities.forEach(entity -> write(entity, tag + "x".repeat(99), end, count, done));
-    done.await();
-    return count.sum() * 1e9 / (System.nanoTime() - begun);
+    if (!done.await(end + PATIENCE - begun, TimeUnit.NANOSECONDS)) {
+      System.err.println(done.getCount() + " entities have failed in this round");
+    }
+    return count.sum() * 1e9 / (end - begun);
   }
 
   private void write(
       ActorRef<Write> entity, String event, long end, LongAdder count, CountDownLatch done) {
     Runnable next =
         () -> {
-          count.increment();
           if (System.nanoTime() - end < 0) {
+            count.increment();
             write(entity, event, end, count, done);
           } else {
             done.countDown();
@@ -106,18 +113,24 @@ public final class Persist {
       PersistenceQuery.get(system)
           .getReadJournalFor(EventsByTagQuery.class, system.settings().config().getString("query"))
           .eventsByTag("d", Offset.noOffset())
-          .runForeach(_ -> arrivals.add(System.nanoTime()), system);
+          .map(envelope -> Long.parseLong(envelope.event().toString().substring(1)))
+          .runForeach(sent -> delays.add(System.nanoTime() - sent), system);
     }
-    List<Long> sent = new ArrayList<>();
-    while (System.nanoTime() - end < 0) {
-      sent.add(System.nanoTime());
-      entities.getFirst().tell(new Write("d", () -> {}));
+    delays.clear();
+    int sent = 0;
+    for (; System.nanoTime() - end < 0; sent++) {
+      entities.getFirst().tell(new Write("d" + System.nanoTime(), () -> {}));
       Thread.sleep(ThreadLocalRandom.current().nextInt(20, 100));
     }
-    List<Long> delays = new ArrayList<>();
-    for (long at : sent) {
-      delays.add(arrivals.take() - at);
+    List<Long> seen = new ArrayList<>();
+    for (Long delay;
+        seen.size() < sent && (delay = delays.poll(PATIENCE, TimeUnit.NANOSECONDS)) != null; ) {
+      seen.add(delay);
     }
-    return delays.stream().sorted().toList().get(delays.size() / 2) / 1e6;
+    if (seen.size() < sent) {
+      System.err.println(sent - seen.size() + " events have not arrived in this round");
+    }
+    seen.sort(null);
+    return (seen.size() > sent / 2 ? seen.get(sent / 2) : PATIENCE) / 1e6;
   }
 }

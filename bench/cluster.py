@@ -30,6 +30,7 @@ def wait(what, condition, seconds=120):
 
 class Node:
     """A process of ./memdi node with default settings and more; what it says goes to the file log."""
+    own_session = False
 
     def __init__(self, number, base_http_port, base_cluster_port, log=os.devnull, more=(), login=OPEN, root=ROOT):
         self.name, self.http, self.log, self.login = "n%d" % number, base_http_port + number, log, login
@@ -42,7 +43,8 @@ class Node:
 
     def start(self):
         with open(self.log, "a") as log:
-            self.process = subprocess.Popen(self.command, stdout=subprocess.DEVNULL, stderr=log)
+            self.process = subprocess.Popen(self.command, stdout=subprocess.DEVNULL, stderr=log,
+                                            start_new_session=self.own_session)
 
     def kill(self):
         self.process.send_signal(signal.SIGKILL)

@@ -4,15 +4,19 @@
 Both have their default settings, and confirm a write when two disks have it. The application is a JVM of its own for
 each, and the systems take turns. It needs a built memdi, Maven, and PostgreSQL's server programs.
 
-  bench/persistence.py [--rounds 5] [--seconds 6]
-"""
-import argparse, glob, os, shutil, statistics, subprocess, tempfile, zipfile
+  bench/persistence.py [--rounds 5] [--warm-up 10] [--seconds 6] [--only plain tagged delay]
 
-from cluster import ROOT, wait
+The rounds go to stderr, and the medians to stdout. Use enough warm-up that the rates have stopped rising.
+"""
+import argparse, contextlib, glob, os, select, shutil, signal, statistics, subprocess, sys, tempfile, time, zipfile
+
+from cluster import ROOT, Node, wait
 from systems import Memdi, end
 
 PORT = 5491
-LIBRARIES = "pekko-persistence-jdbc_2.13,slick_2.13,slick-hikaricp_2.13,HikariCP,postgresql"
+BEGUN = time.monotonic()
+UNITS = {"plain": "events/s", "tagged": "events/s", "delay": "ms"}
+LIBRARIES = "pekko-persistence-jdbc_2.13,slick_2.13,slick-hikaricp_2.13,HikariCP,postgresql,scala-reflect"
 MEMDI = """
 pekko.persistence.journal.plugin = memdi-cluster-journal
 memdi-adapters.url = "memdi://127.0.0.1:%d"
@@ -30,8 +34,13 @@ query = jdbc-read-journal
 """ % PORT
 
 
+def progress(text):
+    print("%4.0f s, load %4.1f: %s" % (time.monotonic() - BEGUN, os.getloadavg()[0], text), file=sys.stderr, flush=True)
+
+
 class Postgres:
-    def __init__(self, folder, schema):
+    def __init__(self, folder, schema, cleanup):
+        self.cleanup = cleanup
         self.folder = os.path.join(folder, "postgres")
         initdb = shutil.which("initdb") or max(glob.glob("/usr/lib/postgresql/*/bin/initdb"))
         self.programs = os.path.dirname(os.path.realpath(initdb))
@@ -52,14 +61,15 @@ class Postgres:
                               check=True, text=True, stdout=subprocess.PIPE, **more).stdout
 
     def start(self, name, port, options):
+        self.cleanup.callback(self.stop, name)
         self.run("pg_ctl", "-D", name, "-l", name + ".log", "-w", "start", "-o",
                  "-p %d -c listen_addresses=127.0.0.1 -c unix_socket_directories= %s" % (port, options))
 
     def sql(self, text):
         return self.run("psql", "-qAt", "-h", "127.0.0.1", "-p", str(PORT), "-U", "bench", "postgres", input=text)
 
-    def stop(self):
-        for name in ("standby", "primary"):
+    def stop(self, name):
+        if os.path.exists(os.path.join(self.folder, name, "postmaster.pid")):
             self.run("pg_ctl", "-D", name, "-m", "immediate", "stop")
 
 
@@ -67,26 +77,33 @@ class Application:
     """Runs one measurement of bench/Persist.java for each line of its input."""
 
     def __init__(self, folder, name, config, libraries):
+        self.name = name
         path = os.path.join(folder, name + ".conf")
         with open(path, "w") as file:
-            file.write(config)
+            file.write(config + "pekko.persistence.snapshot-store.plugin = pekko.persistence.no-snapshot-store\n")
         home = subprocess.check_output([os.path.join(ROOT, ".mvn", "find-jdk"), "25"], text=True).strip()
         self.process = subprocess.Popen(
             [os.path.join(home, "bin", "java"), "--sun-misc-unsafe-memory-access=allow", "-Dconfig.file=" + path,
              "-Dlogback.configurationFile=dev/memdi/logback.xml", "-Dmemdi.log.level=ERROR",
              "-cp", "%s/target/memdi.jar:%s/*" % (ROOT, libraries), os.path.join(ROOT, "bench", "Persist.java")],
-            stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True)
+            stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True, start_new_session=True)
+
+    def processes(self):
+        return [self.process]
 
     def measure(self, what, seconds):
         print(what, seconds, file=self.process.stdin, flush=True)
-        return float(self.process.stdout.readline())
+        line = select.select([self.process.stdout], [], [], seconds + 120)[0] and self.process.stdout.readline()
+        return float(line or sys.exit("the application on %s gave no figure for %s" % (self.name, what)))
 
 
 def compare(applications, arguments):
-    for what, unit in (("plain", "events/s"), ("tagged", "events/s"), ("delay", "ms")):
-        rounds = []
-        for number in range(-arguments.warm_up if what != "delay" else 0, arguments.rounds):
+    for what in arguments.only or UNITS:
+        unit, rounds = UNITS[what], []
+        for number in range(-arguments.warm_up if what != "delay" else -1, arguments.rounds):
             figures = [application.measure(what, arguments.seconds) for application in applications]
+            progress("%s, %s: memdi %.1f, PostgreSQL %.1f %s" % (
+                what, "round %d" % (number + 1) if number >= 0 else "warm-up", *figures, unit))
             rounds += [figures] if number >= 0 else []
         ratios = sorted(memdi / postgres for memdi, postgres in rounds)
         print("%-7s memdi %.1f, PostgreSQL %.1f %s; ratio %.3f (%.3f to %.3f)" % (
@@ -97,29 +114,32 @@ def compare(applications, arguments):
 def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--rounds", type=int, default=5)
-    parser.add_argument("--warm-up", type=int, default=3, help="rounds that do not count")
+    parser.add_argument("--warm-up", type=int, default=10, help="rounds that do not count")
     parser.add_argument("--seconds", type=int, default=6)
     parser.add_argument("--shards", type=int, help="in place of memdi's default")
+    parser.add_argument("--only", nargs="+", choices=UNITS)
     arguments = parser.parse_args()
+    for ending in (signal.SIGTERM, signal.SIGHUP):
+        signal.signal(ending, lambda *_: sys.exit("terminated"))  # so that it cleans up
     libraries = os.path.join(ROOT, "target", "jdbc")
-    if not os.path.isdir(libraries):
+    if not all(glob.glob("%s/%s-[0-9]*.jar" % (libraries, name)) for name in LIBRARIES.split(",")):
         subprocess.run(["mvn", "-q", "dependency:copy-dependencies", "-DincludeScope=test",
                         "-DoutputDirectory=" + libraries, "-DincludeArtifactIds=" + LIBRARIES], cwd=ROOT, check=True)
     plugin = zipfile.ZipFile(glob.glob(libraries + "/pekko-persistence-jdbc*.jar")[0])
-    with tempfile.TemporaryDirectory() as folder:
-        postgres = Postgres(folder, plugin.read("schema/postgres/postgres-create-schema.sql").decode())
+    with tempfile.TemporaryDirectory() as folder, contextlib.ExitStack() as cleanup:
+        progress("starting PostgreSQL")
+        Postgres(folder, plugin.read("schema/postgres/postgres-create-schema.sql").decode(), cleanup)
+        progress("starting memdi")
+        Node.own_session = True  # as PostgreSQL's processes have: a busy Linux shares the CPU among sessions
         memdi = Memdi(folder, ["--set", "memdi.cluster.shards=%d" % arguments.shards] if arguments.shards else [])
+        cleanup.callback(end, memdi)
+        memdi.await_ready()
+        progress("starting the applications")
         applications = []
-        try:
-            memdi.await_ready()
-            applications.append(Application(folder, "memdi", MEMDI % memdi.resp, libraries))
-            applications.append(Application(folder, "jdbc", JDBC, libraries))
-            compare(applications, arguments)
-        finally:
-            for application in applications:
-                application.process.kill()
-            end(memdi)
-            postgres.stop()
+        for name, config in (("memdi", MEMDI % memdi.resp), ("jdbc", JDBC)):
+            applications.append(Application(folder, name, config, libraries))
+            cleanup.callback(end, applications[-1])
+        compare(applications, arguments)
 
 
 if __name__ == "__main__":
