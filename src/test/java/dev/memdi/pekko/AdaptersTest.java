@@ -188,7 +188,7 @@ class AdaptersTest {
 
   @Test
   void routesServeBelowAPathOfTheApplication() throws Exception {
-    var system = start(Applications.OWN_NODE);
+    var system = start(Applications.OWN_NODE + "memdi.node.http { enabled = on, port = 0 }");
     await(Memdi.get(system).whenReady());
     Route memdi = MemdiRoutes.of(system);
     var server = Http.get(system).newServerAt("127.0.0.1", 0).bind(pathPrefix("db", () -> memdi));
@@ -203,6 +203,11 @@ class AdaptersTest {
       assertThat(send(http, "GET", base + "/health/ready")).startsWith("200");
       assertThat(send(http, "GET", base + "kv/a%2Fb%20%C3%A4")).startsWith("404");
       assertThat(send(http, "GET", base + "/nothing")).startsWith("404").contains("/nothing");
+      var watch = HttpRequest.newBuilder(URI.create(base + "/watch?from=start")).build();
+      try (var events = http.send(watch, HttpResponse.BodyHandlers.ofInputStream()).body()) {
+        assertThat(events.read()).isPositive();
+        assertThat(send(http, "GET", base + "/metrics")).containsPattern("http_watches\\S* 1.0");
+      }
     }
   }
 

@@ -16,9 +16,12 @@ import dev.memdi.routing.watch.WatchPermit;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -31,15 +34,25 @@ import org.apache.pekko.stream.javadsl.Source;
 
 /** Route that streams changes as server-sent events. */
 public final class WatchRoute {
+  /** A node's port and the routes in an application's server share one gauge. */
+  private static final Map<MeterRegistry, AtomicInteger> WATCHING =
+      Collections.synchronizedMap(new WeakHashMap<>());
+
   private final Duration heartbeat;
-  private final AtomicInteger watching = new AtomicInteger();
+  private final AtomicInteger watching;
 
   /** {@code heartbeat} is the heartbeat interval of a watch. */
   public WatchRoute(Duration heartbeat, MeterRegistry meters) {
     this.heartbeat = heartbeat;
+    this.watching = WATCHING.computeIfAbsent(meters, WatchRoute::newGauge);
+  }
+
+  private static AtomicInteger newGauge(MeterRegistry meters) {
+    AtomicInteger watching = new AtomicInteger();
     Gauge.builder("memdi.http.watches", watching, AtomicInteger::get)
         .description("Clients that watch changes over HTTP")
         .register(meters);
+    return watching;
   }
 
   public List<Route> routes() {
