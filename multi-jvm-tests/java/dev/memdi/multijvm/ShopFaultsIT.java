@@ -215,15 +215,13 @@ class ShopFaultsIT {
         memdi.node { http.enabled = off, resp.enabled = off }
         memdi.cluster { port = %d, seeds = [%s] }
         pekko.remote.artery.canonical.port = %d
-        pekko.cluster.seed-nodes = [%s]
         """
             .formatted(
                 node + 1,
                 httpPorts.get(node),
                 memdiPorts.get(node),
-                addresses("", memdiPorts),
-                pekkoPorts.get(node),
-                addresses("pekko://shop@", pekkoPorts)));
+                addresses(memdiPorts),
+                pekkoPorts.get(node)));
     String options = "-Xmx320m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dconfig.file=" + config;
     List<String> command = new ArrayList<>(List.of(MemdiProcess.JAVA.toString()));
     command.addAll(List.of(options.split(" ")));
@@ -237,9 +235,9 @@ class ShopFaultsIT {
             .start();
   }
 
-  private static String addresses(String prefix, List<Integer> ports) {
+  private static String addresses(List<Integer> ports) {
     return ports.stream()
-        .map(port -> "\"%s127.0.0.1:%d\"".formatted(prefix, port))
+        .map(port -> "\"127.0.0.1:%d\"".formatted(port))
         .collect(Collectors.joining(", "));
   }
 

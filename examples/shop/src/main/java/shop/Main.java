@@ -31,6 +31,7 @@ public final class Main {
     int port = shop.getInt("http-port");
     Memdi.get(system)
         .whenReady()
+        .thenCompose(_ -> Bootstrap.join(system))
         .thenCompose(_ -> Http.get(system).newServerAt(host, port).bind(new ShopRoutes(system).all()))
         .whenComplete((_, failure) -> {
           if (failure == null) {
