@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.memdi.edge.resp.RawRespClient;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -41,6 +43,19 @@ class HeavyWritesIT {
           write(cluster, 3, i -> new String[] {"MSET", "a" + i, part, "b" + i, part});
         }
       }
+    }
+  }
+
+  /** Its attempts have no timeout, like the writes that return popped elements. */
+  @Test
+  void blockingCommandWithMostArgumentsIsRefused() throws Exception {
+    List<String> words = new ArrayList<>(List.of("BZMPOP", "1", "1", "k", "MIN"));
+    words.addAll(Collections.nCopies(580_000, "x"));
+    try (SmallHeaps cluster = new SmallHeaps(3, Map.of(), folder)) {
+      cluster.fill(SmallHeaps.Fill.FULL);
+
+      assertThat(write(cluster, 3, _ -> words.toArray(String[]::new)))
+          .allMatch(reply -> reply.contains("over the limit"));
     }
   }
 

@@ -132,6 +132,12 @@ final class PendingOperation {
     return paused && session == OWN && Abandonable.isAbandoned(whenDone);
   }
 
+  /** Whether it puts popped elements back. A blocking command has no timeout either. */
+  boolean returnsElements() {
+    return request.timeout().equals(PendingRequests.FOREVER)
+        && !(whenDone instanceof PacedCallback);
+  }
+
   boolean isRestoring() {
     return whenDone instanceof Restoring;
   }

@@ -253,10 +253,8 @@ final class PendingRequests {
   }
 
   private Optional<Refusal> refuseCopies(PendingOperation pending) {
-    // A refusal would lose the popped elements that such a write returns.
-    boolean holdsElements = pending.request.timeout().equals(FOREVER) && !pending.oversized;
     if (!pending.large
-        || holdsElements
+        || (pending.returnsElements() && !pending.oversized) // a refusal would lose them
         || !(pending.request.operation() instanceof Operation.Write write)) {
       return Optional.empty();
     }

@@ -462,7 +462,12 @@ class PendingRequestsTest {
     assertThat(session.add(write, 0, _ -> {})).get().isInstanceOf(Refusal.TooLarge.class);
     assertThat(session.add(write, 0, PacedCallback.like(new Restoring(_ -> {}), _ -> {})))
         .isEmpty();
-    assertThat(session.add(write.within(PendingRequests.FOREVER), 0, _ -> {})).isEmpty();
+    Request untimed = write.within(PendingRequests.FOREVER);
+    assertThat(session.add(untimed, 0, PacedCallback.of(_ -> {})))
+        .as("the attempt of a blocking command")
+        .get()
+        .isInstanceOf(Refusal.TooLarge.class);
+    assertThat(session.add(untimed, 0, _ -> {})).isEmpty();
   }
 
   @Test
