@@ -412,7 +412,7 @@ class PendingRequestsTest {
 
   @Test
   void nearlyFullHeapRefusesOnlyLargeWritesThatCannotWait() {
-    memory.guard().collected(95, 100, false);
+    memory.guard().collected(95, 100, true);
     Request large = pop().of(setOf(100_000).operation());
 
     assertThat(pending.add(large, 0, _ -> {})).contains(HeapGuard.FULL);

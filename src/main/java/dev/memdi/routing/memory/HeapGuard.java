@@ -31,6 +31,12 @@ public final class HeapGuard {
   /** A concurrent collection leaves garbage, so it needs this level twice to close connections. */
   private static final double CRITICAL = 0.95;
 
+  /**
+   * A concurrent collection keeps all that was allocated while it ran. This many young collections
+   * get a chance to free that before a request is refused.
+   */
+  private static final int CONFIRMATIONS = 3;
+
   /** Connections are closed until their memory would bring the heap down to this level. */
   private static final double TARGET = 0.8;
 
@@ -66,6 +72,7 @@ public final class HeapGuard {
   private volatile LongSupplier nanos = () -> 0;
   private volatile Runnable collect = () -> {};
   private volatile @Nullable Reading nearlyFull;
+  private volatile int missingConfirmations; // written only under the lock
   private long loggedAt;
   private long closedAt;
 
@@ -93,6 +100,7 @@ public final class HeapGuard {
   public synchronized void collected(long used, long max, boolean complete) {
     Reading before = nearlyFull;
     Reading now = new Reading(used, max, nanos.getAsLong());
+    missingConfirmations = complete || before != null ? 0 : CONFIRMATIONS;
     nearlyFull = now.exceeds(NEARLY_FULL) ? now : null;
     if (nearlyFull == null) {
       return;
@@ -111,6 +119,8 @@ public final class HeapGuard {
   public synchronized void bounded(long used, long max) {
     if (used > NEARLY_FULL * max) {
       collect.run();
+      int missing = missingConfirmations;
+      missingConfirmations = Math.max(0, missing - 1);
       nearlyFull = nearlyFull == null ? null : new Reading(used, max, nanos.getAsLong());
     } else {
       nearlyFull = null;
@@ -157,7 +167,7 @@ public final class HeapGuard {
   /** Whether a request of that size must be refused. If so, it is counted and logged. */
   public boolean refuses(long bytes) {
     Reading heap = bytes > SMALL ? nearlyFull : null;
-    if (heap == null) {
+    if (heap == null || missingConfirmations > 0) {
       return false;
     }
     if (nanos.getAsLong() - heap.at > FRESH_NANOS) {

@@ -39,7 +39,7 @@ class HeapGuardTest {
     guard.collected(899 * MIB, HEAP, true);
     assertThat(guard.refuses(100 * MIB)).isFalse();
 
-    guard.collected(901 * MIB, HEAP, false);
+    guard.collected(901 * MIB, HEAP, true);
     assertThat(guard.refuses(MIB)).isTrue();
     assertThat(guard.refuses(64 << 10)).isFalse();
 
@@ -56,15 +56,29 @@ class HeapGuardTest {
     assertThat(collections).as("only a collection tells garbage from data").isEqualTo(1);
 
     guard.collected(920 * MIB, HEAP, false);
-    guard.bounded(910 * MIB, HEAP);
+    for (int young = 0; young < 3; young++) {
+      assertThat(guard.refuses(MIB)).as("it may be the garbage of the last second").isFalse();
+      guard.bounded(910 * MIB, HEAP);
+    }
     assertThat(guard.refuses(MIB)).isTrue();
     guard.bounded(800 * MIB, HEAP);
     assertThat(guard.refuses(MIB)).isFalse();
   }
 
   @Test
-  void oldReadingRefusesOnlyWhatCannotFitAndAsksForACollection() {
+  void secondConcurrentCollectionConfirmsTheFirstUnlessTheHeapHadRoomBetween() {
     guard.collected(920 * MIB, HEAP, false);
+    guard.bounded(700 * MIB, HEAP);
+    guard.collected(920 * MIB, HEAP, false);
+    assertThat(guard.refuses(MIB)).isFalse();
+
+    guard.collected(920 * MIB, HEAP, false);
+    assertThat(guard.refuses(MIB)).isTrue();
+  }
+
+  @Test
+  void oldReadingRefusesOnlyWhatCannotFitAndAsksForACollection() {
+    guard.collected(920 * MIB, HEAP, true);
     now += 2 * SECOND;
 
     assertThat(guard.refuses(9 * MIB)).isFalse();

@@ -40,7 +40,7 @@ class RequestQueueTest {
 
   @Test
   void nearlyFullHeapSkipsALargeRequestBeforeItsBytesArrive() {
-    guard.collected(95, 100, false);
+    guard.collected(95, 100, true);
 
     inbox.append(Unpooled.copiedBuffer("*2\r\n$4\r\nECHO\r\n$100000\r\n", US_ASCII));
     inbox.append(Unpooled.copiedBuffer("v".repeat(100_000) + "\r\nPING\r\n", US_ASCII));
