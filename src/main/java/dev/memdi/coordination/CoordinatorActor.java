@@ -153,6 +153,11 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
       }
 
       @Override
+      public void answering(StateMachine state) {
+        next.answering(state);
+      }
+
+      @Override
       public void applied(long firstIndex, long lastIndex, StateMachine state) {
         tell(state);
         if (lockProgress != state.lockProgress()) {

@@ -420,6 +420,7 @@ public final class Store extends AbstractBehavior<Store.Command> {
     if (rules.showsEveryChange()) {
       publishedTable.changed(state, bounds); // before any answer is sent
     }
+    listener.answering(state);
     answers.send();
     if (state.appliedIndex() > before) {
       listener.applied(before + 1, state.appliedIndex(), state);

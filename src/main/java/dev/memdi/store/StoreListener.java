@@ -7,6 +7,9 @@ public interface StoreListener {
   /** An entry is about to be applied; {@code state} is read-only. */
   default void applying(StateMachine state) {}
 
+  /** Entries were applied, and no requester has its answer yet; {@code state} is read-only. */
+  default void answering(StateMachine state) {}
+
   /** Entries of these indices, both inclusive, were applied; {@code state} is read-only. */
   default void applied(long firstIndex, long lastIndex, StateMachine state) {}
 

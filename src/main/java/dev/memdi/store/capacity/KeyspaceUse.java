@@ -166,9 +166,15 @@ public final class KeyspaceUse {
         next.applying(state);
       }
 
+      /** On another event loop, a requester's next write may arrive before {@code applied}. */
+      @Override
+      public void answering(StateMachine state) {
+        holds(shard, state);
+        next.answering(state);
+      }
+
       @Override
       public void applied(long firstIndex, long lastIndex, StateMachine state) {
-        holds(shard, state);
         if (state.evictedKeys() != counted) {
           evicted.addAndGet(state.evictedKeys() - counted);
           counted = state.evictedKeys();
