@@ -166,7 +166,7 @@ public final class KeyspaceUse {
         next.applying(state);
       }
 
-      /** On another event loop, a requester's next write may arrive before {@code applied}. */
+      // On another event loop, a requester's next write may arrive before applied runs.
       @Override
       public void answering(StateMachine state) {
         holds(shard, state);
