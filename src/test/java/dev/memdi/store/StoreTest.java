@@ -15,14 +15,18 @@ import dev.memdi.api.Key;
 import dev.memdi.api.NumberedRead;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
+import dev.memdi.api.Quota;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
 import dev.memdi.api.codec.LoggedCommand.Expire;
+import dev.memdi.store.capacity.KeyspaceUse;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.junit.jupiter.api.Test;
 
 class StoreTest {
@@ -54,6 +58,27 @@ class StoreTest {
     other.expectMessage(
         new Answers(TestShard.SHARD, List.of(new Answers.Answer(8, written(3, false, quorum)))));
     assertThat(store.heard).containsExactly("applied 1 to 4");
+  }
+
+  /** On another event loop, the requester's next write may follow its answer at once. */
+  @Test
+  void quotaCountsAWriteBeforeItsAnswerGoesOut() {
+    KeyspaceUse use = new KeyspaceUse(TestShard.SHARD, 1, new Quota(0, 1, 0));
+    List<Boolean> fullAtAnswers = new ArrayList<>();
+    AnswerDelivery delivery =
+        new AnswerDelivery() {
+          @Override
+          public <T> void deliver(ActorRef<T> to, T message, int sizeEstimate) {
+            fullAtAnswers.add(use.isFull());
+          }
+        };
+    TestStore limited =
+        new TestStore(StoreRules.SOUND, StoreBounds.DEFAULT, Optional.empty(), use, delivery);
+
+    limited.apply(0, set("a", "1"));
+    limited.apply(0, Operation.Delete.of(key("a")));
+
+    assertThat(fullAtAnswers).containsExactly(true, false);
   }
 
   @Test

@@ -11,6 +11,7 @@ import dev.memdi.api.Result;
 import dev.memdi.api.codec.BurstDecoder;
 import dev.memdi.api.codec.ChangeDetail;
 import dev.memdi.api.codec.LoggedCommand;
+import dev.memdi.store.capacity.KeyspaceUse;
 import dev.memdi.table.layered.ReplicaStores;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -56,6 +57,15 @@ final class TestStore {
   }
 
   TestStore(StoreRules rules, StoreBounds settings, Optional<ReplicaStores> engine) {
+    this(rules, settings, engine, KeyspaceUse.unlimited(), AnswerDelivery.DIRECT);
+  }
+
+  TestStore(
+      StoreRules rules,
+      StoreBounds settings,
+      Optional<ReplicaStores> engine,
+      KeyspaceUse use,
+      AnswerDelivery delivery) {
     Clock clock =
         new Clock() {
           @Override
@@ -91,10 +101,10 @@ final class TestStore {
                 settings,
                 engine,
                 this::propose,
-                AnswerDelivery.DIRECT,
+                delivery,
                 Optional.empty(),
                 publishedTable,
-                listener));
+                use.listener(TestShard.SHARD, listener)));
   }
 
   private void propose(Burst burst) {

@@ -101,6 +101,16 @@ class LocalConnectionsTest {
   }
 
   @Test
+  void furtherServerDoesNotTakeOverTheJavaApi() {
+    RedisGateway gateway = RedisGateway.of(node.system());
+    RedisGateway.Server ofTheNode = gateway.server().orElseThrow();
+
+    var _ = RespNode.edgeOf(node, "");
+
+    assertThat(gateway.server()).containsSame(ofTheNode);
+  }
+
+  @Test
   void waitingCommandEndsWithItsConnection() {
     RedisGateway.Connection connection = connect("BLPOP list 0\r\n");
     Await.value("a wait", () -> other.call("INFO"), info -> info.contains("blocked_clients:1"));
