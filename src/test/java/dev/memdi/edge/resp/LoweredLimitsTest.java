@@ -147,9 +147,34 @@ class LoweredLimitsTest {
       List<String> replies = pipeline(together, commands);
       for (int i = 0; i < commands.size(); i++) {
         String alone = pipeline(oneByOne, commands.subList(i, i + 1)).getFirst();
-        assertThat(code(replies.get(i))).as(replies.get(i)).isEqualTo(code(alone));
+        if (alone.startsWith("-ERR the transaction of")
+            && !replies.get(i).startsWith("-")
+            && isReplacedLater(commands, i)) {
+          together.call("FLUSHDB"); // the databases differ now
+          oneByOne.call("FLUSHDB");
+          break;
+        }
+        assertThat(code(replies.get(i)))
+            .as("%.80s: %s in a pipeline, %s alone", commands.get(i), replies.get(i), alone)
+            .isEqualTo(code(alone));
       }
     }
+  }
+
+  /**
+   * Whether a later command deletes or replaces a union. Their common commit then lacks the union,
+   * so it may fit a message although the union alone does not.
+   */
+  private static boolean isReplacedLater(List<String> commands, int at) {
+    if (!commands.get(at).startsWith("ZUNIONSTORE")) {
+      return false;
+    }
+    String key = commands.get(at).split(" ")[1];
+    return commands.stream()
+        .skip(at + 1L)
+        .anyMatch(later ->
+            later.startsWith("ZUNIONSTORE " + key)
+                || (later.startsWith("DEL") && later.endsWith(key)));
   }
 
   /** The text of an error may have a size, or the key's database. */
