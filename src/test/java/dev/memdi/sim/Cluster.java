@@ -117,6 +117,7 @@ final class Cluster {
   private long removalsSettledAt;
   private long incarnations;
   private boolean requiresCatalog;
+  private boolean viewsInOrder;
 
   Cluster(World world, Scenario scenario, Watchers watchers) {
     this(world, scenario, watchers, false);
@@ -377,8 +378,13 @@ final class Cluster {
   private void spread() {
     ClusterView view = view();
     for (Life life : lives.values()) {
-      life.machine().schedule(soon(500), () -> show(life, view));
+      life.machine().schedule(soon(500), () -> show(life, viewsInOrder ? view() : view));
     }
+  }
+
+  /** No view overtakes another, as in a real membership. So no node sees a live one leave. */
+  void keepViewsInOrder() {
+    viewsInOrder = true;
   }
 
   private void show(Life life, ClusterView members) {

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -98,25 +99,43 @@ class PrimarySimulationTest {
       run.staysAfterReturn();
 
       SimNode isolated = run.primary();
-      assertThat(run.recorded("crash")).containsExactly(killed.name());
-      assertThat(run.recorded("leave")).isEmpty();
-      assertThat(run.recorded("new-primary"))
-          .singleElement()
-          .asString()
-          .startsWith("%s replaces %s: ".formatted(isolated.name(), killed.name()));
       Disturbance cut = run.world.network().split(List.of(isolated));
       run.awaitSuccessor(isolated, AFTER_CUT);
       assertThat(run.at(isolated).name()).as("the node that is cut off").hasValue(isolated.name());
       cut.heal();
       run.staysAfterReturn();
 
-      assertThat(run.recorded("crash")).as("a partition is no crash").hasSize(1);
-
       SimNode asked = run.primary();
       CompletableFuture<Boolean> done =
           run.at(run.other(asked)).handOver(asked.name()).toCompletableFuture();
       run.awaitSuccessor(asked, Duration.ofSeconds(1));
       assertThat(done).isCompletedWithValue(true);
+    }
+  }
+
+  @ParameterizedTest(name = "seed {0}")
+  @MethodSource("seeds")
+  void operationsNameEachCrashAndNewPrimary(long seed) {
+    try (Run run = new Run(seed, THREE, "auto", Cluster::keepViewsInOrder)) {
+      SimNode killed = run.primary();
+      killed.kill();
+      run.awaitSuccessor(killed, AFTER_KILL);
+      run.cluster.start(killed);
+      run.staysAfterReturn();
+
+      SimNode successor = run.primary();
+      assertThat(run.recorded("crash")).containsExactly(killed.name());
+      assertThat(run.recorded("leave")).isEmpty();
+      assertThat(run.recorded("new-primary"))
+          .singleElement()
+          .asString()
+          .startsWith("%s replaces %s: ".formatted(successor.name(), killed.name()));
+
+      Disturbance cut = run.world.network().split(List.of(successor));
+      run.awaitSuccessor(successor, AFTER_CUT);
+      cut.heal();
+      run.staysAfterReturn();
+      assertThat(run.recorded("crash")).as("a partition is no crash").hasSize(1);
     }
   }
 
@@ -142,6 +161,10 @@ class PrimarySimulationTest {
     final List<String> changes = new ArrayList<>();
 
     Run(long seed, Scenario scenario, String leaders) {
+      this(seed, scenario, leaders, _ -> {});
+    }
+
+    Run(long seed, Scenario scenario, String leaders, Consumer<Cluster> beforeStart) {
       world = new World(seed, RunTrace.ofHash());
       cluster =
           new Cluster(
@@ -150,6 +173,7 @@ class PrimarySimulationTest {
               new Watchers(world, new Coverage(), scenario.bug().lossRules()),
               true,
               ConfigFactory.parseString("memdi.cluster.leaders = " + leaders));
+      beforeStart.accept(cluster);
       cluster.requireCatalog();
       cluster.remind();
       await("the cluster starts", () -> cluster.isWhole(3), Duration.ofSeconds(30));
