@@ -120,7 +120,7 @@ class LeaderlessEngineRunsTest {
               }
             }),
         new Bug(
-            new PlantedBug("drops cells before the sync", "StoreFits", 1),
+            new PlantedBug("drops cells before the sync", "StoreFits", 0),
             new FlushRules() {
               @Override
               public boolean syncsFlush() {
