@@ -93,7 +93,15 @@ class RestoreRulesTest {
         client.call("HSET", "h" + i, "f", "x".repeat(i == 13 ? 2000 : 1));
       }
     }
+    use("default"); // no flush removes the hidden key of a script's clock
+    client.call("EVAL", "return redis.call('set', KEYS[1], redis.call('time')[1])", "1", "s0");
     Path file = backup();
+    long keys =
+        BackupReader.read(file, (_, _, _) -> {}).shards().stream()
+            .mapToLong(BackupReader.ShardSummary::keys)
+            .sum();
+    assertThat(keys).isGreaterThan(120);
+    client.call("SCRIPT", "FLUSH");
     for (String keyspace : keyspaces) {
       use(keyspace);
       client.call("FLUSHALL");
@@ -103,7 +111,8 @@ class RestoreRulesTest {
     Ended ended = tryRestore(file);
 
     assertThat(ended.code()).isOne();
-    assertThat(ended.err()).contains("114 of 120 keys were written", "2000 bytes");
+    assertThat(ended.err())
+        .contains("%d of %d keys were written".formatted(keys - 6, keys), "2000 bytes");
     for (String keyspace : keyspaces) {
       assertThat(ended.err())
           .contains("key 's7' of keyspace " + keyspace, "key 'h13' of keyspace " + keyspace);
