@@ -220,10 +220,13 @@ class ConsoleClusterTest {
         text -> text.contains("carts leader memory memory allkeys-lru 0 0 B of 8 MiB"));
     browser.text("#shards", text -> text.contains("carts, 2 shards"));
     browser.text("#operation-rows", text -> text.contains("create-keyspace carts"));
+    browser.click("#answer-close"); // it may lie over the table
     browser.click("#keyspace-rows button[aria-label='Freeze carts']");
     browser.type("#dialog-typed", "carts");
     browser.click("#dialog-yes");
     browser.text("#keyspace-rows", text -> text.contains("carts leader, frozen"));
+    browser.text("#answer-text", text -> text.contains("carts"));
+    browser.click("#answer-close");
     browser.click("#keyspace-rows button[aria-label='Thaw carts']");
     browser.click("#dialog-yes");
     browser.text("#keyspace-rows", text -> text.contains("carts leader memory"));
