@@ -225,6 +225,12 @@ final class ReplicaBoard implements StoreListener {
     }
   }
 
+  /** The next large write is judged by the memory that this one has left. */
+  @Override
+  public void answering(StateMachine state) {
+    takes(state.footprint());
+  }
+
   @Override
   public void applied(long firstIndex, long lastIndex, StateMachine state) {
     boolean removed = state.expired() > expiredBefore || state.evictedKeys() > evictedBefore;
@@ -243,6 +249,7 @@ final class ReplicaBoard implements StoreListener {
 
   @Override
   public void installed(StateMachine state) {
+    takes(state.footprint());
     look(state);
   }
 
@@ -259,7 +266,6 @@ final class ReplicaBoard implements StoreListener {
     keys = state.keys();
     ttls = state.ttls();
     bytes = state.bytes();
-    takes(state.footprint());
     ShardLock lock = state.transactions().lock().orElse(null);
     Locked last = locked;
     if (lock == null ? last != null : last == null || !last.by.equals(lock.id())) {

@@ -100,6 +100,7 @@ final class PendingRequests {
   private final QueueProgress reported = new QueueProgress();
   private final QueueProgress ofLock = new QueueProgress();
   private final BusyShard busyShard = new BusyShard();
+  private final TimedOutWrites timedOut;
 
   /** {@code whenGranted} runs on any thread, and must lead to a call of {@link #granted}. */
   PendingRequests(
@@ -111,6 +112,7 @@ final class PendingRequests {
       ClientMemory memory,
       LongConsumer whenGranted) {
     this.memory = memory;
+    this.timedOut = new TimedOutWrites(memory.writes());
     this.whenGranted = whenGranted;
     this.latencies = latencies;
     this.shard = shard;
@@ -153,7 +155,7 @@ final class PendingRequests {
   }
 
   boolean isEmpty() {
-    return writes.isEmpty() && reads.isEmpty() && refusedWrites.isEmpty();
+    return writes.isEmpty() && reads.isEmpty() && refusedWrites.isEmpty() && timedOut.isEmpty();
   }
 
   /** The size of the operations that count against the limit. */
@@ -197,6 +199,12 @@ final class PendingRequests {
     boolean isWrite = request.operation() instanceof Operation.Write;
     pending.sequence =
         isWrite && request.number().isPresent() ? request.number().get().logged() : ++lastSequence;
+    if (isBudgeted(pending) && !writes.containsKey(pending.sequence)) {
+      if (!memory.writes().tryAcquire(size)) {
+        return Optional.of(WriteBudget.FULL);
+      }
+      pending.budgeted = size;
+    }
     PendingOperation same = (isWrite ? writes : reads).putIfAbsent(pending.sequence, pending);
     if (same != null) {
       if (same.session() != pending.session()) { // hardly ever: see WriteNumber
@@ -210,10 +218,6 @@ final class PendingRequests {
     }
     bytes += size;
     oversizedBytes += pending.isOutsideLimit() ? size : 0;
-    if (same == null && isBudgeted(pending)) {
-      pending.budgeted = size;
-      memory.writes().add(size);
-    }
     return Optional.empty();
   }
 
@@ -224,12 +228,9 @@ final class PendingRequests {
     }
     Optional<Refusal> refusal =
         pending.oversized ? refuseOversized(pending) : refuseCopies(pending);
-    if (refusal.isPresent() || !isBudgeted(pending)) {
-      return refusal;
-    } else if (memory.guard().refuses(pending.bytes)) {
-      return Optional.of(HeapGuard.FULL);
-    }
-    return memory.writes().fits(pending.bytes) ? Optional.empty() : Optional.of(WriteBudget.FULL);
+    return refusal.isEmpty() && isBudgeted(pending) && memory.guard().refuses(pending.bytes)
+        ? Optional.of(HeapGuard.FULL)
+        : refusal;
   }
 
   /** The writes of Redis clients count as input instead, and wait for their turn. */
@@ -405,11 +406,12 @@ final class PendingRequests {
   void releaseRoom() {
     all().forEach(PendingOperation::releaseRoom);
     all().forEach(this::releaseBudget);
+    timedOut.releaseAll();
   }
 
   private void releaseBudget(PendingOperation pending) {
     if (pending.budgeted > 0) {
-      memory.writes().add(-pending.budgeted);
+      memory.writes().release(pending.budgeted);
       pending.budgeted = 0;
     }
   }
@@ -420,6 +422,7 @@ final class PendingRequests {
       reported.answered(now, now);
     }
     for (Answers.Answer answer : answers.answers()) {
+      timedOut.answered(answer.sequence());
       PendingOperation write = writes.get(answer.sequence());
       PendingOperation pending =
           write == null ? reads.get(Allowance.without(answer.sequence())) : write;
@@ -639,6 +642,7 @@ final class PendingRequests {
    * failed one that had it.
    */
   void expire(long now) {
+    timedOut.expire(now);
     List<PendingOperation> expired = new ArrayList<>();
     writes.replaceAll((_, write) -> {
       boolean mayHavePopped = isOverdue(write, now) && write.mayHavePopped();
@@ -652,6 +656,10 @@ final class PendingRequests {
       PendingOperation withdrawal = busyShard.withdrawal(pending, now);
       if (withdrawal != null) {
         reads.put(withdrawal.sequence, withdrawal);
+      }
+      if (pending.budgeted > 0 && pending.unresolved > 0) {
+        timedOut.add(pending.sequence, pending.budgeted, now);
+        pending.budgeted = 0;
       }
       String why =
           "shard %d did not answer within %d ms"

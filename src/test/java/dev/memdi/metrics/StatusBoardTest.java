@@ -412,7 +412,7 @@ class StatusBoardTest {
     writes.add(1, Operation.Set.of(Key.utf8("k"), Bytes.wrap(new byte[1000])));
     state.apply(1, 1_000, List.of(writes.build(1)), StateMachines.NOBODY);
     StoreListener listener = KeyspaceUse.unlimited().listener(1, board.storeListener(1));
-    listener.applied(1, 1, state);
+    listener.answering(state);
     assertThat(memory.used()).isGreaterThan(1000);
 
     Delta delta = state.capture(1 << 10).delta().orElseThrow();
@@ -434,15 +434,15 @@ class StatusBoardTest {
   }
 
   @Test
-  void addsUpWhatTheDataOfAllShardsTakes() {
+  void addsUpWhatTheDataOfAllShardsTakesBeforeTheAnswers() {
     StateMachine state = new StateMachine(1, 1 << 10, StoreRules.SOUND);
     BurstEncoder writes = new BurstEncoder(1);
     writes.add(1, Operation.Set.of(Key.utf8("k"), Bytes.wrap(new byte[1000])));
     state.apply(1, 1_000, List.of(writes.build(1)), StateMachines.NOBODY);
 
-    board.storeListener(0).applied(1, 1, state);
-    board.storeListener(1).applied(1, 1, state);
-    board.storeListener(1).applied(2, 2, state);
+    board.storeListener(0).answering(state);
+    board.storeListener(1).answering(state);
+    board.storeListener(1).answering(state);
     assertThat(board.node().memory())
         .isEqualTo(new Status.Memory(2 * state.footprint(), 1_000_000));
     assertThat(meters.get("memdi.memory.used.bytes").gauge().value())

@@ -143,6 +143,32 @@ class PendingRequestsTest {
     assertThat(pending.writeBursts(60_000 * MILLI)).noneMatch(WriteBursts.WriteBurst::isLarge);
   }
 
+  @ParameterizedTest
+  @CsvSource({"true", "false"})
+  void largeWriteCountsAfterItsTimeoutUntilItIsAnsweredOrLost(boolean isAnswered) {
+    seeCluster(ClusterView.Node.LATEST);
+    long room = memory.roomForRequests();
+    assertThat(memory.writes().tryAcquire(room / 16)).isTrue(); // so that no further one is alone
+    Operation.Set set = Operation.Set.of(Key.utf8("k"), Bytes.wrap(new byte[1 << 20]));
+    Request request = new Request(set, Ack.QUORUM, Consistency.LINEARIZABLE, Duration.ofMillis(1));
+    List<Outcome> outcomes = new ArrayList<>();
+    assertThat(pending.add(request, 0, outcomes::add)).isEmpty();
+    assertThat(pending.writeBursts(0)).hasSize(1);
+
+    pending.expire(MILLI);
+    assertThat(outcomes).singleElement().isInstanceOf(Outcome.Unknown.class);
+    assertThat(memory.writes().tryAcquire(room)).isFalse();
+    assertThat(pending.isEmpty()).as("the session may stop its timer").isFalse();
+
+    if (isAnswered) {
+      answer(1, new Outcome.Unknown("any outcome"));
+    } else {
+      pending.expire(MILLI + TimedOutWrites.LOST_AFTER.toNanos());
+    }
+    assertThat(pending.isEmpty()).isTrue();
+    assertThat(memory.writes().tryAcquire(room)).isTrue();
+  }
+
   /** The transport gives a message to a dead node up after five seconds. */
   @Test
   void writeThatIsLostInTransitAgainAndAgainTimesOut() {

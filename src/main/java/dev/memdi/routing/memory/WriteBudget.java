@@ -22,11 +22,17 @@ public final class WriteBudget {
     this.room = room;
   }
 
-  /** Whether a further write fits. A lone one does: {@link MessageCopies} judges its size. */
-  public synchronized boolean fits(long bytes) {
+  /** Counts a further write if it fits. A lone one does: {@link MessageCopies} judges its size. */
+  public synchronized boolean tryAcquire(long bytes) {
     long free = room.getAsLong();
-    return inFlight <= free / 16
-        || WAITING_COPIES * inFlight + MessageCopies.AT_ONCE * bytes <= free;
+    boolean fits =
+        inFlight <= free / 16 || WAITING_COPIES * inFlight + MessageCopies.AT_ONCE * bytes <= free;
+    inFlight += fits ? bytes : 0;
+    return fits;
+  }
+
+  public synchronized void release(long bytes) {
+    inFlight -= bytes;
   }
 
   long room() {
@@ -40,10 +46,5 @@ public final class WriteBudget {
   /** The most heap that these writes take: not all of them are at their peak at once. */
   synchronized long copies() {
     return Math.min(MessageCopies.AT_ONCE * inFlight, room() * 3 / 4);
-  }
-
-  /** Counts a write that begins, or with a negative size one that has ended. */
-  public synchronized void add(long bytes) {
-    inFlight += bytes;
   }
 }

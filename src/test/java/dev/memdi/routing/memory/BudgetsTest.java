@@ -49,7 +49,7 @@ class BudgetsTest {
     pipeline.holds(MIB);
     assertThat(large.isTooMuch()).isFalse();
 
-    writes.add(16 * MIB);
+    assertThat(writes.tryAcquire(16 * MIB)).isTrue();
     assertThat(large.isTooMuch()).isTrue();
     assertThat(pipeline.isTooMuch()).isFalse();
   }
@@ -57,14 +57,15 @@ class BudgetsTest {
   @Test
   void writesOfAllShardsShareTheRoom() {
     WriteBudget budget = new WriteBudget(() -> 100 * MIB);
-    assertThat(budget.fits(30 * MIB)).as("a lone one").isTrue();
+    assertThat(budget.tryAcquire(30 * MIB)).as("a lone one").isTrue();
+    budget.release(30 * MIB);
 
-    budget.add(16 * MIB);
-    assertThat(budget.fits(16 * MIB)).isFalse();
-    assertThat(budget.fits(MIB)).isTrue();
+    assertThat(budget.tryAcquire(16 * MIB)).isTrue();
+    assertThat(budget.tryAcquire(16 * MIB)).isFalse();
+    assertThat(budget.tryAcquire(MIB)).isTrue();
 
-    budget.add(-16 * MIB);
-    assertThat(budget.fits(16 * MIB)).isTrue();
+    budget.release(16 * MIB);
+    assertThat(budget.tryAcquire(16 * MIB)).isTrue();
   }
 
   @Test
