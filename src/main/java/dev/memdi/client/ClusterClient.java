@@ -328,7 +328,7 @@ public final class ClusterClient implements AutoCloseable {
       if (call != null && !call.expectsPromptAnswer() && denial.isPresent()) {
         call.refuse(denial.get()); // a watch would wait for ever
       } else if (call != null && call.isExpired(now)) {
-        call.giveUp(false, "no node can be reached; the last one was " + dialer.lastFailure());
+        call.giveUp(false, "no node can be reached" + dialer.lastFailure());
       } else if (call != null) {
         execute(call);
       }

@@ -15,7 +15,7 @@ final class Dialer {
   private final Consumer<NodeSocket.Opened> whenOpened;
   private final Map<NodeAddress, Backoff> backoffs = new ConcurrentHashMap<>();
   private final Map<NodeAddress, Boolean> dialing = new ConcurrentHashMap<>();
-  private volatile String lastFailure = "none was tried yet";
+  private volatile String lastFailure = "";
   private volatile Optional<Refusal> denial = Optional.empty();
 
   Dialer(ClientUrl url, SSLContext tls, Consumer<NodeSocket.Opened> whenOpened) {
@@ -24,7 +24,7 @@ final class Dialer {
     this.whenOpened = whenOpened;
   }
 
-  /** The cause of the last failed attempt. */
+  /** The cause of the last failed attempt, as the end of a sentence; empty if none has failed. */
   String lastFailure() {
     return lastFailure;
   }
@@ -60,7 +60,7 @@ final class Dialer {
   }
 
   private void failed(NodeAddress address, Backoff backoff, Exception why) {
-    lastFailure = address + ": " + why.getMessage();
+    lastFailure = "; the last one was " + address + ": " + why.getMessage();
     backoffs.put(address, backoff.longer(System.nanoTime()));
   }
 }
