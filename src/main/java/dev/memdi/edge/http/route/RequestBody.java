@@ -193,6 +193,10 @@ public final class RequestBody {
     Gathered add(ByteString chunk) {
       if (problem.isEmpty()) {
         problem = whyNot(chunk);
+        if (problem.isPresent()) { // other uploads need the room while the rest is dropped
+          bytes = new ByteArrayOutputStream(0);
+          giveBack();
+        }
       }
       if (problem.isEmpty()) {
         bytes.writeBytes(chunk.toArrayUnsafe());
