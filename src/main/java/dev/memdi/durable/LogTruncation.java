@@ -1,5 +1,9 @@
 package dev.memdi.durable;
 
+import dev.memdi.durable.journal.Chunked;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
+import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.persistence.DeleteMessagesFailure;
@@ -8,6 +12,7 @@ import org.apache.pekko.persistence.DeleteSnapshotsFailure;
 import org.apache.pekko.persistence.DeleteSnapshotsSuccess;
 import org.apache.pekko.persistence.SaveSnapshotFailure;
 import org.apache.pekko.persistence.SaveSnapshotSuccess;
+import org.jspecify.annotations.Nullable;
 
 /** Actors that delete the old part of a log while the log itself goes on writing. */
 final class LogTruncation {
@@ -16,18 +21,23 @@ final class LogTruncation {
   /** Saves a snapshot, and only then deletes the events and snapshots before it. */
   static Behavior<Object> saveSnapshot(
       DurableLog.Plugins plugins, String id, long sequenceNr, DurableLog.SaveSnapshot<?> save) {
+    // An actor retains what its first behavior refers to. The deletions may take long, and a
+    // snapshot retains values and entries that its replica has dropped.
+    AtomicReference<@Nullable Chunked> unsent = new AtomicReference<>(save.snapshot());
+    ActorRef<DurableLog.Reply> replyTo = save.replyTo();
+    long ticket = save.ticket();
     return Behaviors.setup(context -> {
       PluginRefs refs = PluginRefs.of(context, plugins, id);
-      refs.saveSnapshot(sequenceNr, save.snapshot());
+      refs.saveSnapshot(sequenceNr, Objects.requireNonNull(unsent.getAndSet(null)));
       return Behaviors.receiveMessage(answer ->
           switch (answer) {
             case SaveSnapshotSuccess saved -> {
-              save.replyTo().tell(new DurableLog.SnapshotSaved(save.ticket()));
+              replyTo.tell(new DurableLog.SnapshotSaved(ticket));
               refs.deleteEvents(sequenceNr);
               yield Behaviors.same();
             }
             case SaveSnapshotFailure failure -> {
-              save.replyTo().tell(new DurableLog.SnapshotFailed(save.ticket(), failure.cause()));
+              replyTo.tell(new DurableLog.SnapshotFailed(ticket, failure.cause()));
               yield Behaviors.stopped();
             }
             case DeleteMessagesSuccess deleted -> {

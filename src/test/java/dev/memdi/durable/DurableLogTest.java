@@ -7,16 +7,21 @@ import com.typesafe.config.ConfigFactory;
 import dev.memdi.api.Bytes;
 import dev.memdi.durable.journal.Chunked;
 import dev.memdi.durable.journal.RetainedSegments;
+import dev.memdi.testing.Await;
 import java.io.IOException;
+import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.eventstream.EventStream;
+import org.apache.pekko.persistence.testkit.DeleteEvents;
 import org.apache.pekko.persistence.testkit.PersistenceTestKitPlugin;
 import org.apache.pekko.persistence.testkit.PersistenceTestKitSnapshotPlugin;
+import org.apache.pekko.persistence.testkit.ProcessingSuccess;
 import org.apache.pekko.persistence.testkit.javadsl.PersistenceTestKit;
 import org.apache.pekko.persistence.testkit.javadsl.SnapshotTestKit;
 import org.apache.pekko.persistence.typed.PublishedEvent;
@@ -130,6 +135,51 @@ class DurableLogTest {
 
     assertThat(found.state()).isEmpty();
     assertThat(found.chunks()).isEmpty();
+  }
+
+  /** A snapshot retains entries and values that its replica has dropped since. */
+  @Test
+  void savedSnapshotLeavesTheHeapWhileOldEventsAreDeleted() {
+    CompletableFuture<Void> mayDelete = new CompletableFuture<>();
+    JOURNAL.withPolicy((_, operation) -> {
+      if (operation instanceof DeleteEvents) {
+        mayDelete.join();
+      }
+      return ProcessingSuccess.getInstance();
+    });
+    String name = "memdi/n1/released/0";
+    ActorRef<DurableLog.Command<String>> log =
+        KIT.spawn(DurableLog.create(name, PLUGINS, WORDS, recovered.getRef(), unreadable.getRef()));
+    recovered.receiveMessage();
+    try {
+      WeakReference<List<String>> head = saveUnreferenced(log);
+      replies.expectMessage(new DurableLog.Done(1));
+      replies.expectMessage(new DurableLog.SnapshotSaved(1));
+      forgetSnapshot(name);
+
+      Await.that(
+          "the snapshot to be collected",
+          () -> {
+            System.gc();
+            return head.get() == null;
+          });
+    } finally {
+      JOURNAL.resetPolicy();
+      mayDelete.complete(null);
+    }
+    stop(log);
+  }
+
+  /** The store of the test kit keeps the object itself, in a queue and in a map. */
+  private static void forgetSnapshot(String name) {
+    SNAPSHOTS.expectNextPersisted(name, SNAPSHOTS.persistedInStorage(name).getFirst().second());
+    SNAPSHOTS.clearAll();
+  }
+
+  private WeakReference<List<String>> saveUnreferenced(ActorRef<DurableLog.Command<String>> log) {
+    List<String> head = new ArrayList<>(List.of("a"));
+    keep(log, 1, "a", head);
+    return new WeakReference<>(head);
   }
 
   @Test
