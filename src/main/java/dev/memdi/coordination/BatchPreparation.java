@@ -33,12 +33,11 @@ final class BatchPreparation {
   /** A shard did not answer, or no request is left. */
   record Aborted() implements End {}
 
-  record Deposed(long byEpoch) implements End {}
+  record Fenced(long byEpoch) implements End {}
 
   private final CoordinatorContext context;
   private final BatchId id;
   private final boolean locksHome;
-  private final Consumer<End> whenDone;
   private final BatchTime time;
   private final MissedRows missed;
   private final long fetchedBytes; // the most for one shard
@@ -46,6 +45,7 @@ final class BatchPreparation {
   private final SortedMap<Integer, BatchShard> shards = new TreeMap<>();
   private final Set<Integer> asked = new TreeSet<>(); // shards that may hold a lock or be silent
   private List<WaitingExec> requests;
+  private Consumer<End> whenDone = _ -> {};
   private int lockRounds;
   private boolean isLong; // a run was costly, so the batch does not give way to a long command
   private boolean hasManyKeys; // so that their locks are too much work for the event loop
@@ -58,16 +58,11 @@ final class BatchPreparation {
    * @param locksHome whether even a batch that touches only its home takes a lock
    */
   BatchPreparation(
-      CoordinatorContext context,
-      BatchId id,
-      List<WaitingExec> requests,
-      boolean locksHome,
-      Consumer<End> whenDone) {
+      CoordinatorContext context, BatchId id, List<WaitingExec> requests, boolean locksHome) {
     this.context = context;
     this.id = id;
     this.requests = requests;
     this.locksHome = locksHome;
-    this.whenDone = whenDone;
     this.time = new BatchTime(context);
     this.missed = new MissedRows(context.host());
     this.fetchedBytes = context.limits().fetchedBytes(requests.getFirst().bounds, context.shards());
@@ -99,7 +94,8 @@ final class BatchPreparation {
   }
 
   /** A short run stays on the event loop, since two context switches would cost more. */
-  void start(boolean triesLoop) {
+  void start(boolean triesLoop, Consumer<End> whenDone) {
+    this.whenDone = whenDone;
     if (triesLoop && areShortScripts()) {
       BatchRun run = new BatchRun(context, this::shard, time, room());
       run.limitToLoop();
@@ -305,7 +301,7 @@ final class BatchPreparation {
                                   lock.whole() || !lock.keys().isEmpty());
                             }
                             case CommitReply.Fenced(long epoch) ->
-                                failure = Optional.of(new Deposed(epoch));
+                                failure = Optional.of(new Fenced(epoch));
                             case null, default -> noAnswerFrom(shard.number);
                           }
                           countDown(whenAllReplied);

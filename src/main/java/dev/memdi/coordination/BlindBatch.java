@@ -12,14 +12,13 @@ import dev.memdi.api.Revision;
 import dev.memdi.api.SetRun;
 import dev.memdi.api.Step;
 import dev.memdi.api.WriteBounds;
+import dev.memdi.raft.environment.CoordinatorEvent;
 import dev.memdi.routing.BlindSets;
 import dev.memdi.store.transaction.BatchAnswer;
 import dev.memdi.store.transaction.BatchId;
 import dev.memdi.store.transaction.CommitMessage;
 import dev.memdi.store.transaction.CommitReply;
 import dev.memdi.store.transaction.ShardEffects;
-import dev.memdi.store.transaction.TransactionCodec;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -27,36 +26,30 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.LongConsumer;
 
 /**
  * A batch of {@link BlindSets}. Its effects do not depend on any data, so it needs no run, and one
  * round of locks. The locks only keep others from seeing some sets before the rest.
  */
-final class BlindBatch {
-  /** How long a batch waits at most for the clients that the last one has answered. */
-  static final Duration LINGER = Duration.ofMillis(2);
-
-  /** With fewer requests, lingering saves less time than it takes. */
-  private static final int BUSY_REQUESTS = 8;
-
+final class BlindBatch implements Batch {
   /** Copying this many bytes costs less than two context switches. */
   private static final int LOOP_BYTES = 8 * CoordinatorLimits.LOOP_BYTES;
 
   private static final Result WRITTEN = new Result.Written(Revision.NONE, false);
 
   private final CoordinatorContext context;
+  private final BatchScheduler scheduler;
   private final BatchId id;
   private final List<WaitingExec> requests = new ArrayList<>();
   private final SortedMap<Integer, Bytes> effects = new TreeMap<>();
   private long bytes;
-  private int unanswered;
-  private boolean failed;
-  private long laterEpoch; // 0 unless a shard knows one
+  private int lingerTarget;
 
   /** Takes the first of these requests. */
-  BlindBatch(CoordinatorContext context, BatchId id, List<WaitingExec> waiting) {
+  BlindBatch(
+      CoordinatorContext context, BatchScheduler scheduler, BatchId id, List<WaitingExec> waiting) {
     this.context = context;
+    this.scheduler = scheduler;
     this.id = id;
     for (int i = 0; i < waiting.size() && bytes <= context.limits().batchBytes(); i++) {
       requests.add(waiting.get(i));
@@ -64,41 +57,21 @@ final class BlindBatch {
     }
   }
 
-  boolean isLarge() {
+  private boolean isLarge() {
     return bytes > LOOP_BYTES;
   }
 
-  /**
-   * The number of requests for which the next batch should linger. Busy clients return right after
-   * their answers. Without a wait, they form two groups, and each pays for the rounds of both.
-   *
-   * @param all the blind requests of the coordinator, with those of this batch
-   */
-  int expected(int all) {
-    int most = Math.min(all, CoordinatorLimits.MOST_REQUESTS);
-    return most < BUSY_REQUESTS || isLarge() ? 0 : most - most / BUSY_REQUESTS;
+  @Override
+  public void prepare(Listener listener) {
+    context.host().offLoopIf(isLarge(), () -> lock(listener));
   }
 
-  /** Locks the keys, and then calls one of the three. */
-  void lock(Runnable whenLocked, Runnable whenFailed, LongConsumer whenDeposed) {
+  private void lock(Listener listener) {
     List<List<Key>> keys = divide();
-    unanswered = effects.size();
+    var round = new LockRound(context.messenger(), effects.size(), listener, this::propose);
     for (int shard : effects.keySet()) {
       List<Key> locked = context.rules().locksBlindSets() ? keys.get(shard) : List.of();
-      context
-          .messenger()
-          .sendOnce(
-              shard,
-              TransactionCodec.operation(new CommitMessage.Lock(id, locked, false, true)),
-              CoordinatorLimits.LOCK_TIMEOUT,
-              reply -> {
-                replied(shard, reply);
-                if (--unanswered == 0 && laterEpoch > 0) {
-                  whenDeposed.accept(laterEpoch);
-                } else if (unanswered == 0) {
-                  (failed ? whenFailed : whenLocked).run();
-                }
-              });
+      round.lock(shard, new CommitMessage.Lock(id, locked, false, true), this::checkCapacity);
     }
   }
 
@@ -128,33 +101,41 @@ final class BlindBatch {
     return keys;
   }
 
-  private void replied(int shard, Optional<CommitReply> reply) {
-    switch (reply.orElse(null)) {
-      case CommitReply.Locked locked -> {
-        if (locked.room() != WriteBounds.Room.FREE) { // only a run can tell whether data grow
-          requests.forEach(request -> request.blind = false);
-          failed = true;
-        }
-      }
-      case CommitReply.Fenced(long epoch) -> laterEpoch = Math.max(laterEpoch, epoch);
-      case null, default -> {
-        context.messenger().silent().add(shard);
-        failed = true;
-      }
+  /** A full shard admits only writes that add no data. An {@link ExecBatch} must check that. */
+  private boolean checkCapacity(CommitReply.Locked locked) {
+    if (locked.room() == WriteBounds.Room.FREE) {
+      return true;
     }
+    requests.forEach(request -> request.blind = false);
+    return false;
   }
 
-  CommitMessage.Commit commit(List<BatchAnswer> amended) {
+  private Proposal propose(List<BatchAnswer> amended) {
     List<BatchAnswer> answers = new ArrayList<>(requests.size());
     for (WaitingExec request : requests) {
       var all = new Result.Many(Collections.nCopies(request.exec.steps().steps().size(), WRITTEN));
       answers.add(
           request.answer(new Outcome.Done(all, new Assurance.Acknowledged(Ack.QUORUM)), false));
     }
-    return new CommitMessage.Commit(id, Map.of(), effects, answers, amended);
+    return new Proposal(new CommitMessage.Commit(id, Map.of(), effects, answers, amended));
   }
 
-  void abort() {
+  @Override
+  public void committed(CommitMessage.Commit commit, long index) {
+    context.host().count(CoordinatorEvent.BATCH, 1);
+    lingerTarget = isLarge() ? 0 : scheduler.lingerTarget();
+    context.replies().send(commit.answers());
+  }
+
+  @Override
+  public void finish(Runnable next) {
+    scheduler.linger(lingerTarget);
+    next.run();
+  }
+
+  @Override
+  public void abort() {
+    context.host().count(CoordinatorEvent.ABORT, 1);
     effects.keySet().forEach(shard -> context.messenger().abort(shard, id));
   }
 }

@@ -17,6 +17,7 @@ record CoordinatorContext(
     CommitRules rules,
     CoordinatorHost host,
     ShardMessenger messenger,
+    ExecReplies replies,
     ShardClocks clocks) {
 
   /** Only one coordinator waits for a lock while it holds another, so there is no deadlock. */

@@ -1,26 +1,13 @@
 package dev.memdi.coordination;
 
-import dev.memdi.api.Ack;
 import dev.memdi.api.Answers;
-import dev.memdi.api.Assurance;
 import dev.memdi.api.Burst;
 import dev.memdi.api.Bytes;
-import dev.memdi.api.ClientSession;
-import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
-import dev.memdi.api.OperationSize;
-import dev.memdi.api.Outcome;
-import dev.memdi.api.Refusal;
-import dev.memdi.api.ReplyValue;
-import dev.memdi.api.Result;
 import dev.memdi.api.SizeEstimate;
 import dev.memdi.api.codec.BurstDecoder;
-import dev.memdi.api.codec.Freeze;
-import dev.memdi.api.codec.FreezeChange;
 import dev.memdi.api.codec.LoggedCommand;
 import dev.memdi.command.Scripts;
-import dev.memdi.raft.environment.CoordinatorEvent;
-import dev.memdi.routing.ShardCopy;
 import dev.memdi.store.PublishedTable;
 import dev.memdi.store.transaction.BatchAnswer;
 import dev.memdi.store.transaction.BatchId;
@@ -29,14 +16,14 @@ import dev.memdi.store.transaction.CommitMessage;
 import dev.memdi.store.transaction.CommitReply;
 import dev.memdi.store.transaction.CommitRules;
 import dev.memdi.store.transaction.PendingRevisions;
-import dev.memdi.store.transaction.TransactionCodec;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
@@ -62,19 +49,12 @@ final class TransactionCoordinator {
   private final CoordinatorContext context;
   private final ShardMessenger messenger;
   private final ExecQueue queue;
+  private final BatchScheduler scheduler;
   private long epoch; // 0 until it has begun
   private long count;
-  private Freeze freeze = Freeze.NONE; // of the home, in this epoch
-  private long homeTime = Long.MIN_VALUE; // at the latest arrival
   private boolean busy;
-  private boolean pausing;
   private boolean suspectsLock; // a shard may have a lock of an earlier batch
-  private boolean contended; // the last batch has met other writes
-  private int mostRequests = CoordinatorLimits.MOST_REQUESTS; // of a batch
-  private int batchesOffLoop; // that are still to come
-  private int expectedBlind; // requests for which the next blind batch lingers
-  private long lingerings;
-  private volatile @Nullable BatchPreparation preparing;
+  private volatile @Nullable Batch current;
   private List<BatchAnswer> amended = List.of();
   private Optional<BatchId> lockedBy = Optional.empty(); // at the last check
 
@@ -87,15 +67,17 @@ final class TransactionCoordinator {
       CoordinatorHost host) {
     this.messenger = new ShardMessenger(host);
     this.queue = new ExecQueue(limits);
+    var replies = new ExecReplies(home, queue, host);
     this.context =
         new CoordinatorContext(
-            home, shards, limits, scripts, rules, host, messenger, new ShardClocks(home));
+            home, shards, limits, scripts, rules, host, messenger, replies, new ShardClocks(home));
+    this.scheduler = new BatchScheduler(context, queue, this::proceed);
   }
 
   /** Takes the requests of a burst, which arrived when the home had that time. */
   void add(Burst burst, long shardTime, long arrivedMillis, ActorRef<Answers> replyTo) {
     context.clocks().arrived(shardTime, arrivedMillis);
-    homeTime = Math.max(homeTime, shardTime);
+    scheduler.advanceHomeTime(shardTime);
     for (BurstDecoder writes = new BurstDecoder(burst); writes.hasNext(); ) {
       if (writes.next() instanceof LoggedCommand.Client write
           && write.write() instanceof Operation.Exec exec) {
@@ -137,84 +119,16 @@ final class TransactionCoordinator {
     if (suspectsLock) {
       dropOldLocks();
     }
-    List<WaitingExec> requests = queue.next(messenger.silent(), context.host().millis());
-    requests.forEach(request -> request.meet(freeze.at(homeTime)));
-    List<WaitingExec> blind = requests.stream().filter(this::isBlind).toList();
-    if (!blind.isEmpty() && isBlind(requests.getFirst()) && blind.size() >= expectedBlind) {
+    Batch batch = scheduler.next(this::nextId);
+    if (batch != null) {
       busy = true;
-      expectedBlind = 0;
-      new BlindAttempt(new BatchId(context.home(), epoch, ++count), blind).run();
-      return;
-    }
-    requests = requests.stream().filter(request -> !isBlind(request)).toList();
-    int others = 0;
-    while (others < requests.size() && !requests.get(others).needsOwnBatch()) {
-      others++;
-    }
-    if (others == 0 && !requests.isEmpty()) {
-      busy = true;
-      runAlone(requests.getFirst());
-    } else if (!requests.isEmpty()) {
-      busy = true;
-      new Attempt(
-              new BatchId(context.home(), epoch, ++count),
-              requests.subList(0, Math.min(others, mostRequests)))
-          .preparation.start(batchesOffLoop == 0);
-    } else if (!queue.isEmpty() && !pausing) { // they need a shard that does not answer
-      pausing = true;
-      messenger.later(
-          CoordinatorLimits.PAUSE,
-          () -> {
-            pausing = false;
-            proceed();
-          });
+      current = batch;
+      batch.prepare(new Attempt(batch));
     }
   }
 
-  private void runAlone(WaitingExec request) {
-    var id = new BatchId(context.home(), epoch, ++count);
-    Optional<FreezeChange> change = FreezeChange.of(request.exec);
-    request.awaited = messenger.silent().stream().findFirst();
-    if (request.awaited.isPresent()) {
-      next(); // the other shards would pause in vain
-    } else if (change.isPresent()) {
-      var batch = new FreezeBatch(context, id);
-      Runnable abort =
-          () -> {
-            batch.abort();
-            next();
-          };
-      batch.lock(
-          () -> freeze(batch.commit(request, change.get(), amended), abort), abort, this::begin);
-    } else {
-      new BackupPause(context, id, new Backup(id, request)::paused).run();
-    }
-  }
-
-  /** Answers only when all shards have applied the change. That has ended this epoch too. */
-  private void freeze(CommitMessage.Commit commit, Runnable abort) {
-    messenger.send(
-        context.home(),
-        commit,
-        reply -> {
-          if (reply instanceof CommitReply.Applied(long index)) {
-            release(commit.decisionAt(index), () -> answer(commit.answers()), () -> begin(0));
-          } else if (reply instanceof CommitReply.Fenced(long byEpoch)) {
-            begin(byEpoch);
-          } else {
-            answer(((CommitReply.Rejected) reply).settled());
-            abort.run();
-          }
-        });
-  }
-
-  /** The two kinds of batches take turns. Only a run deals with refusals and silent shards. */
-  private boolean isBlind(WaitingExec request) {
-    return request.blind
-        && request.refusal.isEmpty()
-        && request.bytes <= context.limits().batchBytes()
-        && context.home() == 0
-        && messenger.silent().isEmpty();
+  private BatchId nextId() {
+    return new BatchId(context.home(), epoch, ++count);
   }
 
   /**
@@ -238,28 +152,27 @@ final class TransactionCoordinator {
 
   /** Ends a run that waits for rows. Any thread may call it. */
   void abandonRun() {
-    Optional.ofNullable(preparing).ifPresent(BatchPreparation::abandon);
+    Optional.ofNullable(current).ifPresent(Batch::abandon);
   }
 
   private void begin(long above) {
     messenger.cancelAll();
     busy = true;
-    pausing = false;
-    expectedBlind = 0;
+    current = null;
     messenger.send(
         context.home(),
         new CommitMessage.Begin(context.home(), above),
         reply -> {
           CommitReply.Begun begun = (CommitReply.Begun) reply;
           epoch = begun.epoch();
-          freeze = begun.freeze();
+          scheduler.beginEpoch(begun.freeze());
           count = 0;
           amended = List.of();
           suspectsLock = true;
           begun
               .last()
               .filter(_ -> context.rules().completesLastDecision())
-              .ifPresentOrElse(last -> release(last, this::next), this::next);
+              .ifPresentOrElse(last -> release(last, () -> {}, this::next), this::next);
         });
   }
 
@@ -273,8 +186,35 @@ final class TransactionCoordinator {
     }
   }
 
-  private void release(CommitDecision decision, Runnable then) {
-    release(decision, () -> {}, then);
+  /**
+   * Sends a commit to the home, and handles the reply.
+   *
+   * @param whenFailed runs first if the commit is rejected or fenced
+   */
+  private void commit(
+      Batch.Proposal proposal,
+      LongConsumer whenApplied,
+      Consumer<CommitReply> whenFailed,
+      Runnable whenRejected) {
+    messenger.send(
+        context.home(),
+        proposal.encoded(),
+        reply -> {
+          switch (reply) {
+            case CommitReply.Applied(long index) -> whenApplied.accept(index);
+            case CommitReply.Rejected(List<BatchAnswer> settled) -> {
+              whenFailed.accept(reply);
+              context.replies().send(settled);
+              whenRejected.run();
+            }
+            case CommitReply.Fenced(long byEpoch) -> {
+              whenFailed.accept(reply);
+              begin(byEpoch);
+            }
+            case CommitReply.Begun _, CommitReply.Locked _, CommitReply.Unfinished _ ->
+                throw new IllegalStateException("no reply to a commit: " + reply);
+          }
+        });
   }
 
   /** Has all shards apply a decision. It never gives up, and nothing else is sent meanwhile. */
@@ -301,7 +241,7 @@ final class TransactionCoordinator {
                     .toList();
             // Else a later coordinator has gone on, and the home has kept the true revisions.
             if (!applied.containsValue(0L)) {
-              answer(amended);
+              context.replies().send(amended);
             }
             whenApplied.run();
             forgetIfLarge(effectBytes, then);
@@ -331,294 +271,57 @@ final class TransactionCoordinator {
       then.run();
       return;
     }
-    var id = new BatchId(context.home(), epoch, ++count);
-    messenger.send(
-        context.home(),
-        new CommitMessage.Commit(id, Map.of(), new TreeMap<>(), List.of(), amended),
-        reply -> {
-          if (reply instanceof CommitReply.Fenced(long byEpoch)) {
-            begin(byEpoch);
-          } else {
-            amended = List.of();
-            then.run();
-          }
-        });
-  }
-
-  private void answer(List<BatchAnswer> answers) {
-    if (answers.isEmpty()) {
-      return;
-    }
-    Map<WaitingExec, Outcome> outcomes = queue.remove(answers);
-    context.host().count(CoordinatorEvent.REQUEST, outcomes.size());
-    context.host().answer(outcomes);
+    var empty = new CommitMessage.Commit(nextId(), Map.of(), new TreeMap<>(), List.of(), amended);
+    amended = List.of();
+    commit(new Batch.Proposal(empty), _ -> then.run(), _ -> {}, then);
   }
 
   private void next() {
     context.host().duringLongWork(() -> {});
+    current = null;
     busy = false;
     proceed();
   }
 
-  /** Waits until other nodes have received enough of what scripts have published. */
-  private void nextWhenSent() {
-    if (context.scripts().publishTooFast()) {
-      messenger.later(CoordinatorLimits.PAUSE, this::nextWhenSent);
-    } else {
-      next();
-    }
-  }
+  /** Takes one batch from the end of its prepare phase to its release or abort. */
+  private final class Attempt implements Batch.Listener {
+    private final Batch batch;
 
-  /** The batch of a request for snapshots of all shards. It writes nothing but its answer. */
-  private final class Backup {
-    private final BatchId id;
-    private final WaitingExec request;
-
-    Backup(BatchId id, WaitingExec request) {
-      this.id = id;
-      this.request = request;
+    Attempt(Batch batch) {
+      this.batch = batch;
     }
 
-    private void paused(BackupPause.End end) {
-      switch (end) {
-        case BackupPause.Opened(List<ShardCopy.Transferable> snapshots) -> commit(snapshots);
-        case BackupPause.Deposed(long byEpoch) -> begin(byEpoch);
-        case BackupPause.Failed(Refusal refusal) -> {
-          context.host().count(CoordinatorEvent.ABORT, 1);
-          request.refusal = Optional.of(refusal);
-          next();
-        }
+    @Override
+    public void prepared(Batch.Draft draft) {
+      Batch.Proposal proposal;
+      try {
+        proposal = draft.complete(amended);
+      } catch (CommitSize.Exceeded e) {
+        messenger.later(CoordinatorLimits.PAUSE, this::failed);
+        return;
       }
+      CommitMessage.Commit commit = proposal.commit();
+      LongConsumer whenApplied =
+          index ->
+              context.host().offLoopIf(batch.completesOffLoop(), () -> committed(commit, index));
+      commit(proposal, whenApplied, batch::commitFailed, this::failed);
     }
 
-    private void commit(List<ShardCopy.Transferable> snapshots) {
-      var all = ReplyValue.array(snapshots.stream().map(ShardCopy.Transferable::transfer).toList());
-      var done = new Outcome.Done(new Result.Replied(all), new Assurance.Acknowledged(Ack.QUORUM));
-      List<BatchAnswer> answers = List.of(request.answer(done, false));
-      var commit = new CommitMessage.Commit(id, Map.of(), new TreeMap<>(), answers, amended);
-      messenger.send(
-          context.home(),
-          commit,
-          reply -> {
-            if (reply instanceof CommitReply.Applied(long index)) {
-              context.host().count(CoordinatorEvent.BATCH, 1);
-              answer(answers);
-              release(commit.decisionAt(index), TransactionCoordinator.this::next);
-              return;
-            }
-            snapshots.forEach(ShardCopy::close);
-            if (reply instanceof CommitReply.Fenced(long byEpoch)) {
-              begin(byEpoch);
-            } else {
-              answer(((CommitReply.Rejected) reply).settled());
-              next();
-            }
-          });
-    }
-  }
-
-  /** One attempt to commit a {@link BlindBatch}. */
-  private final class BlindAttempt {
-    private final BlindBatch batch;
-
-    BlindAttempt(BatchId id, List<WaitingExec> requests) {
-      this.batch = new BlindBatch(context, id, requests);
+    private void committed(CommitMessage.Commit commit, long index) {
+      batch.committed(commit, index);
+      Runnable then = batch.endsEpoch() ? () -> begin(0) : TransactionCoordinator.this::next;
+      release(commit.decisionAt(index), batch::released, () -> batch.finish(then));
     }
 
-    void run() {
-      context
-          .host()
-          .offLoopIf(
-              batch.isLarge(),
-              () -> batch.lock(this::commit, this::abort, TransactionCoordinator.this::begin));
-    }
-
-    private void commit() {
-      CommitMessage.Commit commit = batch.commit(amended);
-      messenger.send(
-          context.home(),
-          commit,
-          reply -> {
-            if (reply instanceof CommitReply.Applied(long index)) {
-              context.host().count(CoordinatorEvent.BATCH, 1);
-              int expected = batch.expected(queue.blindRequests());
-              answer(commit.answers());
-              release(commit.decisionAt(index), () -> linger(expected));
-            } else if (reply instanceof CommitReply.Fenced(long byEpoch)) {
-              begin(byEpoch);
-            } else {
-              answer(((CommitReply.Rejected) reply).settled());
-              abort();
-            }
-          });
-    }
-
-    private void linger(int expected) {
-      expectedBlind = expected;
-      if (expected > 0) {
-        long own = ++lingerings;
-        messenger.later(
-            BlindBatch.LINGER,
-            () -> {
-              if (own == lingerings) {
-                expectedBlind = 0;
-                proceed();
-              }
-            });
-      }
-      next();
-    }
-
-    private void abort() {
-      context.host().count(CoordinatorEvent.ABORT, 1);
+    @Override
+    public void failed() {
       batch.abort();
       next();
     }
-  }
 
-  /** One attempt to commit some requests. Those that it does not answer stay in the queue. */
-  private final class Attempt {
-    final BatchPreparation preparation;
-
-    Attempt(BatchId id, List<WaitingExec> requests) {
-      this.preparation = new BatchPreparation(context, id, requests, contended, this::prepared);
-      preparing = preparation;
-    }
-
-    private void prepared(BatchPreparation.End end) {
-      preparation.abandon();
-      preparing = null;
-      contended = preparation.metChanges();
-      batchesOffLoop =
-          preparation.leftLoop()
-              ? CoordinatorLimits.BATCHES_OFF_LOOP
-              : Math.max(0, batchesOffLoop - 1);
-      switch (end) {
-        case BatchPreparation.Prepared(BatchRun run, Map<Key, Long> checks) ->
-            context
-                .host()
-                .offLoopIf(run.bytes() > CoordinatorLimits.LOOP_BYTES, () -> commit(run, checks));
-        case BatchPreparation.Aborted _ -> abort();
-        case BatchPreparation.Deposed(long byEpoch) -> begin(byEpoch);
-      }
-    }
-
-    private void commit(BatchRun run, Map<Key, Long> checks) {
-      Set<Integer> shards = new HashSet<>(preparation.asked());
-      shards.add(context.home());
-      // What a script publishes must be sent before its answer.
-      long edge = preparation.asked().isEmpty() && run.afterCommit().isEmpty() ? remoteEdge() : 0;
-      var size =
-          new CommitSize(
-              context.limits(),
-              preparation.requests().getLast().bounds,
-              context.host().freeBytes());
-      CommitMessage.Commit commit;
-      Operation.Coordination encoded;
-      try {
-        commit =
-            new CommitMessage.Commit(
-                preparation.id(), checks, run.effects(shards, size), run.answers(), amended, edge);
-        encoded = TransactionCodec.operation(commit);
-        size.check(OperationSize.of(encoded));
-      } catch (CommitSize.Exceeded e) { // a batch ends with its first large request
-        preparation.requests().reversed().stream()
-            .filter(request -> request.refusal.isEmpty())
-            .findFirst()
-            .ifPresent(request -> request.refusal = Optional.of(e.refusal()));
-        messenger.later(CoordinatorLimits.PAUSE, this::abort);
-        return;
-      }
-      send(run, commit, encoded);
-    }
-
-    private void send(BatchRun run, CommitMessage.Commit commit, Operation.Coordination encoded) {
-      long size = OperationSize.of(encoded);
-      run.beforeCommit().forEach(Runnable::run);
-      List<Runnable> afterCommit = run.afterCommit();
-      List<Runnable> counts = run.counts();
-      List<BatchAnswer> unlogged = run.unloggedAnswers();
-      boolean isLarge = run.table().bytes() > context.limits().batchBytes();
-      messenger.send(
-          context.home(),
-          encoded,
-          reply -> {
-            switch (reply) {
-              case CommitReply.Applied(long index) ->
-                  context
-                      .host()
-                      .offLoopIf(
-                          !afterCommit.isEmpty()
-                              || !unlogged.isEmpty()
-                              || size > context.limits().batchBytes(),
-                          () -> {
-                            afterCommit.forEach(Runnable::run);
-                            counts.forEach(Runnable::run);
-                            answer(unlogged);
-                            committed(commit, index, !afterCommit.isEmpty(), isLarge);
-                          });
-              case CommitReply.Rejected(List<BatchAnswer> settled) -> {
-                contended |= settled.isEmpty();
-                answer(settled);
-                abort();
-              }
-              case CommitReply.Fenced(long byEpoch) -> begin(byEpoch);
-              case CommitReply.Begun _, CommitReply.Locked _, CommitReply.Unfinished _ ->
-                  throw new IllegalStateException("no reply to a commit: " + reply);
-            }
-          });
-    }
-
-    /** The sender of the first request that another node has numbered, or 0. */
-    private long remoteEdge() {
-      for (WaitingExec request : preparation.requests()) {
-        if (request.replyTo.path().address().hasGlobalScope()
-            && !ClientSession.is(request.id.incarnation())) {
-          return request.id.incarnation();
-        }
-      }
-      return 0;
-    }
-
-    /** An answer ends a write's turn for memory. So a large one waits until its data count. */
-    private void committed(
-        CommitMessage.Commit commit, long index, boolean mayHavePublished, boolean isLarge) {
-      // A batch holds its messages until its commit, and its size does not count them.
-      boolean tooFast = mayHavePublished && context.scripts().publishTooFast();
-      int size = commit.answers().size();
-      mostRequests = tooFast ? Math.max(1, size / 2) : Math.max(mostRequests, 2 * size);
-      context.host().count(CoordinatorEvent.BATCH, 1);
-      Runnable next =
-          tooFast ? TransactionCoordinator.this::nextWhenSent : TransactionCoordinator.this::next;
-      List<BatchAnswer> answers = commit.answers(/* provisional= */ false);
-      long edge = commit.edge();
-      if (isLarge) {
-        release(commit.decisionAt(index), () -> answerCommitted(answers, edge, index), next);
-      } else {
-        answerCommitted(answers, edge, index);
-        release(commit.decisionAt(index), next);
-      }
-    }
-
-    private void answerCommitted(List<BatchAnswer> answers, long edge, long index) {
-      Map<WaitingExec, Outcome> outcomes = queue.remove(answers);
-      context.host().count(CoordinatorEvent.REQUEST, outcomes.size());
-      if (context
-          .host()
-          .replica(context.home())
-          .filter(home -> home.isAnsweredByFollower(index))
-          .isPresent()) {
-        outcomes
-            .keySet()
-            .removeIf(request -> request.id.incarnation() == edge && !request.repeated);
-      }
-      context.host().answer(outcomes);
-    }
-
-    private void abort() {
-      context.host().count(CoordinatorEvent.ABORT, 1);
-      preparation.asked().forEach(shard -> messenger.abort(shard, preparation.id()));
-      next();
+    @Override
+    public void fenced(long byEpoch) {
+      begin(byEpoch);
     }
   }
 }

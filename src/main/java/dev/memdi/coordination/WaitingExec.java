@@ -70,7 +70,7 @@ final class WaitingExec {
     this.blind = BlindSets.isMarked(exec);
   }
 
-  /** Whether it needs a {@link BackupPause} or a {@link FreezeBatch}. */
+  /** Whether it needs a {@link BackupBatch} or a {@link FreezeBatch}. */
   boolean needsOwnBatch() {
     return refusal.isEmpty()
         && (exec.equals(ShardCopy.Transferable.OPEN_ALL) || FreezeChange.of(exec).isPresent());

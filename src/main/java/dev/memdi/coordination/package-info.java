@@ -3,13 +3,20 @@
  * their effects by two-phase commit.
  *
  * <pre>
- *   Replicator ─ Execs ─► CoordinatorActor ─► TransactionCoordinator   one batch at a time
- *                                               ├─ ExecQueue           requests without an answer
- *                                               ├─ BatchPreparation    runs and locks
- *                                               │    ├─ BatchRun       one run, on copies
- *                                               │    ├─ MissedRows     repeats or pauses a run
- *                                               │    └─ BatchShard     a shard's lock and data
- *   shards ◄─ Begin, Lock, Commit, Release ─────┴─ ShardMessenger
+ *   Replicator ─► CoordinatorActor ─► TransactionCoordinator    epoch, commit and release
+ *                                       ├─ ExecQueue            unanswered requests
+ *                                       ├─ BatchScheduler       chooses the next Batch:
+ *                                       │    ├─ ExecBatch       scripts and transactions
+ *                                       │    ├─ BlindBatch      sets that read nothing
+ *                                       │    ├─ BackupBatch     snapshots of all shards
+ *                                       │    └─ FreezeBatch     freezes and pauses
+ *   edges  ◄─ answers ──────────────────┼─ ExecReplies
+ *   shards ◄─ Begin, Lock, Commit, … ───┴─ ShardMessenger
+ *
+ *   ExecBatch ─► BatchPreparation    runs the requests and locks their keys
+ *                  ├─ BatchRun       one run, on snapshots of the shards
+ *                  ├─ MissedRows     restarts or suspends a run that must fetch rows
+ *                  └─ BatchShard     a shard's lock and data
  * </pre>
  *
  * <p>Only the actor does I/O. The others get it from a {@code CoordinatorHost}. A shard's side is

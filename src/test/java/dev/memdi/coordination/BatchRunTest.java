@@ -26,15 +26,17 @@ class BatchRunTest {
   void aSlowNodeRunsMoreRequestsTogetherTheLongerTheyHaveWaited(long waitedMillis, int together) {
     List<WaitingExec> requests = IntStream.rangeClosed(1, 50).mapToObj(this::request).toList();
     CoordinatorHost host = slowHost();
+    var limits = new CoordinatorLimits(1 << 20, Duration.ofMinutes(2));
     var context =
         new CoordinatorContext(
             0,
             1,
-            new CoordinatorLimits(1 << 20, Duration.ofMinutes(2)),
+            limits,
             Scripts.NONE,
             StoreRules.SOUND,
             host,
             new ShardMessenger(host),
+            new ExecReplies(0, new ExecQueue(limits), host),
             new ShardClocks(0));
     var shard = new BatchShard(0, host, StoreRules.SOUND, _ -> false, 1 << 20, true);
 

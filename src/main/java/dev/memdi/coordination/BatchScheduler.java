@@ -1,0 +1,167 @@
+package dev.memdi.coordination;
+
+import dev.memdi.api.codec.Freeze;
+import dev.memdi.api.codec.FreezeChange;
+import dev.memdi.store.transaction.BatchId;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Chooses a coordinator's next {@link Batch}: its kind, its requests and when it starts. Batches
+ * report back what they observe, so the choice adapts to load and contention.
+ */
+final class BatchScheduler {
+  /** The longest wait for the next requests of the clients that a blind batch has answered. */
+  private static final Duration LINGER = Duration.ofMillis(2);
+
+  /** With fewer requests, lingering saves less time than it takes. */
+  private static final int MIN_LINGER_REQUESTS = 8;
+
+  private final CoordinatorContext context;
+  private final ShardMessenger messenger;
+  private final ExecQueue queue;
+  private final Runnable wakeUp;
+  private Freeze freeze = Freeze.NONE; // the home's, which is constant within an epoch
+  private long homeTime = Long.MIN_VALUE; // when the latest request arrived
+  private boolean retryScheduled;
+  private boolean contended;
+  private int maxRequests = CoordinatorLimits.MOST_REQUESTS;
+  private int batchesOffLoop; // how many more batches skip the event loop
+  private int awaitedBlindRequests;
+  private long lingerGeneration; // invalidates earlier timers
+
+  /** Calls {@code wakeUp} when a wait has ended, and {@link #next} may have a batch. */
+  BatchScheduler(CoordinatorContext context, ExecQueue queue, Runnable wakeUp) {
+    this.context = context;
+    this.messenger = context.messenger();
+    this.queue = queue;
+    this.wakeUp = wakeUp;
+  }
+
+  /** Ends all waits, since the coordinator has cancelled the timers of the previous epoch. */
+  void beginEpoch(Freeze ofHome) {
+    freeze = ofHome;
+    retryScheduled = false;
+    awaitedBlindRequests = 0;
+  }
+
+  void advanceHomeTime(long shardTime) {
+    homeTime = Math.max(homeTime, shardTime);
+  }
+
+  /** Returns the batch to start now, or null. The first request in line decides its kind. */
+  @Nullable Batch next(Supplier<BatchId> ids) {
+    List<WaitingExec> requests = queue.next(messenger.silent(), context.host().millis());
+    requests.forEach(request -> request.meet(freeze.at(homeTime)));
+    List<WaitingExec> blind = requests.stream().filter(this::isBlind).toList();
+    if (!blind.isEmpty() && isBlind(requests.getFirst()) && blind.size() >= awaitedBlindRequests) {
+      awaitedBlindRequests = 0;
+      return new BlindBatch(context, this, ids.get(), blind);
+    }
+    requests = requests.stream().filter(request -> !isBlind(request)).toList();
+    if (requests.isEmpty()) {
+      retryLater();
+      return null;
+    }
+    int size = 0;
+    while (size < requests.size() && !requests.get(size).needsOwnBatch()) {
+      size++;
+    }
+    return size == 0
+        ? ownBatch(requests.getFirst(), ids)
+        : new ExecBatch(context, this, ids.get(), requests.subList(0, Math.min(size, maxRequests)));
+  }
+
+  private @Nullable Batch ownBatch(WaitingExec request, Supplier<BatchId> ids) {
+    BatchId id = ids.get();
+    request.awaited = messenger.silent().stream().findFirst();
+    if (request.awaited.isPresent()) {
+      return next(ids); // the request needs every shard, so it would lock the others in vain
+    }
+    Optional<FreezeChange> change = FreezeChange.of(request.exec);
+    return change.isPresent()
+        ? new FreezeBatch(context, id, request, change.get())
+        : new BackupBatch(context, id, request);
+  }
+
+  /** Only an {@link ExecBatch} handles refusals and unresponsive shards. */
+  private boolean isBlind(WaitingExec request) {
+    return request.blind
+        && request.refusal.isEmpty()
+        && request.bytes <= context.limits().batchBytes()
+        && context.home() == 0
+        && messenger.silent().isEmpty();
+  }
+
+  /** Polls while queued requests can't run, as when they need an unresponsive shard. */
+  private void retryLater() {
+    if (!queue.isEmpty() && !retryScheduled) {
+      retryScheduled = true;
+      messenger.later(
+          CoordinatorLimits.PAUSE,
+          () -> {
+            retryScheduled = false;
+            wakeUp.run();
+          });
+    }
+  }
+
+  /**
+   * The number of requests that the next blind batch should wait for. Call it before the current
+   * batch is answered. Busy clients send again right after their answers. Without a wait, they
+   * split into two alternating groups, and each group waits for the round trips of both.
+   */
+  int lingerTarget() {
+    int queued = Math.min(queue.blindRequests(), CoordinatorLimits.MOST_REQUESTS);
+    return queued < MIN_LINGER_REQUESTS ? 0 : queued - queued / MIN_LINGER_REQUESTS;
+  }
+
+  /** Delays the next blind batch until it has this many requests, or {@link #LINGER} has passed. */
+  void linger(int requests) {
+    awaitedBlindRequests = requests;
+    if (requests > 0) {
+      long generation = ++lingerGeneration;
+      messenger.later(
+          LINGER,
+          () -> {
+            if (generation == lingerGeneration) {
+              awaitedBlindRequests = 0;
+              wakeUp.run();
+            }
+          });
+    }
+  }
+
+  /** Whether the last batch conflicted with other writes, so that the next should lock first. */
+  boolean isContended() {
+    return contended;
+  }
+
+  boolean triesEventLoop() {
+    return batchesOffLoop == 0;
+  }
+
+  void recordPreparation(BatchPreparation ended) {
+    contended = ended.metChanges();
+    batchesOffLoop =
+        ended.leftLoop() ? CoordinatorLimits.BATCHES_OFF_LOOP : Math.max(0, batchesOffLoop - 1);
+  }
+
+  void recordConflict() {
+    contended = true;
+  }
+
+  /**
+   * Halves the batch size while scripts publish faster than other nodes receive. A batch buffers
+   * its published messages until it commits, and its byte limit does not count them.
+   */
+  void adaptBatchSize(int committedRequests, boolean throttled) {
+    maxRequests =
+        throttled
+            ? Math.max(1, committedRequests / 2)
+            : Math.max(maxRequests, 2 * committedRequests);
+  }
+}

@@ -1,0 +1,176 @@
+package dev.memdi.coordination;
+
+import dev.memdi.api.Bytes;
+import dev.memdi.api.ClientSession;
+import dev.memdi.api.Key;
+import dev.memdi.api.OperationSize;
+import dev.memdi.raft.environment.CoordinatorEvent;
+import dev.memdi.store.transaction.BatchAnswer;
+import dev.memdi.store.transaction.BatchId;
+import dev.memdi.store.transaction.CommitMessage;
+import dev.memdi.store.transaction.CommitReply;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+
+/**
+ * The ordinary batch, which executes scripts and transactions, and commits refusals. Its first
+ * phase is a {@link BatchPreparation}.
+ */
+final class ExecBatch implements Batch {
+  private final CoordinatorContext context;
+  private final BatchScheduler scheduler;
+  private final BatchPreparation preparation;
+
+  // Taken from the last run. The run itself is not kept, since its table can be huge.
+  private List<Runnable> afterCommit = List.of();
+  private List<Runnable> counts = List.of();
+  private List<BatchAnswer> unlogged = List.of();
+  private long changedBytes;
+  private long commitBytes;
+
+  private Runnable deferredReply = () -> {};
+  private boolean throttled;
+
+  ExecBatch(
+      CoordinatorContext context,
+      BatchScheduler scheduler,
+      BatchId id,
+      List<WaitingExec> requests) {
+    this.context = context;
+    this.scheduler = scheduler;
+    this.preparation = new BatchPreparation(context, id, requests, scheduler.isContended());
+  }
+
+  @Override
+  public void prepare(Listener listener) {
+    preparation.start(scheduler.triesEventLoop(), end -> prepared(end, listener));
+  }
+
+  private void prepared(BatchPreparation.End end, Listener listener) {
+    preparation.abandon();
+    scheduler.recordPreparation(preparation);
+    switch (end) {
+      case BatchPreparation.Prepared(BatchRun run, Map<Key, Long> checks) -> {
+        Draft draft = amended -> propose(run, checks, amended);
+        boolean isLarge = run.bytes() > CoordinatorLimits.LOOP_BYTES;
+        context.host().offLoopIf(isLarge, () -> listener.prepared(draft));
+      }
+      case BatchPreparation.Aborted _ -> listener.failed();
+      case BatchPreparation.Fenced(long byEpoch) -> listener.fenced(byEpoch);
+    }
+  }
+
+  private Proposal propose(BatchRun run, Map<Key, Long> checks, List<BatchAnswer> amended) {
+    Set<Integer> shards = new HashSet<>(preparation.asked());
+    shards.add(context.home());
+    // A script's messages must be published before its answer, which a follower can't ensure.
+    long edge = preparation.asked().isEmpty() && run.afterCommit().isEmpty() ? remoteEdge() : 0;
+    var size =
+        new CommitSize(
+            context.limits(), preparation.requests().getLast().bounds, context.host().freeBytes());
+    Proposal proposal;
+    try {
+      SortedMap<Integer, Bytes> effects = run.effects(shards, size);
+      proposal =
+          new Proposal(
+              new CommitMessage.Commit(
+                  preparation.id(), checks, effects, run.answers(), amended, edge));
+      commitBytes = OperationSize.of(proposal.encoded());
+      size.check(commitBytes);
+    } catch (CommitSize.Exceeded e) {
+      // A large request ends its batch, so the last executed request is the cause.
+      preparation.requests().reversed().stream()
+          .filter(request -> request.refusal.isEmpty())
+          .findFirst()
+          .ifPresent(request -> request.refusal = Optional.of(e.refusal()));
+      throw e;
+    }
+    run.beforeCommit().forEach(Runnable::run);
+    afterCommit = run.afterCommit();
+    counts = run.counts();
+    unlogged = run.unloggedAnswers();
+    changedBytes = run.table().bytes();
+    return proposal;
+  }
+
+  /** The incarnation of the first other node whose own session has a request here, or 0. */
+  private long remoteEdge() {
+    for (WaitingExec request : preparation.requests()) {
+      if (request.replyTo.path().address().hasGlobalScope()
+          && !ClientSession.is(request.id.incarnation())) {
+        return request.id.incarnation();
+      }
+    }
+    return 0;
+  }
+
+  @Override
+  public boolean completesOffLoop() {
+    return !afterCommit.isEmpty()
+        || !unlogged.isEmpty()
+        || commitBytes > context.limits().batchBytes();
+  }
+
+  /**
+   * The reply releases a write's memory reservation. So a large write is answered only after all
+   * shards have applied it. Otherwise the next write would be admitted against stale usage.
+   */
+  @Override
+  public void committed(CommitMessage.Commit commit, long index) {
+    afterCommit.forEach(Runnable::run);
+    counts.forEach(Runnable::run);
+    context.replies().send(unlogged);
+    throttled = !afterCommit.isEmpty() && context.scripts().publishTooFast();
+    afterCommit = List.of(); // these can be large, and the releases can take long
+    counts = List.of();
+    unlogged = List.of();
+    scheduler.adaptBatchSize(commit.answers().size(), throttled);
+    context.host().count(CoordinatorEvent.BATCH, 1);
+    List<BatchAnswer> answers = commit.answers(/* provisional= */ false);
+    long edge = commit.edge();
+    Runnable reply = () -> context.replies().sendUnlessFollowerDoes(answers, edge, index);
+    if (changedBytes > context.limits().batchBytes()) {
+      deferredReply = reply;
+    } else {
+      reply.run();
+    }
+  }
+
+  @Override
+  public void released() {
+    deferredReply.run();
+    deferredReply = () -> {};
+  }
+
+  /** Applies back pressure until other nodes have received enough of the published messages. */
+  @Override
+  public void finish(Runnable next) {
+    if (throttled && context.scripts().publishTooFast()) {
+      context.messenger().later(CoordinatorLimits.PAUSE, () -> finish(next));
+    } else {
+      next.run();
+    }
+  }
+
+  @Override
+  public void commitFailed(CommitReply reply) {
+    if (reply instanceof CommitReply.Rejected(List<BatchAnswer> settled) && settled.isEmpty()) {
+      scheduler.recordConflict(); // no request was a duplicate, so a revision check has failed
+    }
+  }
+
+  @Override
+  public void abort() {
+    context.host().count(CoordinatorEvent.ABORT, 1);
+    preparation.asked().forEach(shard -> context.messenger().abort(shard, preparation.id()));
+  }
+
+  @Override
+  public void abandon() {
+    preparation.abandon();
+  }
+}
