@@ -12,9 +12,9 @@ import dev.memdi.command.Scripts;
 import dev.memdi.raft.DirectReads;
 import dev.memdi.raft.environment.CoordinatorEvent;
 import dev.memdi.raft.environment.ReplicaListener;
-import dev.memdi.routing.BusyShard;
 import dev.memdi.routing.ShardCopy;
 import dev.memdi.routing.ShardSession;
+import dev.memdi.routing.Submission;
 import dev.memdi.store.AnswerBatcher;
 import dev.memdi.store.AnswerDelivery;
 import dev.memdi.store.PublishedTable;
@@ -350,7 +350,8 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
     public void submit(
         int shard, Operation operation, Duration timeout, Consumer<Outcome> whenDone) {
       Request request = new Request(operation, Ack.QUORUM, Consistency.LINEARIZABLE, timeout);
-      setup.shards.get(shard).session.tell(new ShardSession.Submit(request, onThread(whenDone)));
+      Submission submission = new Submission(request, onThread(whenDone));
+      setup.shards.get(shard).session.tell(new ShardSession.Submit(submission));
     }
 
     @Override
@@ -360,9 +361,9 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
           new Request(operation, Ack.QUORUM, Consistency.LINEARIZABLE, timeout)
               .with(Request.Patience.LONG_COMMANDS);
       ActorRef<Command> self = getContext().getSelf();
-      var observer =
-          new BusyShard.Observer(onThread(whenDone), () -> self.tell(new ShardBusy(shard)));
-      setup.shards.get(shard).session.tell(new ShardSession.Submit(request, observer));
+      Submission submission =
+          new Submission(request, onThread(whenDone)).onBusy(() -> self.tell(new ShardBusy(shard)));
+      setup.shards.get(shard).session.tell(new ShardSession.Submit(submission));
     }
 
     @Override

@@ -34,12 +34,12 @@ final class Backlog {
 
   private final class Entry implements Consumer<Outcome> {
     final Request request;
-    final Consumer<Outcome> whenDone;
+    final Submission submission;
     final long arrivedAt = clock.nanos();
 
-    Entry(Request request, Consumer<Outcome> whenDone) {
-      this.request = request;
-      this.whenDone = whenDone;
+    Entry(Submission submission) {
+      this.request = submission.request();
+      this.submission = submission;
     }
 
     long bytes() {
@@ -51,7 +51,7 @@ final class Backlog {
     }
 
     Optional<Refusal> send() {
-      return pending.add(request, clock.nanos(), PacedCallback.like(whenDone, this));
+      return pending.add(submission.onOutcome(this), clock.nanos());
     }
 
     boolean waitsAfter(Refusal refusal) {
@@ -67,14 +67,14 @@ final class Backlog {
       if (waitsAfter(refusal)) {
         enqueue(this);
       } else {
-        whenDone.accept(new Outcome.Refused(refusal));
+        submission.complete(new Outcome.Refused(refusal));
       }
     }
 
     @Override
     public void accept(Outcome outcome) {
       if (!(outcome instanceof Outcome.Refused(Refusal refusal))) {
-        whenDone.accept(outcome);
+        submission.complete(outcome);
         return;
       }
       if (waitsAfter(refusal) && !refusal.equals(Refusal.Busy.TRANSACTIONS)) { // that took seconds
@@ -105,9 +105,9 @@ final class Backlog {
    * Passes a request on to the pending ones, unless others wait before it. A read passes paused
    * writes: its connection sends it only after the writes that it depends on.
    */
-  void add(Request request, Consumer<Outcome> whenDone) {
-    Entry entry = new Entry(request, whenDone);
-    if (pending.passesPausedWrites(request)) {
+  void add(Submission submission) {
+    Entry entry = new Entry(submission);
+    if (pending.passesPausedWrites(entry.request)) {
       entry.send().ifPresent(entry::refused);
     } else if (waiting.isEmpty()) {
       entry.sendWithinWindow().ifPresent(entry::refused);
@@ -120,7 +120,7 @@ final class Backlog {
     if (memory.addToBacklog(entry.bytes())) {
       waiting.add(entry);
     } else if (entry.send().isPresent()) {
-      entry.whenDone.accept(new Outcome.Refused(ClientMemory.FULL));
+      entry.submission.complete(new Outcome.Refused(ClientMemory.FULL));
     }
   }
 
@@ -139,7 +139,7 @@ final class Backlog {
         break;
       }
       Entry left = dequeue();
-      refusal.ifPresent(why -> left.whenDone.accept(new Outcome.Refused(why)));
+      refusal.ifPresent(why -> left.submission.complete(new Outcome.Refused(why)));
       any |= refusal.isEmpty();
     }
     return any;
@@ -149,8 +149,8 @@ final class Backlog {
   void reviewPaused() {
     for (int left = pending.hasMetPause() ? waiting.size() : 0; left > 0; left--) {
       Entry entry = waiting.removeFirst();
-      if (Abandonable.isAbandoned(entry.whenDone)) {
-        entry.whenDone.accept(new Outcome.Refused(Freeze.PAUSED));
+      if (entry.submission.givesUp().getAsBoolean()) {
+        entry.submission.complete(new Outcome.Refused(Freeze.PAUSED));
       } else if (!pending.passesPausedWrites(entry.request) || entry.send().isPresent()) {
         waiting.add(entry);
         continue;
@@ -161,7 +161,7 @@ final class Backlog {
 
   void refuseAll(Refusal refusal) {
     while (!waiting.isEmpty()) {
-      dequeue().whenDone.accept(new Outcome.Refused(refusal));
+      dequeue().submission.complete(new Outcome.Refused(refusal));
     }
   }
 }

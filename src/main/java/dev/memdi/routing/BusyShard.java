@@ -3,10 +3,8 @@ package dev.memdi.routing;
 import dev.memdi.api.Answers;
 import dev.memdi.api.NumberedRead;
 import dev.memdi.api.Operation;
-import dev.memdi.api.Outcome;
 import dev.memdi.api.Request;
 import java.util.Collection;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,15 +23,6 @@ public final class BusyShard {
 
   /** A message to a dead node is in transit too, for a while after each attempt. */
   private static final int MOST_LOST_IN_TRANSIT = 3;
-
-  /** The callback of an operation that also gets the reports while it waits. */
-  public record Observer(Consumer<Outcome> whenDone, Runnable whenBusy)
-      implements Consumer<Outcome> {
-    @Override
-    public void accept(Outcome outcome) {
-      whenDone.accept(outcome);
-    }
-  }
 
   private boolean reported;
   private long reportedAt; // by the shard, or by the transport
@@ -84,7 +73,9 @@ public final class BusyShard {
       return null;
     }
     Request request = late.request.of(NumberedRead.WITHDRAWAL);
-    var withdrawal = new PendingOperation(request, _ -> {}, now + request.timeout().toNanos(), 0);
+    var withdrawal =
+        new PendingOperation(
+            new Submission(request, _ -> {}), now + request.timeout().toNanos(), 0);
     withdrawal.sequence = late.sequence;
     return withdrawal;
   }

@@ -78,19 +78,18 @@ final class DoubleRead {
   private final ExecRouting routing;
   private final List<DirectReads> direct;
   private final Request request;
-  private final Consumer<Outcome> whenDone;
+  private final Submission submission;
   private final List<ShardPart> parts = new ArrayList<>();
   private final List<ShardPart> partOfRead = new ArrayList<>();
   private final AtomicInteger unanswered = new AtomicInteger();
   private int failures;
 
   /** The request is one that this class {@link #takes}. */
-  DoubleRead(
-      ExecRouting routing, List<DirectReads> direct, Request request, Consumer<Outcome> whenDone) {
+  DoubleRead(ExecRouting routing, List<DirectReads> direct, Submission submission) {
     this.routing = routing;
     this.direct = direct;
-    this.request = request;
-    this.whenDone = whenDone;
+    this.request = submission.request();
+    this.submission = submission;
     @Nullable ShardPart[] byShard = new ShardPart[routing.shards()];
     for (Operation.Read read : ((Operation.ReadEach) request.operation()).reads()) {
       Key key = read.keys().getFirst();
@@ -153,7 +152,7 @@ final class DoubleRead {
   private void round(List<ShardPart> asked, boolean isFirst, Runnable then) {
     unanswered.set(asked.size() + 1);
     for (ShardPart part : asked) {
-      Request read = request.of(isFirst ? part.firstRead() : part.secondRead());
+      Submission read = submission.with(isFirst ? part.firstRead() : part.secondRead());
       Consumer<Outcome> answered =
           outcome -> {
             if (isFirst) {
@@ -163,7 +162,7 @@ final class DoubleRead {
             }
             countDown(then);
           };
-      routing.sender().send(part.shard, read, PacedCallback.like(whenDone, answered));
+      routing.sender().send(part.shard, read.onOutcome(answered));
     }
     countDown(then);
   }
@@ -177,7 +176,7 @@ final class DoubleRead {
   private void verify(List<ShardPart> earlier) {
     for (ShardPart part : parts) {
       if (!(part.first instanceof Outcome.Done)) {
-        whenDone.accept(Objects.requireNonNull(part.first));
+        submission.complete(Objects.requireNonNull(part.first));
         return;
       }
     }
@@ -193,17 +192,17 @@ final class DoubleRead {
         case Outcome.Done(Result.Counted(long revision), _) -> unchanged &= revision > 0;
         case Outcome.Done _, Outcome.Refused(Refusal.ConditionFailed _) -> unchanged = false;
         case Outcome.Refused _, Outcome.Unknown _ -> {
-          whenDone.accept(part.second);
+          submission.complete(part.second);
           return;
         }
       }
     }
     if (unchanged) {
-      whenDone.accept(joined());
+      submission.complete(joined());
     } else if (++failures < MOST_FAILURES) {
       start();
     } else {
-      routing.submit(request, whenDone);
+      routing.submit(submission);
     }
   }
 

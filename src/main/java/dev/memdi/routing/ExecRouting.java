@@ -14,7 +14,6 @@ import dev.memdi.command.registry.KeyUses;
 import dev.memdi.command.registry.KeyUses.BeyondShard;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 
 /**
  * Sends operations to coordinators: scripts, and atomic operations on keys of several shards. The
@@ -24,7 +23,7 @@ import java.util.function.Consumer;
  */
 public record ExecRouting(int shards, Sender sender) {
   interface Sender {
-    void send(int shard, Request request, Consumer<Outcome> whenDone);
+    void send(int shard, Submission submission);
   }
 
   /** Whether the steps of one command need a coordinator to be atomic. */
@@ -56,31 +55,29 @@ public record ExecRouting(int shards, Sender sender) {
   }
 
   /** Executes an operation for which a coordinator {@linkplain #isNeededFor is needed}. */
-  void submit(Request request, Consumer<Outcome> whenDone) {
-    switch (request.operation()) {
-      case Operation.Exec exec -> send(request, exec, whenDone);
-      case Operation.Steps steps -> send(request, new Operation.Exec(steps, true), whenDone);
+  void submit(Submission submission) {
+    switch (submission.operation()) {
+      case Operation.Exec exec -> send(submission, exec);
+      case Operation.Steps steps -> send(submission, new Operation.Exec(steps, true));
       case Operation.Batch batch ->
           send(
-              request,
-              exec(List.of(new Step.Together(batch)), true),
-              outcome -> whenDone.accept(DataCommands.outcome(outcome)));
+              submission.mapOutcome(DataCommands::outcome),
+              exec(List.of(new Step.Together(batch)), true));
       case Operation.Call(CommandCall call) ->
           send(
-              request,
-              exec(List.of(new Step.Call(call, false)), false),
-              outcome -> whenDone.accept(ofRead(DataCommands.outcome(outcome))));
-      case Operation.ReadEach each -> readEach(request, each.reads(), whenDone);
+              submission.mapOutcome(outcome -> ofRead(DataCommands.outcome(outcome))),
+              exec(List.of(new Step.Call(call, false)), false));
+      case Operation.ReadEach each -> readEach(submission, each.reads());
       default -> throw new IllegalArgumentException("no coordinator is needed");
     }
   }
 
-  private void readEach(Request request, List<Operation.Read> reads, Consumer<Outcome> whenDone) {
+  private void readEach(Submission submission, List<Operation.Read> reads) {
     List<Step> steps = reads.stream().flatMap(read -> stepOf(read).stream()).toList();
     if (steps.size() < reads.size()) {
-      whenDone.accept(new Outcome.Refused(new Refusal.CrossShard()));
+      submission.refuse(new Refusal.CrossShard());
     } else {
-      send(request, exec(steps, true), outcome -> whenDone.accept(ofRead(outcome)));
+      send(submission.mapOutcome(ExecRouting::ofRead), exec(steps, true));
     }
   }
 
@@ -117,22 +114,19 @@ public record ExecRouting(int shards, Sender sender) {
   }
 
   /** Only the coordinator of shard 0 may use other shards, so a script that strays goes there. */
-  private void send(Request original, Operation.Exec exec, Consumer<Outcome> whenDone) {
-    Request request = original.of(exec);
+  private void send(Submission original, Operation.Exec exec) {
+    Submission submission = original.with(exec);
     List<Key> keys = exec.keys();
     int first = keys.isEmpty() ? 0 : shardOf(keys.getFirst());
     int home = keys.size() < 2 || keys.stream().allMatch(key -> shardOf(key) == first) ? first : 0;
     sender.send(
         home,
-        request,
-        PacedCallback.like(
-            whenDone,
-            outcome -> {
-              if (home != 0 && outcome instanceof Outcome.Refused(Refusal.CrossShard _)) {
-                sender.send(0, request, whenDone);
-              } else {
-                whenDone.accept(outcome);
-              }
-            }));
+        submission.onOutcome(outcome -> {
+          if (home != 0 && outcome instanceof Outcome.Refused(Refusal.CrossShard _)) {
+            sender.send(0, submission);
+          } else {
+            submission.complete(outcome);
+          }
+        }));
   }
 }

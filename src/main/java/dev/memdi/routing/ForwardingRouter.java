@@ -32,18 +32,24 @@ import org.jspecify.annotations.Nullable;
  * A wrapper that implemented {@link Router} itself would silently get the default of each method
  * that it forgot.
  */
-public abstract class ForwardingRouter implements Router {
+public abstract class ForwardingRouter implements NodeRouter {
   /** The router that takes the next call. */
   protected abstract Router delegate();
 
   @Override
-  public void submit(Request request, Consumer<Outcome> whenDone) {
-    delegate().submit(request, whenDone);
+  public void submit(Submission submission) {
+    submission.sendTo(delegate());
+  }
+
+  /** Final, since an override would miss the requests that come as a {@link Submission}. */
+  @Override
+  public final void submit(Request request, Consumer<Outcome> whenDone) {
+    NodeRouter.super.submit(request, whenDone);
   }
 
   @Override
-  public void submit(int shard, Request request, Consumer<Outcome> whenDone) {
-    delegate().submit(shard, request, whenDone);
+  public final void submit(int shard, Request request, Consumer<Outcome> whenDone) {
+    NodeRouter.super.submit(shard, request, whenDone);
   }
 
   @Override

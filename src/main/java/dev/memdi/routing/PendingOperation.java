@@ -23,7 +23,7 @@ final class PendingOperation {
   final long arrivedAt;
   long deadline;
   private final long session;
-  private final Consumer<Outcome> whenDone;
+  private final Submission submission;
   private List<Consumer<Outcome>> others = List.of();
   int bytes;
   boolean waiting = true; // for the next burst
@@ -46,10 +46,10 @@ final class PendingOperation {
   int pausedBytes; // its part of those of the session
   boolean holdsOrder; // it has met a pause, and later writes must not overtake it
 
-  PendingOperation(Request request, Consumer<Outcome> whenDone, long deadline, int bytes) {
-    this.request = request;
+  PendingOperation(Submission submission, long deadline, int bytes) {
+    this.request = submission.request();
     this.steps = Popped.stepsOf(request.operation());
-    this.whenDone = whenDone;
+    this.submission = submission;
     this.deadline = deadline;
     this.arrivedAt = deadline - request.timeout().toNanos();
     this.session = request.number().isPresent() ? request.number().get().session() : OWN;
@@ -88,7 +88,7 @@ final class PendingOperation {
     if (others.isEmpty()) {
       others = new ArrayList<>();
     }
-    others.add(again.whenDone);
+    others.add(again.submission.whenDone());
     bytes += again.bytes;
   }
 
@@ -99,9 +99,9 @@ final class PendingOperation {
   boolean mayWait() {
     return switch (request.operation()) {
       case Operation.Fetch _ -> false;
-      case Operation.Read _ -> !(whenDone instanceof PacedCallback.Exempt);
+      case Operation.Read _ -> submission.pacing() != Pacing.EXEMPT;
       case Operation.Exec _ -> true;
-      case Operation.Steps _ -> whenDone instanceof PacedCallback;
+      case Operation.Steps _ -> submission.pacing().delaysWrites();
       default -> false;
     };
   }
@@ -119,7 +119,7 @@ final class PendingOperation {
     return large
         && session == OWN
         && request.operation() instanceof Operation.Write
-        && whenDone instanceof PacedCallback;
+        && submission.pacing().delaysWrites();
   }
 
   /** Whether the other operations of its session have the session's whole limit beside it. */
@@ -129,21 +129,20 @@ final class PendingOperation {
 
   /** Whether a pause holds it, it has had no effect, and its client has left. */
   boolean isAbandoned() {
-    return paused && session == OWN && Abandonable.isAbandoned(whenDone);
+    return paused && session == OWN && submission.givesUp().getAsBoolean();
   }
 
   /** Whether it puts popped elements back. A blocking command has no timeout either. */
   boolean returnsElements() {
-    return request.timeout().equals(PendingRequests.FOREVER)
-        && !(whenDone instanceof PacedCallback);
+    return submission.purpose() == Submission.Purpose.REDELIVERY;
   }
 
   boolean isRestoring() {
-    return whenDone instanceof Restoring;
+    return submission.purpose() == Submission.Purpose.RESTORE;
   }
 
   boolean isDivisible() {
-    return PacedCallback.isDivisible(whenDone);
+    return submission.pacing() == Pacing.SPLIT;
   }
 
   /** Its allowance, if it has not reserved room and its neighbours get {@code usual} bytes. */
@@ -152,9 +151,7 @@ final class PendingOperation {
   }
 
   void shardIsBusy() {
-    if (whenDone instanceof BusyShard.Observer observer) {
-      observer.whenBusy().run();
-    }
+    submission.whenBusy().run();
   }
 
   void releaseRoom() {
@@ -164,7 +161,7 @@ final class PendingOperation {
   }
 
   void end(Outcome outcome) {
-    whenDone.accept(outcome);
+    submission.complete(outcome);
     others.forEach(other -> other.accept(outcome));
     releaseRoom();
   }

@@ -178,10 +178,11 @@ final class PendingRequests {
   }
 
   /** Adds an operation, or returns the reason why it is refused. */
-  Optional<Refusal> add(Request request, long now, Consumer<Outcome> whenDone) {
+  Optional<Refusal> add(Submission submission, long now) {
+    Request request = submission.request();
     int size = OperationSize.of(request.operation());
     PendingOperation pending =
-        new PendingOperation(request, whenDone, now + request.timeout().toNanos(), size);
+        new PendingOperation(submission, now + request.timeout().toNanos(), size);
     if (isOfCoordinator(request)) {
       coordinatorBytes += size;
     } else {
@@ -459,7 +460,10 @@ final class PendingRequests {
       latencies.add(now - pending.arrivedAt);
       conclude(pending, outcome);
       if (write != null && write.room != null && write.session() == PendingOperation.OWN) {
-        var _ = add(write.request.of(NO_STEPS), now, _ -> {}); // its floor frees the large outcome
+        var _ =
+            add(
+                new Submission(write.request.of(NO_STEPS), _ -> {}),
+                now); // its floor frees the large outcome
       }
     }
   }
@@ -540,7 +544,7 @@ final class PendingRequests {
         .forEach(each -> conclude(each, new Outcome.Refused(Freeze.PAUSED)));
     all().stream().filter(each -> each.paused).forEach(each -> pause(each, now));
     ofLock.answered(now, now); // so the backlog waits too
-    if (add(PausedOperations.QUESTION, now, paused::answered).isEmpty()) {
+    if (add(new Submission(PausedOperations.QUESTION, paused::answered), now).isEmpty()) {
       paused.asked();
     }
   }
@@ -674,8 +678,9 @@ final class PendingRequests {
     List<Step> steps = pop.steps;
     PendingOperation inquiry =
         new PendingOperation(
-            pop.request.within(FOREVER),
-            outcome -> whenLate.accept(Popped.all(steps, outcome)),
+            new Submission(
+                pop.request.within(FOREVER),
+                outcome -> whenLate.accept(Popped.all(steps, outcome))),
             now + FOREVER.toNanos(),
             pop.bytes);
     inquiry.sequence = pop.sequence;

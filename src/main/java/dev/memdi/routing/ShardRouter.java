@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
  * Sends each request of a keyspace to the {@link ShardSession} of its shard. A request for several
  * shards is split. A read that this node may answer from its own table skips the session.
  */
-public final class ShardRouter implements Router {
+public final class ShardRouter implements NodeRouter {
   /** Short, since the status must also work while a shard has no replica. */
   private static final Duration STATE_TIMEOUT = Duration.ofMillis(500);
 
@@ -128,31 +128,35 @@ public final class ShardRouter implements Router {
   }
 
   @Override
-  public void submit(Request request, Consumer<Outcome> whenDone) {
-    Operation operation = request.operation();
-    Optional<Refusal> refusal = FeatureCheck.ofKeyspace(keyspace, request);
-    if (refusal.isEmpty() && coordinators.isNeededFor(operation) && hasCoordinators()) {
-      if (ScriptKills.isKill(operation)) {
-        kills.kill(whenDone);
-      } else if (DoubleRead.takes(operation, shards())) {
-        readAcrossShards(request, whenDone);
-      } else {
-        coordinators.submit(request, answer(request, whenDone));
-      }
-      return;
-    }
-    if (refusal.isEmpty()) {
-      refusal = refuseAcrossShards(operation);
-    }
+  public void submit(Submission submission) {
+    Operation operation = submission.operation();
+    Optional<Refusal> refusal = FeatureCheck.ofKeyspace(keyspace, submission.request());
     if (refusal.isPresent()) {
-      whenDone.accept(new Outcome.Refused(refusal.get()));
+      submission.refuse(refusal.get());
+    } else if (submission.shard() != Submission.ANY_SHARD) {
+      send(submission.shard(), withAck(submission));
+    } else if (!coordinators.isNeededFor(operation) || !hasCoordinators()) {
+      split(withAck(submission));
+    } else if (ScriptKills.isKill(operation)) {
+      kills.kill(submission.whenDone());
+    } else if (DoubleRead.takes(operation, shards())) {
+      readAcrossShards(submission);
+    } else {
+      coordinators.submit(withAck(submission));
+    }
+  }
+
+  private void split(Submission submission) {
+    Operation operation = submission.operation();
+    Optional<Refusal> refusal = refuseAcrossShards(operation);
+    if (refusal.isPresent()) {
+      submission.refuse(refusal.get());
       return;
     }
-    Consumer<Outcome> answer = answer(request, whenDone);
     List<Part> parts = new OperationSplit(shards()).parts(operation);
     if (parts.size() == 1) {
       Part part = parts.getFirst();
-      send(part.shard(), request.of(part.operation()), answer);
+      send(part.shard(), submission.with(part.operation()));
       return;
     }
     Optional<Refusal.Busy> lack =
@@ -161,34 +165,25 @@ public final class ShardRouter implements Router {
             : Optional.empty();
     if (lack.isPresent()) {
       // some shards would do their part while others have no room for theirs
-      whenDone.accept(new Outcome.Refused(lack.get()));
+      submission.refuse(lack.get());
     } else {
-      new OutcomeCollector(operation, parts, answerBytes, answer)
+      new OutcomeCollector(operation, parts, answerBytes, submission.whenDone())
           .start((part, whenPartDone) ->
-              send(part.shard(), request.of(part.operation()), whenPartDone));
+              send(part.shard(), submission.part(part.operation(), whenPartDone)));
     }
   }
 
-  private void readAcrossShards(Request request, Consumer<Outcome> whenDone) {
+  private void readAcrossShards(Submission submission) {
+    Request request = submission.request();
     Outcome direct =
         request.consistency() == Consistency.LINEARIZABLE
                 && request.operation() instanceof Operation.ReadEach(List<Operation.Read> each)
             ? new DirectMultiRead(reads).read(each, coordinators)
             : null;
     if (direct == null) {
-      new DoubleRead(coordinators, reads, request, whenDone).start();
+      new DoubleRead(coordinators, reads, submission).start();
     } else {
-      whenDone.accept(direct);
-    }
-  }
-
-  @Override
-  public void submit(int shard, Request request, Consumer<Outcome> whenDone) {
-    Optional<Refusal> refusal = FeatureCheck.ofKeyspace(keyspace, request);
-    if (refusal.isPresent()) {
-      whenDone.accept(new Outcome.Refused(refusal.get()));
-    } else {
-      send(shard, request, answer(request, whenDone));
+      submission.complete(direct);
     }
   }
 
@@ -209,7 +204,9 @@ public final class ShardRouter implements Router {
     if (spans && request.operation() instanceof Operation.Read) {
       call.observe(whenDone -> outcome -> whenDone.accept(ExecRouting.ofRead(outcome)));
     }
-    call.observe(whenDone -> answer(request, whenDone));
+    if (request.ack() == Ack.DISK) {
+      call.observe(whenDone -> outcome -> whenDone.accept(onDisk(outcome)));
+    }
     call.whenEnding(() -> session.tell(new ShardSession.EndWait(call)));
     session.tell(new ShardSession.Block(call));
   }
@@ -236,22 +233,26 @@ public final class ShardRouter implements Router {
     }
   }
 
-  private void send(int shard, Request request, Consumer<Outcome> whenDone) {
+  private void send(int shard, Submission submission) {
     Outcome direct =
-        request.operation() instanceof Operation.Read read
-            ? reads.get(shard).read(read, request.consistency())
+        submission.operation() instanceof Operation.Read read
+            ? reads.get(shard).read(read, submission.request().consistency())
             : null;
     if (direct != null) {
-      whenDone.accept(direct);
+      submission.complete(direct);
     } else {
-      sessions.get(shard).tell(new ShardSession.Submit(request, whenDone));
+      sessions.get(shard).tell(new ShardSession.Submit(submission));
     }
   }
 
-  private static Consumer<Outcome> answer(Request request, Consumer<Outcome> whenDone) {
-    return request.ack() == Ack.DISK
-        ? PacedCallback.like(whenDone, outcome -> whenDone.accept(onDisk(outcome)))
-        : whenDone;
+  private void send(int shard, Request request, Consumer<Outcome> whenDone) {
+    send(shard, new Submission(request, whenDone));
+  }
+
+  private static Submission withAck(Submission submission) {
+    return submission.request().ack() == Ack.DISK
+        ? submission.mapOutcome(ShardRouter::onDisk)
+        : submission;
   }
 
   /** Reports {@code ack=disk}, which only keyspaces accept whose commits wait for an fsync. */

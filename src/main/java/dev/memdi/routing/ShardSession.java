@@ -64,8 +64,8 @@ import org.jspecify.annotations.Nullable;
 public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
   public sealed interface Command {}
 
-  /** An operation on keys of this shard; {@code whenDone} runs on this actor's thread. */
-  public record Submit(Request request, Consumer<Outcome> whenDone) implements Command {}
+  /** An operation on keys of this shard. Its callback runs on this actor's thread. */
+  public record Submit(Submission submission) implements Command {}
 
   /** See {@link Router#block}. */
   record Block(BlockingCall call) implements Command {}
@@ -264,7 +264,7 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
 
   private Behavior<Command> on(Command command) {
     switch (command) {
-      case Submit submit -> submit(submit);
+      case Submit(Submission submission) -> submit(submission);
       case Block block -> calls.add(block.call());
       case EndWait end -> calls.end(end.call());
       case PollKey poll -> {
@@ -320,18 +320,18 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
     return this;
   }
 
-  private void submit(Submit submit) {
-    if (submit.request().patient()) {
-      backlog.add(submit.request(), submit.whenDone());
+  private void submit(Submission submission) {
+    if (submission.request().patient()) {
+      backlog.add(submission);
     } else {
-      Optional<Refusal> refusal = pending.add(submit.request(), clock.nanos(), submit.whenDone());
+      Optional<Refusal> refusal = pending.add(submission, clock.nanos());
       if (refusal.isPresent()) {
-        submit.whenDone().accept(new Outcome.Refused(refusal.get()));
+        submission.refuse(refusal.get());
         return;
       }
     }
     flushSoon();
-    calls.follow(submit.request().operation());
+    calls.follow(submission.request().operation());
   }
 
   /**
@@ -454,7 +454,7 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
     if (key.isPresent() && search.leaderOfReplica().isEmpty()) {
       Operation probe = new Operation.Contains(key.get());
       submit(
-          new Submit(
+          new Submission(
               new Request(probe, Ack.QUORUM, Consistency.LINEARIZABLE, LEADER_CHECK), _ -> {}));
     }
     sendWaiting();
@@ -475,7 +475,7 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
     public void write(Operation operation, Consumer<Outcome> whenDone) {
       Request request =
           new Request(operation, Ack.QUORUM, Consistency.LINEARIZABLE, PendingRequests.FOREVER);
-      submit(new Submit(request, whenDone));
+      submit(new Submission(request, whenDone).with(Submission.Purpose.REDELIVERY));
     }
 
     @Override
@@ -610,7 +610,7 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
       timers.startSingleTimer(Ended.class, new Ended(), LINGERS);
       return Behaviors.receiveMessage(command -> {
         switch (command) {
-          case Submit submit -> submit.whenDone().accept(new Outcome.Refused(refusal));
+          case Submit(Submission submission) -> submission.refuse(refusal);
           case Block block -> block.call().complete(new Outcome.Refused(refusal));
           case ReadOwnReplica read -> read.whenDone().accept(new Outcome.Refused(refusal));
           case Poll poll ->

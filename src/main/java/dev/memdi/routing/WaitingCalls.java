@@ -285,11 +285,9 @@ final class WaitingCalls {
     request = spanned == null ? request : ExecRouting.ofAttempt(request);
     Optional<Refusal> refusal = blocked == null ? Optional.empty() : call.refusal();
     if (refusal.isEmpty()) {
-      refusal =
-          pending.add(
-              request.within(PendingRequests.FOREVER),
-              clock.nanos(),
-              PacedCallback.of(it -> answered(waiter, it)));
+      var attempt =
+          new Submission(request.within(PendingRequests.FOREVER), it -> answered(waiter, it));
+      refusal = pending.add(attempt.with(Pacing.WAIT), clock.nanos());
     }
     if (refusal.isPresent()) {
       answered(waiter, new Outcome.Refused(refusal.get()));

@@ -2,13 +2,11 @@ package dev.memdi.statistics;
 
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Keyspace;
-import dev.memdi.api.Outcome;
-import dev.memdi.api.Request;
 import dev.memdi.routing.ForwardingRouter;
 import dev.memdi.routing.Latencies;
-import dev.memdi.routing.PacedCallback;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.Routers;
+import dev.memdi.routing.Submission;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.EnumMap;
@@ -18,7 +16,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Extension;
@@ -176,25 +173,18 @@ public final class NodeStatistics implements Extension {
           }
 
           @Override
-          public void submit(Request request, Consumer<Outcome> whenDone) {
-            router.submit(request, counting(protocol, request, whenDone));
-          }
-
-          @Override
-          public void submit(int shard, Request request, Consumer<Outcome> whenDone) {
-            router.submit(shard, request, counting(protocol, request, whenDone));
+          public void submit(Submission submission) {
+            counting(protocol, submission).sendTo(router);
           }
         });
   }
 
-  private Consumer<Outcome> counting(Protocol protocol, Request request, Consumer<Outcome> then) {
+  private Submission counting(Protocol protocol, Submission submission) {
     RequestTally tally = new RequestTally(this, protocol);
     tally.close(); // so the request counts before its client has the answer
-    return PacedCallback.like(
-        then,
-        outcome -> {
-          tally.answered(request.operation(), outcome);
-          then.accept(outcome);
-        });
+    return submission.onOutcome(outcome -> {
+      tally.answered(submission.operation(), outcome);
+      submission.complete(outcome);
+    });
   }
 }

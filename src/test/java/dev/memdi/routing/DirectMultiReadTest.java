@@ -27,7 +27,7 @@ final class DirectMultiReadTest {
   private static final ExecRouting ROUTING =
       new ExecRouting(
           2,
-          (_, _, _) -> {
+          (_, _) -> {
             throw new AssertionError("a message was sent");
           });
 

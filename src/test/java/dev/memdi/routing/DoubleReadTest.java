@@ -49,10 +49,10 @@ class DoubleReadTest {
         new Operation.ReadEach(KEYS.stream().<Operation.Read>map(Operation.Get::new).toList());
     new DoubleRead(
             new ExecRouting(
-                2, (shard, request, then) -> sent.add(new Sent(shard, request.operation(), then))),
+                2, (shard, it) -> sent.add(new Sent(shard, it.operation(), it.whenDone()))),
             replicas,
-            new Request(read, Ack.QUORUM, consistency, Duration.ofSeconds(1)),
-            outcomes::add)
+            new Submission(
+                new Request(read, Ack.QUORUM, consistency, Duration.ofSeconds(1)), outcomes::add))
         .start();
   }
 

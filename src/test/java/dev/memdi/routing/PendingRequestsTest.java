@@ -71,7 +71,7 @@ class PendingRequestsTest {
             Ack.QUORUM,
             Consistency.LINEARIZABLE,
             Duration.ofSeconds(5));
-    assertThat(pending.add(get, 0, outcomes::add)).isEmpty();
+    assertThat(pending.add(new Submission(get, outcomes::add), 0)).isEmpty();
     long first = pending.reads(0).orElseThrow().reads().getFirst().sequence();
     Outcome large = new Outcome.Refused(Allowance.refusal(3_000_000, Allowance.of(first)));
     Answers refusal = new Answers(0, List.of(new Answers.Answer(first, large)));
@@ -100,7 +100,7 @@ class PendingRequestsTest {
     ClientMemory.Account other = memory.open(_ -> {});
     other.hold(memory.limit(), 0);
     List<Outcome> outcomes = new ArrayList<>();
-    assertThat(pending.add(pop(), 0, PacedCallback.of(outcomes::add))).isEmpty();
+    assertThat(pending.add(new Submission(pop(), outcomes::add).with(Pacing.WAIT), 0)).isEmpty();
     answer(1, new Outcome.Refused(Allowance.refusal(3_000_000, onlySentWrite().allowance())));
     write();
     assertThat(onlySentWrite().floor()).isEqualTo(2);
@@ -128,8 +128,10 @@ class PendingRequestsTest {
             Key.utf8("k"), Bytes.wrap(new byte[33 << 20]), Expiry.NEVER, Condition.ALWAYS);
     Request large = new Request(set, Ack.QUORUM, Consistency.LINEARIZABLE, Duration.ofSeconds(5));
     write();
-    assertThat(pending.add(large, 0, _ -> {})).isEmpty();
-    assertThat(pending.add(large, 0, _ -> {})).get().isInstanceOf(Refusal.Busy.class);
+    assertThat(pending.add(new Submission(large, _ -> {}), 0)).isEmpty();
+    assertThat(pending.add(new Submission(large, _ -> {}), 0))
+        .get()
+        .isInstanceOf(Refusal.Busy.class);
     write();
 
     List<WriteBursts.WriteBurst> bursts = pending.writeBursts(0);
@@ -152,7 +154,7 @@ class PendingRequestsTest {
     Operation.Set set = Operation.Set.of(Key.utf8("k"), Bytes.wrap(new byte[1 << 20]));
     Request request = new Request(set, Ack.QUORUM, Consistency.LINEARIZABLE, Duration.ofMillis(1));
     List<Outcome> outcomes = new ArrayList<>();
-    assertThat(pending.add(request, 0, outcomes::add)).isEmpty();
+    assertThat(pending.add(new Submission(request, outcomes::add), 0)).isEmpty();
     assertThat(pending.writeBursts(0)).hasSize(1);
 
     pending.expire(MILLI);
@@ -179,7 +181,7 @@ class PendingRequestsTest {
         new Request(set, Ack.QUORUM, Consistency.LINEARIZABLE, Duration.ofSeconds(5))
             .with(Request.Patience.LONG_COMMANDS);
     List<Outcome> outcomes = new ArrayList<>();
-    assertThat(pending.add(request, 0, outcomes::add)).isEmpty();
+    assertThat(pending.add(new Submission(request, outcomes::add), 0)).isEmpty();
     for (int attempt = 0; attempt < 4; attempt++) {
       assertThat(outcomes).isEmpty();
       long sentAt = attempt * 8000 * MILLI;
@@ -198,14 +200,16 @@ class PendingRequestsTest {
         new Operation.Set(
             Key.utf8("k"), Bytes.wrap(new byte[33 << 20]), Expiry.NEVER, Condition.ALWAYS);
     Request large = new Request(set, Ack.QUORUM, Consistency.LINEARIZABLE, Duration.ofSeconds(5));
-    assertThat(pending.add(large, 0, _ -> {})).get().isInstanceOf(Refusal.TooLarge.class);
+    assertThat(pending.add(new Submission(large, _ -> {}), 0))
+        .get()
+        .isInstanceOf(Refusal.TooLarge.class);
   }
 
   @Test
   void popThatWaitsForRoomIsWithdrawnAtOnce() {
     seeCluster(ClusterView.Node.LATEST);
     List<Outcome> outcomes = new ArrayList<>();
-    assertThat(pending.add(pop(), 0, PacedCallback.of(outcomes::add))).isEmpty();
+    assertThat(pending.add(new Submission(pop(), outcomes::add).with(Pacing.WAIT), 0)).isEmpty();
     PendingOperation attempt = pending.last();
     answer(1, new Outcome.Refused(Allowance.refusal(100_000, onlySentWrite().allowance())));
 
@@ -220,7 +224,7 @@ class PendingRequestsTest {
   void withdrawnPopDoesNotWaitForRoom() {
     seeCluster(ClusterView.Node.LATEST);
     List<Outcome> outcomes = new ArrayList<>();
-    assertThat(pending.add(pop(), 0, PacedCallback.of(outcomes::add))).isEmpty();
+    assertThat(pending.add(new Submission(pop(), outcomes::add).with(Pacing.WAIT), 0)).isEmpty();
     long allowance = onlySentWrite().allowance();
     pending.withdraw(pending.last(), BlockingCall.CANCELLED);
 
@@ -237,9 +241,9 @@ class PendingRequestsTest {
     List<Outcome> ofGet = new ArrayList<>();
     List<Outcome> ofPop = new ArrayList<>();
     write();
-    assertThat(pending.add(pop().patiently(), 0, ofPop::add)).isEmpty();
+    assertThat(pending.add(new Submission(pop().patiently(), ofPop::add), 0)).isEmpty();
     sent(0);
-    assertThat(pending.add(get, 0, ofGet::add)).isEmpty();
+    assertThat(pending.add(new Submission(get, ofGet::add), 0)).isEmpty();
     long read = pending.reads(0).orElseThrow().reads().getFirst().sequence();
     answer(read, new Outcome.Refused(Allowance.refusal(500_000, Allowance.of(read))));
     pending.granted(granted.getFirst(), 0);
@@ -256,7 +260,7 @@ class PendingRequestsTest {
     List<Outcome> outcomes = new ArrayList<>();
     write();
     Request get = pop().of(new Operation.Get(Key.utf8("k"))).patiently();
-    assertThat(pending.add(get, MILLI, outcomes::add)).isEmpty();
+    assertThat(pending.add(new Submission(get, outcomes::add), MILLI)).isEmpty();
     answerAt(4000, 1, new Outcome.Unknown("any outcome"));
 
     pending.expire(8900 * MILLI);
@@ -267,8 +271,13 @@ class PendingRequestsTest {
 
   @Test
   void readForARequestThatHasItsRoomHasNoAllowance() {
-    PacedCallback.Exempt ofSequencer = _ -> {};
-    assertThat(pending.add(pop().of(new Operation.Get(Key.utf8("k"))), 0, ofSequencer)).isEmpty();
+
+    assertThat(
+            pending.add(
+                new Submission(pop().of(new Operation.Get(Key.utf8("k"))), _ -> {})
+                    .with(Pacing.EXEMPT),
+                0))
+        .isEmpty();
 
     long number = pending.reads(0).orElseThrow().reads().getFirst().sequence();
     assertThat(Allowance.of(number)).isEqualTo(Allowance.ANY);
@@ -277,7 +286,7 @@ class PendingRequestsTest {
   @Test
   void writeOfTheJavaApiKeepsItsPlaceInTheOrder() {
     seeCluster(ClusterView.Node.LATEST);
-    assertThat(pending.add(pop(), 0, _ -> {})).isEmpty();
+    assertThat(pending.add(new Submission(pop(), _ -> {}), 0)).isEmpty();
 
     assertThat(onlySentWrite().allowance()).isEqualTo(Allowance.ANY);
   }
@@ -303,7 +312,7 @@ class PendingRequestsTest {
             Ack.QUORUM,
             Consistency.LINEARIZABLE,
             Duration.ofMinutes(1));
-    assertThat(pending.add(request, 0, outcome -> {})).isEmpty();
+    assertThat(pending.add(new Submission(request, outcome -> {}), 0)).isEmpty();
   }
 
   private long sent(long millis) {
@@ -313,7 +322,7 @@ class PendingRequestsTest {
   private Optional<Refusal> add(Operation operation) {
     var request =
         new Request(operation, Ack.QUORUM, Consistency.LINEARIZABLE, Duration.ofMinutes(1));
-    return pending.add(request, 0, _ -> {});
+    return pending.add(new Submission(request, _ -> {}), 0);
   }
 
   @Test
@@ -342,7 +351,7 @@ class PendingRequestsTest {
     var request =
         new Request(transaction, Ack.QUORUM, Consistency.LINEARIZABLE, Duration.ofSeconds(1));
     pending
-        .add(request, 0, outcome::complete)
+        .add(new Submission(request, outcome::complete), 0)
         .map(Outcome.Refused::new)
         .ifPresent(outcome::complete);
     return outcome;
@@ -425,7 +434,7 @@ class PendingRequestsTest {
     Backlog backlog = new Backlog(pending, ample, new ManualClock());
     Request large = pop().of(Operation.Set.of(Key.utf8("k"), Bytes.wrap(new byte[1 << 20])));
     for (int i = 0; i < 10; i++) {
-      backlog.add(large.patiently(), _ -> {});
+      backlog.add(new Submission(large.patiently(), _ -> {}));
     }
 
     assertThat(pending.writeBursts(0)).hasSize(2);
@@ -441,9 +450,12 @@ class PendingRequestsTest {
     memory.guard().collected(95, 100, true);
     Request large = pop().of(setOf(100_000).operation());
 
-    assertThat(pending.add(large, 0, _ -> {})).contains(HeapGuard.FULL);
-    assertThat(pending.add(large.of(setOf(1000).operation()), 0, _ -> {})).isEmpty();
-    assertThat(pending.add(setOf(100_000), 0, _ -> {})).as("its edge has checked").isEmpty();
+    assertThat(pending.add(new Submission(large, _ -> {}), 0)).contains(HeapGuard.FULL);
+    assertThat(pending.add(new Submission(large.of(setOf(1000).operation()), _ -> {}), 0))
+        .isEmpty();
+    assertThat(pending.add(new Submission(setOf(100_000), _ -> {}), 0))
+        .as("its edge has checked")
+        .isEmpty();
   }
 
   /** Takes a turn: it is above a sixteenth of the smallest limit for commands. */
@@ -455,7 +467,7 @@ class PendingRequestsTest {
     var _ =
         session.viewChanged(
             new ClusterView(List.of(ClusterLimitsTest.node(ClusterView.Node.LATEST))));
-    assertThat(session.add(setOf(5 << 20), 0, PacedCallback.of(_ -> {}))).isEmpty();
+    assertThat(session.add(new Submission(setOf(5 << 20), _ -> {}).with(Pacing.WAIT), 0)).isEmpty();
     return session;
   }
 
@@ -470,7 +482,8 @@ class PendingRequestsTest {
     ClusterView.Node node = ClusterLimitsTest.node(ClusterView.Node.LATEST);
     var _ = session.viewChanged(new ClusterView(Collections.nCopies(nodes, node)));
 
-    Optional<Refusal> refusal = session.add(setOf(mebibytes << 20), 0, PacedCallback.of(_ -> {}));
+    Optional<Refusal> refusal =
+        session.add(new Submission(setOf(mebibytes << 20), _ -> {}).with(Pacing.WAIT), 0);
 
     assertThat(refusal.map(Refusal.TooLarge.class::cast).map(Refusal.TooLarge::what))
         .isEqualTo(Optional.of(Refusal.TooLarge.MEMORY).filter(_ -> refused));
@@ -485,15 +498,18 @@ class PendingRequestsTest {
             Key.utf8("k"), CollectionType.HASH, new ElementEdit.Put(List.of(field), true));
     Request write = pop().of(new Operation.Steps(List.of(), List.of(put)));
 
-    assertThat(session.add(write, 0, _ -> {})).get().isInstanceOf(Refusal.TooLarge.class);
-    assertThat(session.add(write, 0, PacedCallback.like(new Restoring(_ -> {}), _ -> {})))
+    assertThat(session.add(new Submission(write, _ -> {}), 0))
+        .get()
+        .isInstanceOf(Refusal.TooLarge.class);
+    assertThat(session.add(new Submission(write, _ -> {}).with(Submission.Purpose.RESTORE), 0))
         .isEmpty();
     Request untimed = write.within(PendingRequests.FOREVER);
-    assertThat(session.add(untimed, 0, PacedCallback.of(_ -> {})))
+    assertThat(session.add(new Submission(untimed, _ -> {}).with(Pacing.WAIT), 0))
         .as("the attempt of a blocking command")
         .get()
         .isInstanceOf(Refusal.TooLarge.class);
-    assertThat(session.add(untimed, 0, _ -> {})).isEmpty();
+    assertThat(session.add(new Submission(untimed, _ -> {}).with(Submission.Purpose.REDELIVERY), 0))
+        .isEmpty();
   }
 
   @Test
@@ -501,7 +517,7 @@ class PendingRequestsTest {
     memory.open(_ -> {}).hold(memory.limit(), 0);
     PendingRequests session = withLargeWrite();
 
-    new Backlog(session, memory, new ManualClock()).add(setOf(10), _ -> {});
+    new Backlog(session, memory, new ManualClock()).add(new Submission(setOf(10), _ -> {}));
 
     assertThat(session.writeBursts(0)).singleElement().matches(burst -> burst.bytes() < 100);
   }
@@ -551,14 +567,14 @@ class PendingRequestsTest {
     Backlog backlog =
         new Backlog(pending, new ClientMemory(1 << 30, Runnable::run), new ManualClock());
     Request get = setOf(0).of(new Operation.Get(Key.utf8("k")));
-    backlog.add(setOf(2 << 20), _ -> {});
-    backlog.add(setOf(1), _ -> {});
-    backlog.add(get, _ -> {});
+    backlog.add(new Submission(setOf(2 << 20), _ -> {}));
+    backlog.add(new Submission(setOf(1), _ -> {}));
+    backlog.add(new Submission(get, _ -> {}));
     backlog.reviewPaused();
     assertThat(pending.reads(0)).as("without a pause").isEmpty();
 
     meetPause();
-    backlog.add(get, _ -> {});
+    backlog.add(new Submission(get, _ -> {}));
     backlog.reviewPaused();
 
     assertThat(pending.reads(0).orElseThrow().reads()).hasSize(2);
@@ -571,18 +587,18 @@ class PendingRequestsTest {
     int limit = (int) Settings.from(ConfigFactory.empty()).limits().sessionPendingBytes();
     Request all = setOf(limit - OperationSize.of(setOf(0).operation()));
     Request backup = all.of(ShardCopy.Transferable.OPEN_ALL);
-    assertThat(pending.add(all, 0, _ -> {})).isEmpty();
-    assertThat(pending.add(backup, 0, _ -> {})).isPresent();
+    assertThat(pending.add(new Submission(all, _ -> {}), 0)).isEmpty();
+    assertThat(pending.add(new Submission(backup, _ -> {}), 0)).isPresent();
 
     answer(1, new Outcome.Refused(Freeze.PAUSED));
 
-    assertThat(pending.add(backup, 0, _ -> {})).isEmpty();
-    assertThat(pending.add(setOf(1), 0, _ -> {})).isPresent();
+    assertThat(pending.add(new Submission(backup, _ -> {}), 0)).isEmpty();
+    assertThat(pending.add(new Submission(setOf(1), _ -> {}), 0)).isPresent();
   }
 
   @Test
   void pausedWriteGoesToTheLogAgainOnlyAfterThePause() {
-    assertThat(pending.add(setOf(1), 0, _ -> {})).isEmpty();
+    assertThat(pending.add(new Submission(setOf(1), _ -> {}), 0)).isEmpty();
     meetPause();
     for (int second = 1; second < 10; second++) {
       shardHas(new Freeze(false, 1, 0), second * 1000 * MILLI);
@@ -599,9 +615,10 @@ class PendingRequestsTest {
     Backlog backlog =
         new Backlog(pending, new ClientMemory(1 << 30, Runnable::run), new ManualClock());
     List<Outcome> outcomes = new ArrayList<>();
-    backlog.add(setOf(2 << 20), PacedCallback.of(new Abandonable(() -> true, outcomes::add)));
-    backlog.add(setOf(1), new Abandonable(() -> true, outcomes::add));
-    backlog.add(setOf(1), new Abandonable(() -> false, outcomes::add));
+    backlog.add(
+        new Submission(setOf(2 << 20), outcomes::add).abandonedIf(() -> true).with(Pacing.WAIT));
+    backlog.add(new Submission(setOf(1), outcomes::add).abandonedIf(() -> true));
+    backlog.add(new Submission(setOf(1), outcomes::add).abandonedIf(() -> false));
     backlog.reviewPaused();
     assertThat(outcomes).as("without a pause").isEmpty();
 
@@ -634,9 +651,9 @@ class PendingRequestsTest {
     memory.besideData(() -> 16 << 20);
     Request large = pop().of(Operation.Set.of(Key.utf8("k"), Bytes.wrap(new byte[3 << 20])));
     List<Outcome> outcomes = new ArrayList<>();
-    assertThat(session.add(large, 0, PacedCallback.of(outcomes::add))).isEmpty();
-    assertThat(session.add(large, 0, PacedCallback.of(outcomes::add))).isEmpty();
-    assertThat(session.add(pop(), 0, _ -> {})).as("a small write").isEmpty();
+    assertThat(session.add(new Submission(large, outcomes::add).with(Pacing.WAIT), 0)).isEmpty();
+    assertThat(session.add(new Submission(large, outcomes::add).with(Pacing.WAIT), 0)).isEmpty();
+    assertThat(session.add(new Submission(pop(), _ -> {}), 0)).as("a small write").isEmpty();
     assertThat(session.writeBursts(0)).singleElement().matches(burst -> burst.bytes() < 100);
     assertThat(granted).hasSize(1);
 
@@ -680,9 +697,9 @@ class PendingRequestsTest {
 
   @Test
   void eachClientHasBurstsOfItsOwn() {
-    assertThat(pending.add(numbered(client, 7, 6), 0, outcome -> {})).isEmpty();
-    assertThat(pending.add(numbered(client + 1, 7, 7), 0, outcome -> {})).isEmpty();
-    assertThat(pending.add(numbered(client, 8, 6), 0, outcome -> {})).isEmpty();
+    assertThat(pending.add(new Submission(numbered(client, 7, 6), outcome -> {}), 0)).isEmpty();
+    assertThat(pending.add(new Submission(numbered(client + 1, 7, 7), outcome -> {}), 0)).isEmpty();
+    assertThat(pending.add(new Submission(numbered(client, 8, 6), outcome -> {}), 0)).isEmpty();
     write();
     write();
 
@@ -707,14 +724,15 @@ class PendingRequestsTest {
   /** It may have been done before, and the leader does not know. */
   @Test
   void numberedWriteIsNeverAnsweredBeforeItIsApplied() {
-    assertThat(pending.add(numbered(client, 1, 1), 0, outcome -> {})).isEmpty();
+    assertThat(pending.add(new Submission(numbered(client, 1, 1), outcome -> {}), 0)).isEmpty();
     assertThat(pending.writeBursts(0).getFirst().ackLeader()).isEmpty();
   }
 
   @Test
   void writesOfASessionThatFollowsComeLater() {
     for (int i = 0; i < 20; i++) {
-      assertThat(pending.add(numbered(client + i, 1, 1), 0, outcome -> {})).isEmpty();
+      assertThat(pending.add(new Submission(numbered(client + i, 1, 1), outcome -> {}), 0))
+          .isEmpty();
     }
     assertThat(pending.writeBursts(0))
         .extracting(burst -> commands(burst).getFirst().incarnation())
@@ -724,9 +742,11 @@ class PendingRequestsTest {
   @Test
   void aClientThatComesBackIsAnsweredToo() {
     List<String> told = new ArrayList<>();
-    assertThat(pending.add(numbered(client, 1, 1), 0, outcome -> told.add("first"))).isEmpty();
+    assertThat(pending.add(new Submission(numbered(client, 1, 1), outcome -> told.add("first")), 0))
+        .isEmpty();
     assertThat(pending.writeBursts(0)).hasSize(1);
-    assertThat(pending.add(numbered(client, 1, 1), 0, outcome -> told.add("again"))).isEmpty();
+    assertThat(pending.add(new Submission(numbered(client, 1, 1), outcome -> told.add("again")), 0))
+        .isEmpty();
     assertThat(pending.writeBursts(0)).as("it is under way").isEmpty();
 
     long sequence = new WriteNumber(client, 1, 1).logged();

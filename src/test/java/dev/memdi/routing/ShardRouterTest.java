@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestInbox;
 import org.junit.jupiter.api.Test;
@@ -156,9 +157,36 @@ class ShardRouterTest {
     }
   }
 
+  @Test
+  void optionsReachTheCoordinatorAlthoughTheOutcomeIsConverted() {
+    limits.viewChanged(new ClusterView(List.of(ClusterLimitsTest.node(ClusterView.Node.LATEST))));
+    List<Operation.Change> deletes =
+        IntStream.range(0, 20)
+            .<Operation.Change>mapToObj(i -> Operation.Delete.of(Key.utf8("k" + i)))
+            .toList();
+    Request request =
+        new Request(
+            new Operation.Batch(List.of(), deletes),
+            Ack.QUORUM,
+            Consistency.LINEARIZABLE,
+            Duration.ofSeconds(1));
+    Submission sent =
+        new Submission(request, _ -> {})
+            .with(Pacing.WAIT)
+            .with(Submission.Purpose.RESTORE)
+            .abandonedIf(() -> true)
+            .onBusy(() -> {});
+
+    sent.sendTo(new CreatedRouter(router));
+
+    Submission arrived = ((ShardSession.Submit) sessions.getFirst().receiveMessage()).submission();
+    assertThat(arrived.operation()).isInstanceOf(Operation.Exec.class);
+    assertThat(arrived.with(sent.operation()).onOutcome(sent.whenDone())).isEqualTo(sent);
+  }
+
   private void answer(int shard, Result result) {
     var submit = (ShardSession.Submit) sessions.get(shard).receiveMessage();
-    submit.whenDone().accept(new Outcome.Done(result, new Assurance.Linearizable()));
+    submit.submission().complete(new Outcome.Done(result, new Assurance.Linearizable()));
   }
 
   @Test
@@ -198,7 +226,7 @@ class ShardRouterTest {
     for (int shard = 0; shard < SHARDS; shard++) {
       if (sessions.get(shard).hasMessages()) {
         ShardSession.Command command = sessions.get(shard).receiveMessage();
-        asked.put(shard, ((ShardSession.Submit) command).request().operation());
+        asked.put(shard, ((ShardSession.Submit) command).submission().operation());
       }
     }
     return asked;

@@ -129,7 +129,8 @@ class ShardSessionTest {
   private void submit(Operation operation, Consistency consistency, Consumer<Outcome> whenDone) {
     session.tell(
         new ShardSession.Submit(
-            new Request(operation, Ack.QUORUM, consistency, Duration.ofMinutes(1)), whenDone));
+            new Submission(
+                new Request(operation, Ack.QUORUM, consistency, Duration.ofMinutes(1)), whenDone)));
   }
 
   private void awaitAnswerOfLocalRead() {

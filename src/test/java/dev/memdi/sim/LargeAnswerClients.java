@@ -16,7 +16,8 @@ import dev.memdi.api.Step;
 import dev.memdi.api.WriteNumber;
 import dev.memdi.api.codec.Allowance;
 import dev.memdi.routing.ClientMemory;
-import dev.memdi.routing.PacedCallback;
+import dev.memdi.routing.Pacing;
+import dev.memdi.routing.Submission;
 import dev.memdi.sim.engine.World;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -114,7 +115,9 @@ final class LargeAnswerClients implements ExtraClients {
   }
 
   private void submit(Cluster.Life life, Request request, Key counter) {
-    life.routers().byDefault().submit(request, PacedCallback.of(it -> outcomes.put(counter, it)));
+    new Submission(request, it -> outcomes.put(counter, it))
+        .with(Pacing.WAIT)
+        .sendTo(life.routers().byDefault());
   }
 
   private static Request request(Operation operation) {

@@ -12,7 +12,8 @@ import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.command.registry.DataCommands;
-import dev.memdi.routing.PacedCallback;
+import dev.memdi.routing.Pacing;
+import dev.memdi.routing.Submission;
 import dev.memdi.sim.engine.RunTrace;
 import dev.memdi.sim.engine.SimNode;
 import dev.memdi.sim.engine.World;
@@ -77,14 +78,11 @@ class LargeWritesSimulationTest {
       List<Bytes> words = Stream.of(line.split(" ")).map(Bytes::utf8).toList();
       Operation write = DataCommands.operation(words, 0, 0, 1);
       Key key = write.keys().getFirst();
-      cluster
-          .lives()
-          .iterator()
-          .next()
-          .router(key)
-          .submit(
+      new Submission(
               new Request(write, Ack.QUORUM, Consistency.LINEARIZABLE, Duration.ofSeconds(5)),
-              PacedCallback.of(outcome -> outcomes.add(DataCommands.outcome(outcome))));
+              outcome -> outcomes.add(DataCommands.outcome(outcome)))
+          .with(Pacing.WAIT)
+          .sendTo(cluster.lives().iterator().next().router(key));
     }
     assertThat(world.runUntil(() -> outcomes.size() == lines.size(), Duration.ofMinutes(1)))
         .isTrue();

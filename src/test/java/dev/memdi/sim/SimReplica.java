@@ -89,7 +89,7 @@ record SimReplica(
   /** As the router of a keyspace does it. */
   void submit(Partition.Submit submit) {
     if (DigestReads.takes(submit.request())) {
-      reads.tell(new DigestReads.Read(0, submit.request(), submit.whenDone()));
+      reads.tell(new DigestReads.Read(0, submit.request(), submit.whenDone(), submit.unreserved()));
     } else {
       partition.tell(submit);
     }

@@ -35,8 +35,11 @@ import org.jspecify.annotations.Nullable;
 public final class DigestReads extends AbstractBehavior<DigestReads.Command> {
   public sealed interface Command permits DigestMessage, Read, ViewChanged, Flush, Review, Drop {}
 
-  /** {@code whenDone} runs on this actor's thread, or on that of the partition. */
-  public record Read(int partition, Request request, Consumer<Outcome> whenDone)
+  /**
+   * @param whenDone runs on this actor's thread, or on that of the partition
+   * @param unreserved whether the partition refuses the read if its answer is large
+   */
+  public record Read(int partition, Request request, Consumer<Outcome> whenDone, boolean unreserved)
       implements Command {}
 
   public record ViewChanged(ClusterView view) implements Command {}

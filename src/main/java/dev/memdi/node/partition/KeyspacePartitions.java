@@ -38,9 +38,11 @@ import dev.memdi.leaderless.read.LocalReads;
 import dev.memdi.node.parts.NodeParts;
 import dev.memdi.raft.DirectReads;
 import dev.memdi.routing.ClientMemory;
+import dev.memdi.routing.Pacing;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.ShardRouter;
 import dev.memdi.routing.ShardSession;
+import dev.memdi.routing.Submission;
 import dev.memdi.routing.partition.LeaderlessRouter;
 import dev.memdi.routing.partition.PacedRouter;
 import dev.memdi.routing.partition.PartitionSession;
@@ -183,10 +185,12 @@ public final class KeyspacePartitions {
                 LeaderlessRules.SOUND,
                 parts.settings().limits().sessionPendingBytes(),
                 (address, message) -> transport.send(address, message, message.sizeEstimate()),
-                read ->
-                    sessions
-                        .get(read.partition())
-                        .tell(new ShardSession.Submit(read.request(), read.whenDone())))),
+                read -> {
+                  Submission submission =
+                      new Submission(read.request(), read.whenDone())
+                          .with(read.unreserved() ? Pacing.SPLIT : Pacing.ORDERED);
+                  sessions.get(read.partition()).tell(new ShardSession.Submit(submission));
+                })),
         name,
         DispatcherSelector.sameAsParent());
   }

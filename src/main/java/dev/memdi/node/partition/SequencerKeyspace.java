@@ -13,8 +13,9 @@ import dev.memdi.api.Request;
 import dev.memdi.config.RequestDefaults;
 import dev.memdi.leaderless.conditional.Sequencer;
 import dev.memdi.routing.Administration;
-import dev.memdi.routing.PacedCallback;
+import dev.memdi.routing.Pacing;
 import dev.memdi.routing.Router;
+import dev.memdi.routing.Submission;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
@@ -63,11 +64,8 @@ final class SequencerKeyspace implements Sequencer {
   public void submit(Operation operation, Duration timeout, Consumer<Outcome> whenDone) {
     Optional<Router> present = router.get();
     if (present.isPresent()) {
-      present
-          .get()
-          .submit(
-              new Request(operation, Ack.QUORUM, Consistency.LINEARIZABLE, timeout),
-              (PacedCallback.Exempt) whenDone::accept);
+      Request request = new Request(operation, Ack.QUORUM, Consistency.LINEARIZABLE, timeout);
+      new Submission(request, whenDone).with(Pacing.EXEMPT).sendTo(present.get());
     } else if (timeout.compareTo(PAUSE) < 0) {
       whenDone.accept(
           new Outcome.Refused(

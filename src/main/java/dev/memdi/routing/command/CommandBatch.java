@@ -17,13 +17,13 @@ import dev.memdi.api.codec.Freeze;
 import dev.memdi.api.feature.Feature;
 import dev.memdi.command.StepAnswers;
 import dev.memdi.command.registry.KeyUses;
-import dev.memdi.routing.Abandonable;
 import dev.memdi.routing.BlindSets;
 import dev.memdi.routing.ClientMemory;
 import dev.memdi.routing.ExecRouting;
 import dev.memdi.routing.FeatureCheck;
-import dev.memdi.routing.PacedCallback;
+import dev.memdi.routing.Pacing;
 import dev.memdi.routing.Router;
+import dev.memdi.routing.Submission;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -57,7 +57,7 @@ public final class CommandBatch {
    * The ack, consistency and timeout that a client has chosen.
    *
    * @param locally the shards of the keyspace whose replica on this node it may always read
-   * @param givesUp see {@link Abandonable}
+   * @param givesUp see {@link Submission#givesUp}
    * @param needsRevisions whether the revisions in the results of writes must be true
    */
   public record Options(
@@ -456,24 +456,21 @@ public final class CommandBatch {
     }
     // only the first command waits for room, since later replies would be held behind it
     boolean divisible = pauses && commands > 1 && group.reachesBeyond(answered);
-    PacedCallback callback =
-        new PacedCallback(
-            divisible, new Abandonable(options.givesUp(), outcome -> onOutcome(group, outcome)));
     // the next round must not overtake a set that only the leader has
     Ack ack =
         rounds != null && end < steps.size() && options.ack() == Ack.LEADER
             ? Ack.QUORUM
             : options.ack();
-    if (group.shard == COORDINATOR) {
-      Request request =
-          new Request(atomic(group), ack, Consistency.LINEARIZABLE, options.timeout());
-      router.submit(request.patiently(), callback);
-      return;
-    }
-    Operation operation = group.reads ? read(group.steps()) : write(group.steps());
-    Consistency read = options.consistencyOf(group.shard);
-    router.submit(
-        group.shard, new Request(operation, ack, read, options.timeout()).patiently(), callback);
+    boolean coordinated = group.shard == COORDINATOR;
+    Operation operation =
+        coordinated ? atomic(group) : group.reads ? read(group.steps()) : write(group.steps());
+    Consistency read = coordinated ? Consistency.LINEARIZABLE : options.consistencyOf(group.shard);
+    Request request = new Request(operation, ack, read, options.timeout()).patiently();
+    new Submission(request, outcome -> onOutcome(group, outcome))
+        .inShard(coordinated ? Submission.ANY_SHARD : group.shard)
+        .with(divisible ? Pacing.SPLIT : Pacing.WAIT)
+        .abandonedIf(options.givesUp())
+        .sendTo(router);
   }
 
   private Operation atomic(ShardSteps group) {

@@ -16,8 +16,9 @@ import dev.memdi.command.registry.DataCommands;
 import dev.memdi.routing.BlockingCall;
 import dev.memdi.routing.Delivery;
 import dev.memdi.routing.FeatureCheck;
-import dev.memdi.routing.PacedCallback;
+import dev.memdi.routing.Pacing;
 import dev.memdi.routing.Router;
+import dev.memdi.routing.Submission;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -27,14 +28,15 @@ import java.util.function.Function;
 /** Submits a Redis command for an edge that gets its words, such as HTTP. */
 public final class CommandSubmission {
   /**
-   * The receiver of popped elements.
+   * The client that receives the reply.
    *
-   * @param redelivers whether they go back if this node dies before it has delivered them
+   * @param redelivers whether popped elements go back if this node dies before it has delivered
+   *     them
    * @param isGone whether it is certain that the caller takes no answer any more
    */
-  public record Recipient(boolean redelivers, BooleanSupplier isGone) {
+  public record Recipient(boolean redelivers, BooleanSupplier isGone, Pacing pacing) {
     /** A caller that lives as long as this node. */
-    public static final Recipient IN_PROCESS = new Recipient(false, () -> false);
+    public static final Recipient IN_PROCESS = new Recipient(false, () -> false, Pacing.ORDERED);
   }
 
   private CommandSubmission() {}
@@ -44,7 +46,6 @@ public final class CommandSubmission {
    *
    * @param database a leaderless keyspace has only database 0
    * @param options makes the request for an operation
-   * @param whenDone a {@link PacedCallback} if the command may wait for the memory of clients
    * @return the call if the command may wait; the edge must end it after its request's timeout
    */
   public static Optional<BlockingCall> submit(
@@ -63,7 +64,7 @@ public final class CommandSubmission {
       checkKeys(step.keys().size(), mostKeys);
       if (router.keyspace().isLeaderless()) {
         var command = new LeaderlessCommand(router, step.keys(), epochMillis, seed);
-        command.submit(command.checkedPlan(words), options, whenDone);
+        command.submit(command.checkedPlan(words), options, recipient.pacing(), whenDone);
         return Optional.empty();
       }
     } catch (CommandException e) {
@@ -84,7 +85,7 @@ public final class CommandSubmission {
       router.block(call);
       return Optional.of(call);
     } else {
-      router.submit(request, PacedCallback.like(whenDone, answer));
+      new Submission(request, answer).with(recipient.pacing()).sendTo(router);
     }
     return Optional.empty();
   }

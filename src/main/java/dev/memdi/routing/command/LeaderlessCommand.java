@@ -15,8 +15,9 @@ import dev.memdi.command.registry.DataCommands;
 import dev.memdi.command.registry.ScriptCommand;
 import dev.memdi.routing.FeatureCheck;
 import dev.memdi.routing.OutcomeCollector;
-import dev.memdi.routing.PacedCallback;
+import dev.memdi.routing.Pacing;
 import dev.memdi.routing.Router;
+import dev.memdi.routing.Submission;
 import dev.memdi.routing.guard.GuardedRouter;
 import java.util.Arrays;
 import java.util.List;
@@ -62,7 +63,11 @@ record LeaderlessCommand(Router router, List<Key> keys, long epochMillis, long s
    * Sends each shard its steps. A {@link CommandBatch} would lose the assurance of a step whose
    * condition fails, and the reply needs one.
    */
-  void submit(StepPlan plan, Function<Operation, Request> options, Consumer<Outcome> whenDone) {
+  void submit(
+      StepPlan plan,
+      Function<Operation, Request> options,
+      Pacing pacing,
+      Consumer<Outcome> whenDone) {
     List<Step> steps = plan.steps();
     var byShard =
         IntStream.range(0, steps.size())
@@ -71,21 +76,20 @@ record LeaderlessCommand(Router router, List<Key> keys, long epochMillis, long s
     Outcome[] outcomes = new Outcome[steps.size()];
     AtomicInteger waiting = new AtomicInteger(byShard.size());
     for (List<Integer> numbers : byShard.values()) {
-      router.submit(
-          options.apply(operation(numbers.stream().map(steps::get).toList())),
-          PacedCallback.like(
-              whenDone,
-              outcome -> {
-                for (int i = 0; i < numbers.size(); i++) {
-                  outcomes[numbers.get(i)] =
-                      outcome instanceof Outcome.Done(Result.Many(var results), Assurance assurance)
-                          ? new Outcome.Done(results.get(i), assurance)
-                          : outcome;
-                }
-                if (waiting.decrementAndGet() == 0) {
-                  whenDone.accept(reply(plan, outcomes));
-                }
-              }));
+      Request request = options.apply(operation(numbers.stream().map(steps::get).toList()));
+      Consumer<Outcome> whenPartDone =
+          outcome -> {
+            for (int i = 0; i < numbers.size(); i++) {
+              outcomes[numbers.get(i)] =
+                  outcome instanceof Outcome.Done(Result.Many(var results), Assurance assurance)
+                      ? new Outcome.Done(results.get(i), assurance)
+                      : outcome;
+            }
+            if (waiting.decrementAndGet() == 0) {
+              whenDone.accept(reply(plan, outcomes));
+            }
+          };
+      new Submission(request, whenPartDone).with(pacing).sendTo(router);
     }
   }
 

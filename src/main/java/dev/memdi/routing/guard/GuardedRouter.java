@@ -32,11 +32,12 @@ import dev.memdi.raft.LogPage;
 import dev.memdi.raft.core.log.LogPosition;
 import dev.memdi.routing.BlockingCall;
 import dev.memdi.routing.Delivery;
+import dev.memdi.routing.NodeRouter;
 import dev.memdi.routing.OutcomeCollector;
 import dev.memdi.routing.OutcomeCollector.Part;
-import dev.memdi.routing.PacedCallback;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.ShardCopy;
+import dev.memdi.routing.Submission;
 import dev.memdi.routing.guard.KeyRights.Denial;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -56,7 +57,7 @@ import org.jspecify.annotations.Nullable;
  * <p>It does not extend {@link dev.memdi.routing.ForwardingRouter}: a new method of {@link Router}
  * must not reach the node unchecked.
  */
-public final class GuardedRouter implements Router {
+public final class GuardedRouter implements NodeRouter {
   private final Router router;
   private final Caller caller;
   private final AuditLog audit;
@@ -242,13 +243,8 @@ public final class GuardedRouter implements Router {
   }
 
   @Override
-  public void submit(Request request, Consumer<Outcome> whenDone) {
-    submit(router::submit, request, whenDone);
-  }
-
-  @Override
-  public void submit(int shard, Request request, Consumer<Outcome> whenDone) {
-    submit((part, whenPartDone) -> router.submit(shard, part, whenPartDone), request, whenDone);
+  public void submit(Submission submission) {
+    checkAndSend(submission, checked -> checked.sendTo(router));
   }
 
   /**
@@ -289,59 +285,49 @@ public final class GuardedRouter implements Router {
   @Override
   public void readOwnReplica(
       int shard, Operation.Read read, Duration timeout, Consumer<Outcome> whenDone) {
-    submit(
-        (part, whenPartDone) ->
-            router.readOwnReplica(shard, (Operation.Read) part.operation(), timeout, whenPartDone),
-        new Request(read, keyspace().ack(), Consistency.LOCAL, timeout),
-        whenDone);
+    checkAndSend(
+        new Submission(new Request(read, keyspace().ack(), Consistency.LOCAL, timeout), whenDone),
+        part ->
+            router.readOwnReplica(
+                shard, (Operation.Read) part.operation(), timeout, part.whenDone()));
   }
 
-  private void submit(
-      BiConsumer<Request, Consumer<Outcome>> execution, Request asked, Consumer<Outcome> whenDone) {
+  private void checkAndSend(Submission asked, Consumer<Submission> execution) {
     KeyRights rights = rights();
     boolean hasScript = ScriptGuard.hasScript(asked.operation());
-    Request request = hasScript ? ScriptGuard.withRights(asked, rights, level()) : asked;
-    Refusal unfit = unfit(request.operation(), limits.get());
-    unfit = unfit != null ? unfit : forbidden(rights, request.operation());
-    if (unfit != null) {
-      whenDone.accept(new Outcome.Refused(unfit));
+    Submission checked =
+        hasScript ? asked.with(ScriptGuard.withRights(asked.request(), rights, level())) : asked;
+    Operation operation = checked.operation();
+    Refusal refusal = unfit(operation, limits.get());
+    refusal = refusal != null ? refusal : forbidden(rights, operation);
+    if (refusal == null && !rights.areUnlimited()) {
+      refusal = refusal(rights, rights.refuse(operation)).orElse(null);
+    }
+    if (refusal != null) {
+      asked.refuse(refusal);
       return;
     }
-    Consumer<Outcome> answer =
-        (hasScript || audit.includesWrites())
-                && request.operation() instanceof Operation.Write write
-            ? PacedCallback.like(
-                whenDone,
-                new AuditedWrite(write, keyspace().name(), caller.asOfNow(), audit, whenDone))
-            : whenDone;
-    if (rights.areUnlimited()) {
-      execution.accept(request, answer);
-      return;
+    if ((hasScript || audit.includesWrites()) && operation instanceof Operation.Write write) {
+      checked =
+          checked.onOutcome(
+              new AuditedWrite(
+                  write, keyspace().name(), caller.asOfNow(), audit, asked.whenDone()));
     }
-    Optional<Refusal> refusal = refusal(rights, rights.refuse(request.operation()));
-    if (refusal.isPresent()) {
-      whenDone.accept(new Outcome.Refused(refusal.get()));
-      return;
-    }
-    List<Operation> narrowed = rights.narrow(request.operation());
+    List<Operation> narrowed = rights.areUnlimited() ? List.of() : rights.narrow(operation);
     if (narrowed.isEmpty()) {
-      execution.accept(request, answer);
+      execution.accept(checked);
     } else {
-      readAll(execution, request, narrowed, rights.read(), answer);
+      readAll(execution, checked, narrowed, rights.read());
     }
   }
 
   /** Reads several prefixes, and answers as if there were no other keys. */
   private void readAll(
-      BiConsumer<Request, Consumer<Outcome>> execution,
-      Request request,
-      List<Operation> reads,
-      Prefixes readable,
-      Consumer<Outcome> whenDone) {
+      Consumer<Submission> execution, Submission whole, List<Operation> reads, Prefixes readable) {
     List<Part> parts = reads.stream().map(read -> new Part(0, read, List.of())).toList();
     BiConsumer<Operation, Consumer<Outcome>> one =
-        (read, whenRead) -> execution.accept(request.of(read), whenRead);
-    new OutcomeCollector(request.operation(), parts, limits.get().message(), whenDone)
+        (read, whenRead) -> execution.accept(whole.part(read, whenRead));
+    new OutcomeCollector(whole.operation(), parts, limits.get().message(), whole.whenDone())
         .start((part, whenPartDone) -> {
           if (readable.patterns().isEmpty()) {
             one.accept(part.operation(), whenPartDone);

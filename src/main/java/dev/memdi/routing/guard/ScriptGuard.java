@@ -22,16 +22,16 @@ final class ScriptGuard {
    * A client may retry a numbered write at any node, and gets the stored outcome there. An older
    * node would not take the audit report out of it.
    */
-  static Request withRights(Request request, KeyRights rights, int level) {
+  static Operation withRights(Request request, KeyRights rights, int level) {
     Step.Script.Allowed allowed =
         request.number().isPresent() && !Feature.SCRIPT_REPORTS.isIn(level)
             ? ScriptTerms.withoutReport(rights.allowed())
             : rights.allowed();
     return switch (request.operation()) {
-      case Operation.Steps steps -> request.of(withRights(steps, allowed));
+      case Operation.Steps steps -> withRights(steps, allowed);
       case Operation.Exec(var steps, boolean needsRevisions) when !allHave(steps, allowed) ->
-          request.of(new Operation.Exec(withRights(steps, allowed), needsRevisions));
-      default -> request;
+          new Operation.Exec(withRights(steps, allowed), needsRevisions);
+      default -> request.operation();
     };
   }
 

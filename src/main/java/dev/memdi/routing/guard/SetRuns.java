@@ -11,8 +11,8 @@ import dev.memdi.api.Result;
 import dev.memdi.api.SetRun;
 import dev.memdi.api.codec.Freeze;
 import dev.memdi.api.feature.Feature;
-import dev.memdi.routing.Abandonable;
 import dev.memdi.routing.Router;
+import dev.memdi.routing.Submission;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -48,7 +48,7 @@ public final class SetRuns {
   /**
    * Submits the sets of one pipeline, or returns false if they must take the general path.
    *
-   * @param givesUp see {@link Abandonable}
+   * @param givesUp see {@link Submission#givesUp}
    * @param whenDone runs later on the loop. It gets no outcomes if all sets were done, and
    *     otherwise one for each set
    */
@@ -167,10 +167,11 @@ public final class SetRuns {
     }
 
     void submit(SetRun run) {
-      group.router.submit(
-          shard,
-          new Request(run, group.ack, Consistency.LINEARIZABLE, group.timeout).patiently(),
-          new Abandonable(this::hasLostClient, ofAll -> loop.execute(() -> end(run, ofAll))));
+      Request request = new Request(run, group.ack, Consistency.LINEARIZABLE, group.timeout);
+      new Submission(request.patiently(), ofAll -> loop.execute(() -> end(run, ofAll)))
+          .inShard(shard)
+          .abandonedIf(this::hasLostClient)
+          .sendTo(group.router);
     }
 
     boolean hasLostClient() {

@@ -11,7 +11,9 @@ import dev.memdi.api.Revision;
 import dev.memdi.leaderless.read.DigestReads;
 import dev.memdi.leaderless.read.LocalReads;
 import dev.memdi.routing.ForwardingRouter;
+import dev.memdi.routing.Pacing;
 import dev.memdi.routing.Router;
+import dev.memdi.routing.Submission;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -67,30 +69,26 @@ public final class LeaderlessRouter extends ForwardingRouter {
   }
 
   @Override
-  public void submit(Request request, Consumer<Outcome> whenDone) {
-    if (!(request.operation() instanceof Operation.Get get)) {
-      router.submit(request, whenDone);
-      return;
-    }
-    Outcome here = read(request, get);
-    if (here == null) {
-      submit(shardOf(get.key()), request, whenDone);
+  public void submit(Submission submission) {
+    Request request = submission.request();
+    int shard = submission.shard();
+    if (shard == Submission.ANY_SHARD && request.operation() instanceof Operation.Get get) {
+      read(submission.inShard(shardOf(get.key())), get);
+    } else if (shard != Submission.ANY_SHARD && DigestReads.takes(request)) {
+      boolean unreserved = submission.pacing() == Pacing.SPLIT;
+      digestReads.tell(new DigestReads.Read(shard, request, submission.whenDone(), unreserved));
     } else {
-      whenDone.accept(here);
+      submission.sendTo(router);
     }
   }
 
-  private @Nullable Outcome read(Request request, Operation.Get get) {
-    Glance glance = glance(shardOf(get.key()), request.consistency());
-    return glance == null ? null : glance.read(get);
-  }
-
-  @Override
-  public void submit(int shard, Request request, Consumer<Outcome> whenDone) {
-    if (DigestReads.takes(request)) {
-      digestReads.tell(new DigestReads.Read(shard, request, whenDone));
+  private void read(Submission submission, Operation.Get get) {
+    Glance glance = glance(submission.shard(), submission.request().consistency());
+    Outcome direct = glance == null ? null : glance.read(get);
+    if (direct == null) {
+      submit(submission);
     } else {
-      router.submit(shard, request, whenDone);
+      submission.complete(direct);
     }
   }
 

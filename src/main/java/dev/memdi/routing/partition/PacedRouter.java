@@ -4,16 +4,15 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.OperationSize;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
-import dev.memdi.api.Request;
 import dev.memdi.api.SizeEstimate;
 import dev.memdi.api.codec.Allowance;
 import dev.memdi.routing.ClientMemory;
 import dev.memdi.routing.ForwardingRouter;
-import dev.memdi.routing.PacedCallback;
+import dev.memdi.routing.Pacing;
 import dev.memdi.routing.Router;
+import dev.memdi.routing.Submission;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
 
 /**
  * Makes the requests of a leaderless keyspace that read large values wait for {@link ClientMemory}.
@@ -21,7 +20,6 @@ import java.util.function.Consumer;
  * foreseen is dropped here. Both are sent again when they have room.
  */
 public final class PacedRouter extends ForwardingRouter {
-  private static final int ANY_SHARD = -1;
 
   /** Stands for the number of unanswered reads, which nothing counts here. */
   private static final int USUAL_READS = 8;
@@ -43,61 +41,49 @@ public final class PacedRouter extends ForwardingRouter {
   }
 
   @Override
-  public void submit(Request request, Consumer<Outcome> whenDone) {
-    submit(ANY_SHARD, request, whenDone);
-  }
-
-  @Override
-  public void submit(int shard, Request request, Consumer<Outcome> whenDone) {
-    if (request.operation() instanceof Operation.Read || whenDone instanceof PacedCallback) {
-      send(shard, request, new PacedCallback(true, it -> answer(shard, request, it, whenDone)));
+  public void submit(Submission submission) {
+    if (submission.operation() instanceof Operation.Read || submission.pacing().delaysWrites()) {
+      submission.with(Pacing.SPLIT).onOutcome(it -> answer(submission, it)).sendTo(router);
     } else {
-      send(shard, request, whenDone); // later writes of its client must not overtake it
+      submission.sendTo(router); // later writes of its client must not overtake it
     }
   }
 
-  private void send(int shard, Request request, Consumer<Outcome> whenDone) {
-    if (shard == ANY_SHARD) {
-      router.submit(request, whenDone);
-    } else {
-      router.submit(shard, request, whenDone);
-    }
-  }
-
-  private void answer(int shard, Request request, Outcome outcome, Consumer<Outcome> whenDone) {
+  private void answer(Submission submission, Outcome outcome) {
     Refusal.TooLarge excess = Allowance.excess(outcome);
-    boolean reads = request.operation() instanceof Operation.Read;
+    boolean reads = submission.operation() instanceof Operation.Read;
     long size = excess != null ? excess.size() : reads ? SizeEstimate.of(outcome) : 0;
     long allowed = memory.allowance(USUAL_READS);
     if (excess == null && size <= allowed) {
-      whenDone.accept(outcome);
-    } else if (size > allowed && PacedCallback.isDivisible(whenDone)) {
-      whenDone.accept(new Outcome.Refused(Allowance.refusal(size, allowed)));
+      submission.complete(outcome);
+    } else if (size > allowed && submission.pacing() == Pacing.SPLIT) {
+      submission.refuse(Allowance.refusal(size, allowed));
     } else {
-      sendWithRoom(shard, request, size, whenDone);
+      reserveAndRetry(submission, size);
     }
   }
 
   /** A write keeps its values while it waits, so only some large ones may. */
-  private void sendWithRoom(int shard, Request request, long size, Consumer<Outcome> whenDone) {
-    long own = OperationSize.of(request.operation());
+  private void reserveAndRetry(Submission submission, long size) {
+    long own = OperationSize.of(submission.operation());
     if (waitingBytes.getAndAdd(own) > memory.limit() && own > ClientMemory.SMALL) {
       waitingBytes.addAndGet(-own);
-      whenDone.accept(new Outcome.Refused(ClientMemory.FULL));
+      submission.refuse(ClientMemory.FULL);
       return;
     }
     var _ =
         memory.reserve(
             size,
-            room ->
-                executor.execute(() ->
-                    send(
-                        shard,
-                        request,
-                        again -> {
-                          waitingBytes.addAndGet(-own);
-                          room.release();
-                          whenDone.accept(again);
-                        })));
+            reservation -> {
+              Submission retry =
+                  submission
+                      .with(Pacing.ORDERED)
+                      .onOutcome(outcome -> {
+                        waitingBytes.addAndGet(-own);
+                        reservation.release();
+                        submission.complete(outcome);
+                      });
+              executor.execute(() -> retry.sendTo(router));
+            });
   }
 }

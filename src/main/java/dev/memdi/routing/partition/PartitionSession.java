@@ -10,9 +10,10 @@ import dev.memdi.leaderless.data.PartitionHistory;
 import dev.memdi.leaderless.data.PartitionSnapshot;
 import dev.memdi.leaderless.log.PartitionLogMessage;
 import dev.memdi.leaderless.message.PartitionCommand;
-import dev.memdi.routing.PacedCallback;
+import dev.memdi.routing.Pacing;
 import dev.memdi.routing.ShardCopy;
 import dev.memdi.routing.ShardSession;
+import dev.memdi.routing.Submission;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -56,12 +57,9 @@ public final class PartitionSession {
 
   private Behavior<ShardSession.Command> on(ShardSession.Command command) {
     switch (command) {
-      case ShardSession.Submit submit ->
+      case ShardSession.Submit(Submission it) ->
           partition.tell(
-              new Partition.Submit(
-                  submit.request(),
-                  submit.whenDone(),
-                  PacedCallback.isDivisible(submit.whenDone())));
+              new Partition.Submit(it.request(), it.whenDone(), it.pacing() == Pacing.SPLIT));
       case ShardSession.ReadOwnReplica(var read, Duration timeout, var whenDone) ->
           partition.tell(
               new Partition.ReadHere(
@@ -99,8 +97,8 @@ public final class PartitionSession {
     if (copy.isEmpty()) {
       ActorRef<ShardSession.Command> self = context.getSelf();
       return new ShardCopy.Opening.Opened(
-          new ScannedSnapshot(
-              (request, whenDone) -> self.tell(new ShardSession.Submit(request, whenDone))));
+          new ScannedSnapshot((request, whenDone) ->
+              self.tell(new ShardSession.Submit(new Submission(request, whenDone)))));
     }
     if (openSnapshots.incrementAndGet() > LocalSnapshot.MOST) {
       openSnapshots.decrementAndGet();

@@ -9,16 +9,15 @@ import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
-import dev.memdi.api.Request;
 import dev.memdi.api.feature.Feature;
 import dev.memdi.routing.ForwardingRouter;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.Routers;
+import dev.memdi.routing.Submission;
 import dev.memdi.testing.SharedClusters;
 import dev.memdi.testing.SharesClusters;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -53,16 +52,17 @@ class AnyKeysTest {
           }
 
           @Override
-          public void submit(Request request, Consumer<Outcome> whenDone) {
-            if (request.operation() instanceof Operation.Exec exec) {
+          public void submit(Submission submission) {
+            if (submission.operation() instanceof Operation.Exec exec) {
               int size = exec.steps().steps().size();
               execSizes.add(size);
               if (size > mostSteps) {
-                whenDone.accept(new Outcome.Refused(new Refusal.TooLarge("it", size, mostSteps)));
+                submission.complete(
+                    new Outcome.Refused(new Refusal.TooLarge("it", size, mostSteps)));
                 return;
               }
             }
-            router.submit(request, whenDone);
+            super.submit(submission);
           }
         };
     RawRespClient client =

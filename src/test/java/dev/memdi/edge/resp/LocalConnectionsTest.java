@@ -13,10 +13,10 @@ import dev.memdi.api.Assurance;
 import dev.memdi.api.Bytes;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Outcome;
-import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.routing.ForwardingRouter;
 import dev.memdi.routing.Router;
+import dev.memdi.routing.Submission;
 import dev.memdi.testing.Await;
 import dev.memdi.testing.SharedClusters;
 import dev.memdi.testing.SharesClusters;
@@ -25,7 +25,6 @@ import io.netty.util.internal.ThreadExecutorMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -49,9 +48,9 @@ class LocalConnectionsTest {
     }
 
     @Override
-    public void submit(Request request, Consumer<Outcome> whenDone) {
+    public void submit(Submission submission) {
       submitter.complete(ThreadExecutorMap.currentExecutor());
-      var _ = maySubmit.thenRun(() -> router.submit(request, whenDone));
+      var _ = maySubmit.thenRun(() -> submission.sendTo(router));
     }
 
     @Override

@@ -9,12 +9,12 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Key;
 import dev.memdi.api.Outcome;
-import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.Revision;
 import dev.memdi.routing.ForwardingRouter;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.Routers;
+import dev.memdi.routing.Submission;
 import dev.memdi.testing.SharedClusters;
 import dev.memdi.testing.SharesClusters;
 import java.util.List;
@@ -23,7 +23,6 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -94,17 +93,19 @@ class PipelineOrderTest {
           }
 
           @Override
-          public void submit(int shard, Request request, Consumer<Outcome> whenDone) {
-            if (shard != router.shardOf(Key.utf8(job))) {
+          public void submit(Submission submission) {
+            if (submission.shard() == Submission.ANY_SHARD) {
+              super.submit(submission);
+              return;
+            }
+            if (submission.shard() != router.shardOf(Key.utf8(job))) {
               firstExisted.add(done);
             }
-            router.submit(
-                shard,
-                request,
-                outcome -> {
+            super.submit(
+                submission.onOutcome(outcome -> {
                   done = true;
-                  whenDone.accept(outcome);
-                });
+                  submission.complete(outcome);
+                }));
           }
         };
     try (RawRespClient client = connect(slowForTheFirst)) {
@@ -188,8 +189,12 @@ class PipelineOrderTest {
           }
 
           @Override
-          public void submit(int shard, Request request, Consumer<Outcome> whenDone) {
-            held.add(() -> router.submit(shard, request, whenDone));
+          public void submit(Submission submission) {
+            if (submission.shard() == Submission.ANY_SHARD) {
+              super.submit(submission);
+            } else {
+              held.add(() -> submission.sendTo(router));
+            }
           }
         };
     int port = RespNode.serve(node, settings, new Routers(List.of(holding)), FixedAccess.OPEN);

@@ -25,6 +25,7 @@ import dev.memdi.config.Settings;
 import dev.memdi.routing.ForwardingRouter;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.Routers;
+import dev.memdi.routing.Submission;
 import dev.memdi.routing.guard.GuardedRouter;
 import dev.memdi.routing.guard.PlainSets;
 import dev.memdi.routing.guard.SetRuns;
@@ -37,7 +38,6 @@ import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
@@ -73,14 +73,19 @@ class PlainSetsTest {
         }
 
         @Override
-        public void submit(int shard, Request request, Consumer<Outcome> whenDone) {
+        public void submit(Submission submission) {
+          if (submission.shard() == Submission.ANY_SHARD) {
+            super.submit(submission);
+            return;
+          }
+          Request request = submission.request();
           sent.add(request.operation());
           timeouts.add(request.timeout());
           Outcome outcome = scripted;
           if (outcome == null) {
-            delegate().submit(shard, request, whenDone);
+            super.submit(submission);
           } else {
-            whenDone.accept(outcome);
+            submission.complete(outcome);
           }
         }
       };

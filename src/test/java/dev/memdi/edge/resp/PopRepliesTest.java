@@ -14,8 +14,9 @@ import dev.memdi.command.Popped;
 import dev.memdi.routing.BlockingCall;
 import dev.memdi.routing.Delivery;
 import dev.memdi.routing.ForwardingRouter;
-import dev.memdi.routing.PacedCallback;
+import dev.memdi.routing.Pacing;
 import dev.memdi.routing.Router;
+import dev.memdi.routing.Submission;
 import dev.memdi.routing.command.CommandSubmission;
 import dev.memdi.testing.Await;
 import dev.memdi.testing.SharedClusters;
@@ -66,18 +67,13 @@ class PopRepliesTest {
 
     private Consumer<Outcome> held(Request request, Consumer<Outcome> whenDone) {
       return Popped.stepsOf(request.operation()).stream().anyMatch(Popped::isPop)
-          ? PacedCallback.like(whenDone, outcome -> outcomes.add(() -> whenDone.accept(outcome)))
+          ? outcome -> outcomes.add(() -> whenDone.accept(outcome))
           : whenDone;
     }
 
     @Override
-    public void submit(Request request, Consumer<Outcome> whenDone) {
-      super.submit(request, held(request, whenDone));
-    }
-
-    @Override
-    public void submit(int shard, Request request, Consumer<Outcome> whenDone) {
-      super.submit(shard, request, held(request, whenDone));
+    public void submit(Submission submission) {
+      super.submit(submission.onOutcome(held(submission.request(), submission.whenDone())));
     }
 
     @Override
@@ -231,7 +227,7 @@ class PopRepliesTest {
             1,
             pop -> new Request(pop, Ack.QUORUM, Consistency.LINEARIZABLE, Duration.ofMinutes(1)),
             1,
-            new CommandSubmission.Recipient(true, gone::get),
+            new CommandSubmission.Recipient(true, gone::get, Pacing.ORDERED),
             answer::complete);
     Runnable outcome = router.outcomes.take();
 

@@ -6,11 +6,11 @@ import dev.memdi.Memdi;
 import dev.memdi.access.FixedAccess;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
-import dev.memdi.api.Request;
 import dev.memdi.edge.resp.dispatch.Command;
 import dev.memdi.routing.ForwardingRouter;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.Routers;
+import dev.memdi.routing.Submission;
 import dev.memdi.testing.SharedClusters;
 import dev.memdi.testing.SharesClusters;
 import java.util.ArrayList;
@@ -52,16 +52,9 @@ class RefusedStateChangesTest {
     }
 
     @Override
-    public void submit(Request request, Consumer<Outcome> whenDone) {
-      if (!refuses(whenDone)) {
-        super.submit(request, whenDone);
-      }
-    }
-
-    @Override
-    public void submit(int shard, Request request, Consumer<Outcome> whenDone) {
-      if (!refuses(whenDone)) {
-        super.submit(shard, request, whenDone);
+    public void submit(Submission submission) {
+      if (!refuses(submission.whenDone())) {
+        super.submit(submission);
       }
     }
 

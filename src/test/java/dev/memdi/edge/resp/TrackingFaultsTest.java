@@ -13,12 +13,11 @@ import dev.memdi.api.Changes;
 import dev.memdi.api.Consistency;
 import dev.memdi.api.Key;
 import dev.memdi.api.Operation;
-import dev.memdi.api.Outcome;
 import dev.memdi.api.Refusal;
-import dev.memdi.api.Request;
 import dev.memdi.clients.NpmPrograms;
 import dev.memdi.routing.ForwardingRouter;
 import dev.memdi.routing.Router;
+import dev.memdi.routing.Submission;
 import dev.memdi.testing.Await;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.TrackingArgs;
@@ -95,26 +94,28 @@ class TrackingFaultsTest {
       return null;
     }
 
-    @Override
-    public void submit(Request request, Consumer<Outcome> whenDone) {
+    private void send(Submission submission) {
       if (fault == Fault.CUT_OFF) {
-        whenDone.accept(new Outcome.Refused(new Refusal.Unavailable("cut off")));
+        submission.refuse(new Refusal.Unavailable("cut off"));
       } else {
-        router.submit(request, whenDone);
+        submission.sendTo(router);
       }
     }
 
     @Override
-    public void submit(int shard, Request request, Consumer<Outcome> whenDone) {
+    public void submit(Submission submission) {
+      if (submission.shard() == Submission.ANY_SHARD) {
+        send(submission);
+        return;
+      }
       CompletableFuture<Void> gate = answers;
-      submit(
-          request,
-          outcome -> {
-            if (!gate.isDone() && request.operation() instanceof Operation.Get) {
+      send(
+          submission.onOutcome(outcome -> {
+            if (!gate.isDone() && submission.operation() instanceof Operation.Get) {
               hasRead.complete(null);
             }
-            var _ = gate.thenRun(() -> whenDone.accept(outcome));
-          });
+            var _ = gate.thenRun(() -> submission.complete(outcome));
+          }));
     }
 
     @Override

@@ -61,7 +61,7 @@ class DigestReadsOfNodesTest {
 
   private void read(Operation operation) {
     Request request = new Request(operation, Ack.QUORUM, Consistency.QUORUM, Duration.ofSeconds(5));
-    reads.run(new DigestReads.Read(0, request, answers::add));
+    reads.run(new DigestReads.Read(0, request, answers::add, false));
   }
 
   private void set(Key key, Bytes value) {

@@ -27,7 +27,7 @@ import dev.memdi.grpc.v1.ScanRequest;
 import dev.memdi.grpc.v1.ScanResponse;
 import dev.memdi.grpc.v1.SetRequest;
 import dev.memdi.grpc.v1.SetResponse;
-import dev.memdi.routing.PacedCallback;
+import dev.memdi.routing.Pacing;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.command.CommandSubmission;
 import java.util.List;
@@ -115,8 +115,8 @@ public final class KeyValueService {
             operation -> request(call, router, operation, request.getAck(), request.getRead()),
             call.limits().batchOperations(),
             new CommandSubmission.Recipient(
-                call.settings().redelivers(router.keyspace()), response::isAbandoned),
-            PacedCallback.of(response))
+                call.settings().redelivers(router.keyspace()), response::isAbandoned, Pacing.WAIT),
+            response)
         .ifPresent(waiting -> {
           var timer =
               call.loop()

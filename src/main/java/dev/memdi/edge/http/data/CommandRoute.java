@@ -13,7 +13,7 @@ import dev.memdi.edge.http.route.RequestContext;
 import dev.memdi.edge.http.route.Responses;
 import dev.memdi.edge.http.route.Route;
 import dev.memdi.edge.http.route.Utf8;
-import dev.memdi.routing.PacedCallback;
+import dev.memdi.routing.Pacing;
 import dev.memdi.routing.command.CommandSubmission;
 import java.io.IOException;
 import java.util.List;
@@ -77,8 +77,9 @@ public final class CommandRoute {
             context.limits().batchOperations(),
             new CommandSubmission.Recipient(
                 context.backend().settings().redelivers(sending.router().keyspace()),
-                context.clientGone()::isTriggered),
-            PacedCallback.of(sending.completing(done)))
+                context.clientGone()::isTriggered,
+                Pacing.WAIT),
+            sending.completing(done))
         .ifPresent(call -> {
           HttpBackend backend = context.backend();
           Cancellable timer =

@@ -20,7 +20,7 @@ import dev.memdi.edge.http.route.RequestContext;
 import dev.memdi.edge.http.route.Responses;
 import dev.memdi.edge.http.route.Route;
 import dev.memdi.json.ImportLimitsJson;
-import dev.memdi.routing.Restoring;
+import dev.memdi.routing.Submission;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -110,7 +110,9 @@ public final class ImportRoute {
     List<CompletableFuture<Outcome>> outcomes = new ArrayList<>();
     for (Operation write : writes) {
       outcomes.add(new CompletableFuture<>());
-      sending.router().submit(sending.request(write), new Restoring(outcomes.getLast()::complete));
+      new Submission(sending.request(write), outcomes.getLast()::complete)
+          .with(Submission.Purpose.RESTORE)
+          .sendTo(sending.router());
     }
     return CompletableFuture.allOf(outcomes.toArray(CompletableFuture[]::new))
         .thenApply(_ -> {

@@ -17,8 +17,8 @@ import dev.memdi.config.Durations;
 import dev.memdi.config.Limits;
 import dev.memdi.config.RequestDefaults;
 import dev.memdi.routing.Administration;
-import dev.memdi.routing.Restoring;
 import dev.memdi.routing.Router;
+import dev.memdi.routing.Submission;
 import dev.memdi.routing.guard.GuardedRouter;
 import dev.memdi.routing.guard.SizeCheck;
 import java.time.Duration;
@@ -377,7 +377,9 @@ public final class RequestContext {
     /** Like {@link #submit}, for a write of a restore. */
     public CompletionStage<Outcome.Done> restore(Operation write) {
       CompletableFuture<Outcome.Done> done = new CompletableFuture<>();
-      router.submit(request(write), new Restoring(completing(done)));
+      new Submission(request(write), completing(done))
+          .with(Submission.Purpose.RESTORE)
+          .sendTo(router);
       return done;
     }
 

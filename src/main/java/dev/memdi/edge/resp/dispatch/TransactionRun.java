@@ -23,9 +23,9 @@ import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Reply;
 import dev.memdi.edge.resp.protocol.ReplyWriter;
 import dev.memdi.edge.resp.protocol.WireRequest;
-import dev.memdi.routing.Abandonable;
 import dev.memdi.routing.ExecRouting;
-import dev.memdi.routing.PacedCallback;
+import dev.memdi.routing.Pacing;
+import dev.memdi.routing.Submission;
 import dev.memdi.routing.command.CommandBatch;
 import java.util.ArrayList;
 import java.util.List;
@@ -218,11 +218,10 @@ public final class TransactionRun {
     Request request = client.options().request(operation, Consistency.LINEARIZABLE);
     return Plan.<Outcome>after(
         whenDone ->
-            client
-                .router()
-                .submit(
-                    request,
-                    PacedCallback.of(new Abandonable(client.options().givesUp(), whenDone))),
+            new Submission(request, whenDone)
+                .with(Pacing.WAIT)
+                .abandonedIf(client.options().givesUp())
+                .sendTo(client.router()),
         this::written);
   }
 

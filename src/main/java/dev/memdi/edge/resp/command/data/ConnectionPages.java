@@ -22,7 +22,7 @@ import dev.memdi.command.scan.KeyPages;
 import dev.memdi.edge.resp.dispatch.Call;
 import dev.memdi.edge.resp.plan.Plan;
 import dev.memdi.edge.resp.protocol.Reply;
-import dev.memdi.routing.Abandonable;
+import dev.memdi.routing.Submission;
 import dev.memdi.routing.command.CommandBatch;
 import java.util.List;
 import java.util.Optional;
@@ -180,8 +180,9 @@ final class ConnectionPages implements KeyPages {
 
   private void submit(Operation operation, Consumer<Outcome> next) {
     CommandBatch.Options options = call.client().options();
-    call.router()
-        .submit(options.request(operation, consistency), new Abandonable(options.givesUp(), next));
+    new Submission(options.request(operation, consistency), next)
+        .abandonedIf(options.givesUp())
+        .sendTo(call.router());
   }
 
   private void ifDone(StepAnswers answers, Runnable next) {

@@ -1,0 +1,104 @@
+package dev.memdi.routing;
+
+import dev.memdi.api.Operation;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Refusal;
+import dev.memdi.api.Request;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+
+/**
+ * A request on its way from an edge to a session, with the options that only this node needs.
+ *
+ * @param shard the shard of all its keys if the sender has checked that, or else {@link #ANY_SHARD}
+ * @param givesUp whether the client has left. It is called on any thread while a client pause holds
+ *     the request, which is then refused and does not run after the pause.
+ * @param whenBusy runs whenever the shard reports that long work delays the request
+ * @param whenDone receives the outcome, exactly once
+ */
+public record Submission(
+    Request request,
+    int shard,
+    Pacing pacing,
+    Purpose purpose,
+    BooleanSupplier givesUp,
+    Runnable whenBusy,
+    Consumer<Outcome> whenDone) {
+  public static final int ANY_SHARD = -1;
+
+  /** Decides how strictly a large write is checked against the free heap. */
+  public enum Purpose {
+    CLIENT,
+    /** A restore or an import. Stored data must be restorable, so only its size is checked. */
+    RESTORE,
+    /** Confirms or returns popped elements, which a refusal would lose. */
+    REDELIVERY
+  }
+
+  /** A submission with the default options. */
+  public Submission(Request request, Consumer<Outcome> whenDone) {
+    this(request, ANY_SHARD, Pacing.ORDERED, Purpose.CLIENT, () -> false, () -> {}, whenDone);
+  }
+
+  public Operation operation() {
+    return request.operation();
+  }
+
+  public Submission inShard(int known) {
+    return new Submission(request, known, pacing, purpose, givesUp, whenBusy, whenDone);
+  }
+
+  public Submission with(Operation other) {
+    return new Submission(request.of(other), shard, pacing, purpose, givesUp, whenBusy, whenDone);
+  }
+
+  public Submission with(Pacing other) {
+    return new Submission(request, shard, other, purpose, givesUp, whenBusy, whenDone);
+  }
+
+  public Submission with(Purpose other) {
+    return new Submission(request, shard, pacing, other, givesUp, whenBusy, whenDone);
+  }
+
+  public Submission abandonedIf(BooleanSupplier hasLeft) {
+    return new Submission(request, shard, pacing, purpose, hasLeft, whenBusy, whenDone);
+  }
+
+  public Submission onBusy(Runnable observer) {
+    return new Submission(request, shard, pacing, purpose, givesUp, observer, whenDone);
+  }
+
+  /** Replaces the callback, and keeps every option. */
+  public Submission onOutcome(Consumer<Outcome> callback) {
+    return new Submission(request, shard, pacing, purpose, givesUp, whenBusy, callback);
+  }
+
+  public Submission mapOutcome(UnaryOperator<Outcome> mapping) {
+    return onOutcome(outcome -> complete(mapping.apply(outcome)));
+  }
+
+  /** A part for an {@link OutcomeCollector}, which can't split it further. */
+  public Submission part(Operation part, Consumer<Outcome> whenPartDone) {
+    return with(part).with(pacing.delaysWrites() ? Pacing.ORDERED : pacing).onOutcome(whenPartDone);
+  }
+
+  public void complete(Outcome outcome) {
+    whenDone.accept(outcome);
+  }
+
+  public void refuse(Refusal refusal) {
+    complete(new Outcome.Refused(refusal));
+  }
+
+  /** Submits the request. A router that an application has implemented takes no options. */
+  public void sendTo(Router router) {
+    if (router instanceof NodeRouter own) {
+      own.submit(this);
+    } else if (shard == ANY_SHARD) {
+      router.submit(request, whenDone);
+    } else {
+      router.submit(shard, request, whenDone);
+    }
+  }
+}
