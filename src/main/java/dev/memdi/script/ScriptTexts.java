@@ -26,7 +26,7 @@ final class ScriptTexts {
   private static final int MOST_RECENT = 500;
   private static final int MOST_RECENT_BYTES = 4 << 20;
 
-  private static final String RECENT = "recent-scripts";
+  private static final String RECENT = ScriptCommand.RECENT_SCRIPTS;
   private static final char TEXT = 't';
   private static final char USE = 'u'; // the Unix time of the last renewal, and the text's length
 

@@ -166,7 +166,8 @@ final class ClusterRestore {
                   node.reached(), ProgressPrinter.keys(present), String.join(", ", occupied)),
           "To overwrite those that are in the backup, add --into-existing, and name the keyspaces"
               + " to set back with --keyspace. To put the backup"
-              + " beside them, add --keyspace NAME --as OTHER --create-keyspaces");
+              + " beside them, add --keyspace NAME --as OTHER --create-keyspaces. Functions count"
+              + " as keys, and stay after FLUSHALL: FUNCTION FLUSH deletes them");
     }
     return missing;
   }

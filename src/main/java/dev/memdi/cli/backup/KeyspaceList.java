@@ -1,14 +1,19 @@
 package dev.memdi.cli.backup;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.memdi.api.Bytes;
+import dev.memdi.api.Database;
 import dev.memdi.api.EngineNames;
+import dev.memdi.api.Key;
 import dev.memdi.api.Keyspace;
 import dev.memdi.api.Keyspaces;
 import dev.memdi.cli.client.ClusterCommand;
 import dev.memdi.cli.client.NodeClient;
 import dev.memdi.cli.client.Retry;
+import dev.memdi.command.registry.ScriptCommand;
 import dev.memdi.json.KeyspacesJson;
 import java.io.IOException;
+import java.util.HexFormat;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -81,11 +86,24 @@ public final class KeyspaceList {
     return new Part.Keyspace(name, old.shards(), settings);
   }
 
-  /** Returns the number of keys in the keyspace with that first shard. */
+  /** Counts the keys of the keyspace with that first shard. Functions count, and scripts don't. */
   static long count(NodeClient node, String keyspace, int firstShard) throws IOException {
+    Key recent = Database.key(Database.SCRIPTS, Bytes.utf8(ScriptCommand.RECENT_SCRIPTS));
+    // Scripts come first, so that a script that is cached meanwhile can't hide a key.
+    long scripts =
+        firstShard >= Keyspaces.FIRST_LEADERLESS
+            ? 0
+            : count(node, keyspace, firstShard, recent.bytes())
+                + count(node, keyspace, firstShard, ScriptCommand.LOADED.bytes());
+    return Math.max(0, count(node, keyspace, firstShard, Bytes.EMPTY) - scripts);
+  }
+
+  private static long count(NodeClient node, String keyspace, int firstShard, Bytes prefix)
+      throws IOException {
     String read = firstShard < Keyspaces.FIRST_LEADERLESS ? "linearizable" : "local";
+    String path = "/kv?count=true&timeout=15s&read=" + read + "&keyspace=" + keyspace + "&prefix=";
     String answer =
-        node.send("GET", "/kv?count=true&timeout=15s&read=" + read + "&keyspace=" + keyspace);
+        node.send("GET", path + HexFormat.of().withPrefix("%").formatHex(prefix.array()));
     JsonNode count = ClusterCommand.parse(answer).path("count");
     if (!count.isNumber()) {
       throw new IOException(node.reached() + " does not answer like a memdi node: " + answer);

@@ -51,6 +51,9 @@ public enum ScriptCommand {
   public static final Key LOADED =
       Database.key(Database.SCRIPTS, Bytes.utf8("loaded-scripts{06S}"));
 
+  /** The start of the names of the hashes in which shards cache the scripts that they have run. */
+  public static final String RECENT_SCRIPTS = "recent-scripts";
+
   /** The hash with the libraries of functions, also in slot 0. */
   public static final Key LIBRARIES =
       Database.key(Database.SCRIPTS, Bytes.utf8("loaded-functions{06S}"));

@@ -64,6 +64,37 @@ class DatabaseBackupTest {
     }
   }
 
+  @Test
+  void restoreIgnoresCachedScriptsButNotFunctions(@TempDir Path directory) throws Exception {
+    String file = directory.resolve("backup").toString();
+    try (RespNode node = RespNode.start(1, "memdi.cluster.shards = 3");
+        RawRespClient client = node.raw(0)) {
+      String url = HttpOf.url(node.cluster().node(0));
+      client.call("EVAL", "return redis.call('set', KEYS[1], 'saved')", "1", "k");
+      String sha = client.call("SCRIPT", "LOAD", "return 7");
+      assertThat(Ended.run(new BackupCommand(), "--from", url, file).code()).isZero();
+
+      client.call("FLUSHALL");
+      Ended restore = Ended.run(new RestoreCommand(), "--to", url, file);
+      assertThat(restore.code()).as(restore.err()).isZero();
+      assertThat(client.call("GET", "k")).isEqualTo("saved");
+      assertThat(client.call("EVALSHA", sha, "0")).isEqualTo(":7");
+      assertThat(Ended.run(new RestoreCommand(), "--to", url, file).err())
+          .contains("has 1 key already");
+
+      client.call(
+          "FUNCTION",
+          "LOAD",
+          "#!lua name=l\nredis.register_function('f', function() return 1 end)");
+      assertThat(client.call("FCALL", "f", "1", "k")).isEqualTo(":1");
+      client.call("FLUSHALL");
+      assertThat(Ended.run(new RestoreCommand(), "--to", url, file).err())
+          .contains("nothing was written", "FUNCTION FLUSH");
+      client.call("FUNCTION", "FLUSH");
+      assertThat(Ended.run(new RestoreCommand(), "--to", url, file).code()).isZero();
+    }
+  }
+
   private static String get(String url, String header, String value) throws Exception {
     try (HttpClient http = HttpClient.newHttpClient()) {
       HttpRequest request = HttpRequest.newBuilder(URI.create(url)).header(header, value).build();
