@@ -103,7 +103,9 @@ public final class Main implements Runnable {
     ProcessHalt process = ProcessHalt.install(ProcessHalt.STOPS_WITHIN);
     Config whole = InitialAccess.prepare(config, System.getenv());
     PreflightChecks.check(whole);
-    WarmUp.before(Settings.from(whole), Main::startForTraining);
+    WarmUp.before(
+        Settings.from(whole),
+        (durability, time) -> new TrainingCluster(Main::startForTraining, durability).run(time));
     if (Settings.from(whole).node().grpc().enabled()) {
       GrpcLog.forward();
     }

@@ -94,6 +94,7 @@ final class ImportSpecimens {
         .breaking(TABLE, "dev.memdi.store", "dev.memdi.durable.Durable x;")
         .breaking(TABLE, "dev.memdi.table", "dev.memdi.store.Store x;")
         .breaking(TABLE, "dev.memdi.cli", "dev.memdi.routing.Routing x;")
+        .breaking(TABLE, "dev.memdi.node", "dev.memdi.cli.Cli x;")
         .breaking(TABLE, "dev.memdi.client", "dev.memdi.config.Config x;")
         .breaking(TABLE, "dev.memdi.store", "dev.memdi.Root x;");
   }

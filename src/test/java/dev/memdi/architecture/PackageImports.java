@@ -196,7 +196,6 @@ record PackageImports(String name, List<String> mayImport) {
               "access",
               "admin",
               "catalog",
-              "cli",
               "client",
               "client.protocol",
               "pubsub",

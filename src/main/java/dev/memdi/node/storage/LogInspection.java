@@ -1,7 +1,6 @@
 package dev.memdi.node.storage;
 
 import dev.memdi.api.codec.MalformedBytesException;
-import dev.memdi.cli.server.LogCommand;
 import dev.memdi.durable.Inspection;
 import dev.memdi.durable.disk.ReadOnlyDisk;
 import dev.memdi.durable.journal.Damage;
@@ -65,7 +64,7 @@ public final class LogInspection {
     this.records = records;
   }
 
-  /** See {@link LogCommand.Inspect}. */
+  /** Prints the contents, with each record if {@code records}. Returns false on damage. */
   public static boolean inspect(Path directory, boolean records, PrintWriter out)
       throws IOException {
     var inspection = new LogInspection(out, records);
