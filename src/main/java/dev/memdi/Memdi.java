@@ -37,6 +37,7 @@ import dev.memdi.node.readiness.StartupLog;
 import dev.memdi.node.startup.GrpcLibraries;
 import dev.memdi.node.startup.NodeAccess;
 import dev.memdi.node.startup.NodeConfig;
+import dev.memdi.node.startup.PekkoVersion;
 import dev.memdi.node.storage.DataClaim;
 import dev.memdi.node.storage.StorageCheck;
 import dev.memdi.node.storage.StoredKeyspaces;
@@ -126,6 +127,7 @@ public final class Memdi implements Extension {
             LoggerFactory.getLogger(Memdi.class)::info, version(), id.name(), address(), settings);
     Settings.warnings(system.settings().config())
         .forEach(LoggerFactory.getLogger(Memdi.class)::warn);
+    PekkoVersion.warning().ifPresent(LoggerFactory.getLogger(Memdi.class)::warn);
     this.access = NodeAccess.open(system, live, new SystemClock(), meters);
     DataMemory memory = new DataMemory(settings.limits().memory());
     this.board =

@@ -22,8 +22,13 @@ class ArchitectureTest {
             .that(resideOutsideOfPackage("dev.memdi.grpc.v1")); // generated
 
     assertThat(main.contain(Main.class)).as("memdi's classes are where we look").isTrue();
-    return Rules.all().entrySet().stream()
-        .map(rule -> dynamicTest(rule.getKey(), () -> rule.getValue().check(main)));
+    return Stream.concat(
+        Rules.all().entrySet().stream()
+            .map(rule -> dynamicTest(rule.getKey(), () -> rule.getValue().check(main))),
+        Stream.of(
+            dynamicTest(
+                "each class that PekkoInternals lists still uses them",
+                () -> assertThat(PekkoInternals.usersIn(main)).containsAll(PekkoInternals.USERS))));
   }
 
   @TestFactory

@@ -21,6 +21,7 @@ final class ImportSpecimens {
     againstTheTable(specimens);
     moreThanTheJdk(specimens);
     foreignLibraries(specimens);
+    pekkoInternals(specimens);
     return specimens.all();
   }
 
@@ -111,6 +112,22 @@ final class ImportSpecimens {
         .breaking(CORE, "dev.memdi.raft.core", "void f() { System.out.println(); }")
         .breaking(CORE, "dev.memdi.leaderless.core", "dev.memdi.leaderless.Leaderless x;")
         .breaking(CORE, "dev.memdi.placement.core", "org.slf4j.Logger x;");
+  }
+
+  private static void pekkoInternals(Specimens specimens) {
+    String rule = "PEKKO_INTERNALS_ONLY_IN_LISTED_CLASSES";
+    String cluster = "dev.memdi.cluster";
+    specimens
+        .innocent(cluster, "GossipEdits", "class Nested { org.apache.pekko.cluster.Gossip x; }")
+        .breaking(rule, cluster, "org.apache.pekko.cluster.Gossip x;")
+        .breaking(rule, cluster, "org.apache.pekko.cluster.InternalClusterAction.Welcome x;")
+        .breaking(rule, cluster, "org.apache.pekko.actor.ActorCell x;")
+        .breaking(
+            rule, cluster, "int f(org.apache.pekko.cluster.Member m) { return m.upNumber(); }")
+        .breaking(
+            rule,
+            cluster,
+            "long f(org.apache.pekko.actor.ExtendedActorSystem s) { return s.uid(); }");
   }
 
   private static void foreignLibraries(Specimens specimens) {

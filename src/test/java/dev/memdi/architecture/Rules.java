@@ -12,7 +12,7 @@ final class Rules {
 
   static Map<String, ArchRule> all() {
     var rules = new LinkedHashMap<String, ArchRule>();
-    Stream.of(ImportRules.class, DeterminismRules.class, TidinessRules.class)
+    Stream.of(ImportRules.class, PekkoInternals.class, DeterminismRules.class, TidinessRules.class)
         .flatMap(type -> Stream.of(type.getDeclaredFields()))
         .filter(field -> field.getType() == ArchRule.class)
         .forEach(field -> rules.put(field.getName(), valueOf(field)));
