@@ -6,6 +6,7 @@ import dev.memdi.access.OpenPorts;
 import dev.memdi.admin.AdministratorClient;
 import dev.memdi.admin.EdgeFindings;
 import dev.memdi.admin.RedisGateway;
+import dev.memdi.api.Internal;
 import dev.memdi.api.NodeId;
 import dev.memdi.api.Status;
 import dev.memdi.client.RedisConnections;
@@ -298,6 +299,7 @@ public final class Memdi implements Extension {
   }
 
   /** The HTTP routes for a server of the application. {@code MemdiRoutes} uses them. */
+  @Internal
   public synchronized MountedRoutes mountedRoutes() {
     if (mounted == null) {
       mounted =

@@ -6,6 +6,7 @@ import java.util.List;
  * Outcomes of operations that one edge incarnation sent to one shard. There is one message for each
  * burst, or a few if the answers are large.
  */
+@Internal
 public record Answers(int shard, List<Answer> answers) {
   public Answers {
     answers = List.copyOf(answers);

@@ -5,6 +5,7 @@ package dev.memdi.api;
  * log. It takes {@code count} consecutive log indices, one for each write, so that each write has a
  * revision of its own.
  */
+@Internal
 public record Burst(int count, Bytes bytes) {
   public Burst {
     if (count < 1) {

@@ -17,6 +17,7 @@ import java.util.random.RandomGenerator;
  * <p>The first bit is 0 in the {@linkplain NodeId#incarnation incarnation} of a node. It was random
  * in earlier versions: then the incarnation is taken for a session of a series that no client has.
  */
+@Internal
 public final class ClientSession {
   /** For how long a client begins writes in a session. Then it needs the next one. */
   public static final Duration USED_FOR = Duration.ofMinutes(5);

@@ -3,6 +3,7 @@ package dev.memdi.api;
 /**
  * The time source of a node. All code gets it as a parameter, so that a simulation can replace it.
  */
+@Internal
 public interface Clock {
   /**
    * Nanoseconds of a monotonic clock with an arbitrary origin. Its rate is trusted within the

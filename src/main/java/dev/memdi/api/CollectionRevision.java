@@ -6,6 +6,7 @@ import java.util.List;
  * The revision of a hash or a set in a leaderless keyspace. Removing an element does not change the
  * key's revision, so this one is also a hash of the elements.
  */
+@Internal
 public final class CollectionRevision {
   private static final long START = 0xcbf29ce484222325L; // FNV-1a
   private static final long PRIME = 0x100000001b3L;

@@ -16,6 +16,7 @@ import java.util.function.Supplier;
  * The current problems and warnings of one node. They reach {@code memdi status}, {@code
  * /cluster/health}, the console, the metrics and the log. Thread-safe.
  */
+@Internal
 public final class Findings {
   private final Map<String, Finding> raised = new ConcurrentSkipListMap<>();
   private final List<Supplier<List<Finding>>> sources = new CopyOnWriteArrayList<>();

@@ -5,6 +5,7 @@ package dev.memdi.api;
  * second one for a key with a TTL, by which it is found when it expires. Its places in the nodes of
  * the table's tree, about 8 to 32 bytes each, are not included.
  */
+@Internal
 public final class Footprint {
   /** The part of an array before the key: the revision and the key's length. */
   private static final int HEAD = Long.BYTES + Integer.BYTES;

@@ -13,6 +13,7 @@ import java.util.stream.Collectors;
  * number of shards and durability of each. New keyspaces can only be appended. Written as text, it
  * looks like {@code default:8:sync,cache:4:memory}.
  */
+@Internal
 public record KeyspaceLayout(List<Part> parts) {
   private static final Pattern PART = Pattern.compile("([^:]+):([0-9]{1,4}):([a-z]+)");
 

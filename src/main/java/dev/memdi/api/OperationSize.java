@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.function.ToIntFunction;
 
 /** Estimates the memory that a pending operation takes; never less than its keys and values. */
+@Internal
 public final class OperationSize {
   private static final int BASE = 48;
 

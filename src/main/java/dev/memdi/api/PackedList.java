@@ -15,6 +15,7 @@ import java.util.function.Function;
  *
  * <p>Once it is part of a reply or a result, it is immutable and thread-safe.
  */
+@Internal
 public final class PackedList<T> extends AbstractList<T> implements RandomAccess {
   private static final int BLOCK = 128;
   private static final ReplyValue.Shape[] SHAPES = ReplyValue.Shape.values();

@@ -11,6 +11,7 @@ import java.util.TreeSet;
  * @param lead the name of the node that should lead the shard; empty if any of them may
  * @param draining the names of nodes that get a replica only if no other node can take it
  */
+@Internal
 public record Seats(SortedSet<String> nodes, String lead, SortedSet<String> draining) {
   /** Any nodes may hold the replicas. */
   public static final Seats ANYWHERE = new Seats(Collections.emptySortedSet());

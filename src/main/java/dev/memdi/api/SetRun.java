@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  *   { key length 4 bytes, with the highest bit if a write begins | value length 4 bytes | key | value }+
  * </pre>
  */
+@Internal
 public final class SetRun implements Operation.Write {
   /** The edge must send each write by itself, so that only those with locked keys wait. */
   public static final Result LOCKED = new Result.Counted(0);

@@ -13,6 +13,7 @@ import java.util.TreeSet;
  * @param inEngine the shards that it keeps in a storage engine. Only its disk limits these, and
  *     only its heap limits the others
  */
+@Internal
 public record Shortage(Map<Integer, Long> heap, Set<Integer> inEngine, boolean diskIsFull) {
   /** A node that has room. */
   public static final Shortage NONE = new Shortage(Map.of(), Set.of(), false);

@@ -4,6 +4,7 @@ package dev.memdi.api;
  * Estimates the size of operations and results in a message: their keys and values, and a little
  * more.
  */
+@Internal
 public final class SizeEstimate {
   private static final int TINY = 16;
   private static final int SMALL = 128;

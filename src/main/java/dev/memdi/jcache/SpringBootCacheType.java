@@ -1,5 +1,6 @@
 package dev.memdi.jcache;
 
+import dev.memdi.api.Internal;
 import java.io.IOException;
 import java.net.URI;
 import java.util.List;
@@ -28,6 +29,7 @@ import org.springframework.util.ClassUtils;
  * Boot's own search does not see memdi. Only Spring Boot loads this class. See
  * docs/decisions/0020-libraries.md.
  */
+@Internal
 public final class SpringBootCacheType
     implements ApplicationContextInitializer<ConfigurableApplicationContext> {
   private static final String TYPE = "spring.cache.type";

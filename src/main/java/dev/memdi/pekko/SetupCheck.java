@@ -1,6 +1,7 @@
 package dev.memdi.pekko;
 
 import com.typesafe.config.Config;
+import dev.memdi.api.Internal;
 import java.util.List;
 import org.apache.pekko.ConfigurationException;
 import org.apache.pekko.actor.CoordinatedShutdown;
@@ -12,6 +13,7 @@ import org.apache.pekko.actor.typed.ExtensionId;
  * Checks memdi's default plugins of Pekko Persistence when an actor system starts. Pekko itself
  * creates a plugin only for the first entity. {@code reference.conf} lists this extension.
  */
+@Internal
 public final class SetupCheck extends ExtensionId<Extension> {
   private static final SetupCheck INSTANCE = new SetupCheck();
 

@@ -17,7 +17,9 @@
  * enclosing message or file has the version. Malformed bytes cause a {@link
  * dev.memdi.api.codec.MalformedBytesException}.
  */
+@Internal
 @NullMarked
 package dev.memdi.api.codec;
 
+import dev.memdi.api.Internal;
 import org.jspecify.annotations.NullMarked;

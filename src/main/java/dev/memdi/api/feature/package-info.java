@@ -1,5 +1,7 @@
 /** What nodes of earlier releases lack. Applications do not use this package. */
+@Internal
 @NullMarked
 package dev.memdi.api.feature;
 
+import dev.memdi.api.Internal;
 import org.jspecify.annotations.NullMarked;
