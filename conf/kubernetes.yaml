@@ -11,7 +11,7 @@
 #   kubectl apply -f conf/kubernetes.yaml -l memdi.dev/guard
 #
 # Clients in the cluster use http://memdi-client:3001, memdi-client:6379 for the Redis protocol, or
-# memdi-client:50051 for gRPC. They sign in as the user admin with that secret. Sentinel clients ask
+# memdi-client:50051 for gRPC. They authenticate as the user admin with that secret. Sentinel clients ask
 # memdi-client:26379 for the master mymaster.
 #
 # Rendered from the chart in conf/helm by src/packaging/render-manifests.

@@ -45,7 +45,7 @@ tags:
   - name: probes
     description: Health checks and metrics
   - name: access
-    description: Users and their rights
+    description: Users and their permissions
   - name: console
     description: The web console
   - name: plain
@@ -921,7 +921,7 @@ paths:
       operationId: runResp
       tags: [many]
       summary: Open one connection of the Redis protocol, as the console and the command line do
-      description: Each command needs the same rights as on the Redis port. End the requests with QUIT.
+      description: Each command needs the same permissions as on the Redis port. End the requests with QUIT.
       parameters:
         - name: heartbeat
           in: query
@@ -1071,7 +1071,7 @@ paths:
       summary: Raise the revisions of a keyspace
       description: >
         For memdi restore. All later revisions of the keyspace are higher than `above`, and than the
-        node's time in microseconds. It needs the right to write all keys of the keyspace, and
+        node's time in microseconds. It needs the permission to write all keys of the keyspace, and
         `operate` if `above` is more than a day ahead of that time. It is refused
         for a leaderless keyspace, and while the cluster has a node of release 0.1.0.
       parameters:
@@ -2154,7 +2154,7 @@ paths:
       summary: Report what the client may do
       responses:
         '200':
-          description: The rights of the user, or of clients that have not signed in
+          description: The permissions of the user, or of clients that have not authenticated
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Rights'}
@@ -2325,7 +2325,7 @@ components:
     database:
       name: database
       in: query
-      description: A numbered database of Redis. Others than 0 need the right to SELECT, and a keyspace with leaders
+      description: A numbered database of Redis. Others than 0 need the permission to SELECT, and a keyspace with leaders
       schema: {type: integer, minimum: 0, maximum: 15, default: 0}
     quotaBytes:
       name: bytes
@@ -3040,7 +3040,7 @@ components:
       type: object
       required: [open, users]
       properties:
-        open: {type: boolean, description: Whether clients that have not signed in have any right at this node}
+        open: {type: boolean, description: Whether clients that have not authenticated have any permission at this node}
         users:
           type: array
           items:
@@ -3244,7 +3244,7 @@ components:
       type: object
       required: [user, roles, cluster, keyspaces, channels]
       properties:
-        user: {type: [string, 'null'], description: Null if the client has not signed in}
+        user: {type: [string, 'null'], description: Null if the client has not authenticated}
         roles: {type: array, items: {type: string}}
         cluster: {type: array, items: {type: string, enum: [status, operate, manage]}}
         keyspaces:
@@ -3265,7 +3265,7 @@ components:
             subscribe: {$ref: '#/components/schemas/Beginnings'}
     Beginnings:
       type: array
-      description: What the names begin with that the right applies to; an empty text means all names
+      description: What the names begin with that the permission applies to; an empty text means all names
       items: {type: string}
     UsedOf:
       type: object

@@ -201,7 +201,7 @@ final class ReleasedClient {
       }
     }
 
-    /** The client does not repeat a leaderless write whose node stops. */
+    /** The client does not retry a leaderless write whose node stops. */
     private boolean write(String key) {
       try {
         store.texts().set(key, key);

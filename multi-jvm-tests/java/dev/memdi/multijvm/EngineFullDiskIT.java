@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The disks of nodes with RocksDB fill up under load, and get room again. */
+/** The disks of nodes with RocksDB fill up under load, and get free space again. */
 @Tag("long")
 class EngineFullDiskIT {
   private static final int DISK_MEBIBYTES = 128;

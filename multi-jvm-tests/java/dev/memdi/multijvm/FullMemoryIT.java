@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node with a small heap refuses what it has no room for, and serves everything else. */
+/** A node with a small heap refuses what it has no free memory for, and serves everything else. */
 @Tag("long")
 class FullMemoryIT {
   private static final byte[] VALUE = new byte[200_000];

@@ -164,7 +164,9 @@ class HeavyConnectionsIT {
     }
   }
 
-  /** These writes can't wait for a turn, and the queue of each shard would hold two of them. */
+  /**
+   * These writes can't wait for a reservation, and the queue of each shard would hold two of them.
+   */
   @Test
   void largeWritesOfJavaAndHttpClientsAreBoundedTogether() throws Exception {
     cluster.fill(SmallHeaps.Fill.TWO_THIRDS);

@@ -312,7 +312,7 @@ final class HttpClients implements AutoCloseable {
     return awaitDone(key, () -> ask(node, new Operation.Get(key)));
   }
 
-  /** A read that fails may be repeated; one that succeeds has to be right at once. */
+  /** A read that fails may be retried; one that succeeds has to be right at once. */
   private static Result awaitDone(Key key, Callable<Outcome> read) {
     Result[] found = new Result[1];
     Await.until(

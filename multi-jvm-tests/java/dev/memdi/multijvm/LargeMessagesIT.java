@@ -115,7 +115,7 @@ class LargeMessagesIT {
   @Test
   void readersAtANodeWithoutTheKeyAreServed() throws Exception {
     startWithSmallHeaps();
-    for (String key : List.of("largea", "largeb", "largec")) { // not all are at the asked node
+    for (String key : List.of("largea", "largeb", "largec")) { // not all are at the requesting node
       run(1, "spread", client -> expect(client.call("SET", key, LARGE), "+OK"));
       run(200, "spread", client -> expect(client.call("GET", key), LARGE));
       run(200, "spread", client -> expect(client.call("GETEX", key, "EX", "999"), LARGE));

@@ -218,7 +218,7 @@ final class Node {
     signal("STOP");
   }
 
-  /** Lets it go on after a {@link #pause}. */
+  /** Lets it continue after a {@link #pause}. */
   void resume() throws IOException, InterruptedException {
     signal("CONT");
   }

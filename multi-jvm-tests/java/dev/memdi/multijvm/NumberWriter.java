@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * A client that pushes 0, 1, 2, … to the list of its name. It repeats a number until that is
+ * A client that pushes 0, 1, 2, … to the list of its name. It retries a number until that is
  * acknowledged. So a number is in the list twice if a node has executed a push without a reply.
  */
 final class NumberWriter {

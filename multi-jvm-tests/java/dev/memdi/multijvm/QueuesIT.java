@@ -150,7 +150,7 @@ class QueuesIT {
         .toList();
   }
 
-  /** The consumer goes on until the test ends. */
+  /** The consumer continues until the test ends. */
   private Future<?> consume(Node node, Queue<String> into, Function<Jedis, List<String>> take) {
     Jedis redis = connect(node);
     return threads.submit(() -> {

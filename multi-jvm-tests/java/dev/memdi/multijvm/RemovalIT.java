@@ -78,7 +78,7 @@ class RemovalIT {
 
   /** Looks for a shard with fewer than three voters, again and again. */
   private static final class VoterWatch implements AutoCloseable {
-    /** Shorter than the copy of a replica, during which a voter would be missing. */
+    /** Shorter than the transfer of a replica, during which a voter would be missing. */
     private static final Duration PAUSE = Duration.ofMillis(20);
 
     private final Node witness;

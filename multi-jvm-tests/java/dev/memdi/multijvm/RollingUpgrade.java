@@ -115,7 +115,7 @@ final class RollingUpgrade {
     return node.status().path("version").asText();
   }
 
-  /** Repeats the order: the catalog of a ready node of 0.1.0 may not have a leader yet. */
+  /** Retries the order: the catalog of a ready node of 0.1.0 may not have a leader yet. */
   private void create(Node node, String keyspace, String settings) {
     String command = "/cluster/keyspaces/%s?timeout=10s&%s".formatted(keyspace, settings);
     awaitStatus(node, "PUT", command, 202);

@@ -36,9 +36,9 @@ import redis.clients.jedis.JedisSentinelPool;
 import redis.clients.jedis.params.ClientKillParams;
 
 /**
- * Libraries that are configured as in docs/failover.md go on when their own node is cut off, killed
- * or stopped. Lettuce, Jedis, ioredis and redis-py always run; docs/internals/verification.md adds
- * others.
+ * Libraries that are configured as in docs/failover.md continue when their own node is cut off,
+ * killed or stopped. Lettuce, Jedis, ioredis and redis-py always run;
+ * docs/internals/verification.md adds others.
  */
 @Tag("long")
 @Isolated // it demands recovery within seconds
@@ -50,7 +50,7 @@ class SentinelClientsIT {
   /** Enough writes to show that a client has settled. */
   private static final int WRITES = 100;
 
-  /** Leaves room for a busy machine. The printed figures show the real times. */
+  /** Leaves a margin for a busy machine. The printed figures show the real times. */
   private static final Duration LONGEST_PAUSE = Duration.ofSeconds(30);
 
   private static final CuttableWiring WIRING = new CuttableWiring();

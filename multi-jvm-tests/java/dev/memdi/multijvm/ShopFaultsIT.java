@@ -125,7 +125,7 @@ class ShopFaultsIT {
     return counts;
   }
 
-  /** Never repeats an addition, so no item may be stored twice. */
+  /** Never retries an addition, so no item may be stored twice. */
   private void shop(int cart) {
     Random random = new Random(TestProfile.firstSeed() + cart);
     for (int i = 0; !stopping; i++) {

@@ -12,7 +12,8 @@ import org.junit.jupiter.api.Assumptions;
 
 /**
  * A file system of a few megabytes for each node, in memory, that can be filled to its last byte
- * and given room again. To mount one takes root; where that can't be done, the test is skipped.
+ * and given free space again. To mount one takes root; where that can't be done, the test is
+ * skipped.
  */
 final class SmallDisks implements Disks {
   private static final byte[] BLOCK = new byte[4096];
@@ -81,7 +82,7 @@ final class SmallDisks implements Disks {
     }
   }
 
-  /** There is room again. */
+  /** There is free space again. */
   void makeRoom(Node node) throws IOException {
     Files.delete(filler(node));
   }

@@ -45,7 +45,7 @@ class SplitIT {
       WIRING.isolate(leader);
       CLUSTER.awaitLeader(0, others);
       CLUSTER.awaitLeader(1, others);
-      clients.awaitProgressAt(others); // and some go on asking the one that is cut off
+      clients.awaitProgressAt(others); // and some continue asking the one that is cut off
       Await.until(
           "the end of its leadership",
           () -> Await.unless(!CLUSTER.leads(leader, 0), leader + " still leads"));

@@ -294,7 +294,7 @@ class TransfersIT {
     final String name;
     final Work work;
     final AtomicLong done = new AtomicLong();
-    final AtomicLong begun = new AtomicLong(); // done, under way, or with an unknown outcome
+    final AtomicLong begun = new AtomicLong(); // done, in flight, or with an unknown outcome
     Node node;
     Jedis redis;
     String from;

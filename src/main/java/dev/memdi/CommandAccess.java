@@ -27,7 +27,7 @@ record CommandAccess(KeyValues store) {
     return write(reply -> reply, words).thenAccept(reply -> {});
   }
 
-  /** Each word is bytes, a key, text or a number, or several of these. */
+  /** Each argument is bytes, a key, text or a number, or several of these. */
   <T> Wait<T> begin(boolean reads, Function<ReplyValue, T> reader, Object... words) {
     List<Bytes> all = new ArrayList<>();
     add(List.of(words), all);

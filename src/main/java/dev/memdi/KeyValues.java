@@ -150,7 +150,7 @@ public final class KeyValues {
     return backend.redis();
   }
 
-  /** Runs a Redis command whose words are text; see {@link #call(List)}. */
+  /** Runs a Redis command whose arguments are text; see {@link #call(List)}. */
   public CompletionStage<ReplyValue> call(String... words) {
     return call(Stream.of(words).map(Bytes::utf8).toList());
   }
@@ -358,13 +358,13 @@ public final class KeyValues {
 
   /**
    * Watches the keys that start with {@code prefix}. Reports every change that is made after the
-   * stage has completed, once, until the {@link Watch} is closed or ends. It goes on at another
+   * stage has completed, once, until the {@link Watch} is closed or ends. It resumes at another
    * node if one fails.
    *
    * <p>The callbacks run on a virtual thread of the watch, one after the other, and may block.
    * Changes of one key come in order, and those of a batch together. While a callback blocks, the
    * watch holds one page of changes for each shard, and the cluster keeps the next ones. If it runs
-   * out of room for them ({@code memdi.store.history-bytes}), the watch has a gap.
+   * out of space for them ({@code memdi.store.history-bytes}), the watch has a gap.
    *
    * @param change gets each change of a key
    * @param gap learns that changes are missing; a cache of the keys should read them again

@@ -53,7 +53,8 @@ public final class NearCache<V> extends TypedMap<V> implements AutoCloseable {
     try {
       check(linearizable);
     } catch (RefusedException e) {
-      String why = "a near cache needs a keyspace with leaders, and the right to read its prefix: ";
+      String why =
+          "a near cache needs a keyspace with leaders, and the permission to read its prefix: ";
       throw e.refusal() instanceof Refusal.Invalid
           ? new RefusedException(new Refusal.Invalid(why + e.getMessage()))
           : e;

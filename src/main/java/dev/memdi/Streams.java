@@ -31,7 +31,7 @@ public final class Streams {
   /**
    * The result of {@link Consumer#claim}.
    *
-   * @param next where the next call goes on; empty if all pending entries have been looked at
+   * @param next where the next call continues; empty if all pending entries have been looked at
    */
   public record Claimed(List<Entry> entries, Optional<String> next) {}
 

@@ -133,7 +133,7 @@ public final class Subscription implements AutoCloseable {
     return ended.minimalCompletionStage();
   }
 
-  /** Ends the subscription. A callback that is running goes on, and is the last one. */
+  /** Ends the subscription. A callback that is running finishes, and is the last one. */
   @Override
   public void close() {
     closed.complete(null);

@@ -32,7 +32,7 @@ import java.util.stream.IntStream;
 public final class Texts {
   /**
    * A key was set to {@code value} or, if that is empty, deleted or expired. Bytes that are not
-   * UTF-8 become U+FFFD here, since a watch has to go on.
+   * UTF-8 become U+FFFD here, since a watch has to continue.
    */
   public record Change(String key, Optional<String> value) {}
 

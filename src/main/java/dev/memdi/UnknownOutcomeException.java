@@ -1,6 +1,6 @@
 package dev.memdi;
 
-/** The operation may have been done, or may yet be: read before you repeat it. */
+/** The operation may have been done, or may yet be: read before you retry it. */
 public final class UnknownOutcomeException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

@@ -187,7 +187,7 @@ public final class Watch implements AutoCloseable {
     return closed;
   }
 
-  /** Ends the watch. A callback that is running goes on, and is the last one. */
+  /** Ends the watch. A callback that is running finishes, and is the last one. */
   @Override
   public void close() {
     closed = true;

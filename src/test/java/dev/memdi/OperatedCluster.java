@@ -36,7 +36,7 @@ abstract class OperatedCluster {
     cluster.close();
   }
 
-  /** Repeats it until it neither fails nor throws. */
+  /** Retries it until it neither fails nor throws. */
   <T> T eventually(Callable<T> look) {
     return Await.success("the cluster's state", look);
   }

@@ -7,16 +7,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Knows the users and signs them in. All edges of a node share it. Thread-safe; only {@link
+ * Knows the users and authenticates them. All edges of a node share it. Thread-safe; only {@link
  * #reload} may block. The check of a password completes on its own thread, so continue on yours.
  */
 public interface Access {
-  /** A client that has not signed in. */
+  /** A client that has not authenticated. */
   Caller anonymous(Origin origin);
 
   CompletionStage<SignIn> signIn(Origin origin, String user, Bytes secret);
 
-  /** Signs in the user with that secret, which must be a generated one. */
+  /** Authenticates the user with that secret, which must be a generated one. */
   CompletionStage<SignIn> signIn(Origin origin, Bytes secret);
 
   /**
@@ -26,8 +26,8 @@ public interface Access {
   Caller callerOf(Origin origin, Optional<String> certifiedUser);
 
   /**
-   * As in Redis, a connection is signed in as {@code default} while that user needs no password. So
-   * it goes on when {@code default} gets one.
+   * As in Redis, a connection is authenticated as {@code default} while that user needs no
+   * password. So it stays authenticated when {@code default} gets one.
    */
   default Caller signInByDefault(Caller caller) {
     return caller;

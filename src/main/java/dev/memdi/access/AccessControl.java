@@ -109,7 +109,7 @@ public final class AccessControl implements Access, AutoCloseable {
   private static Counter signIns(MeterRegistry meters, String outcome) {
     return Counter.builder("memdi.access.sign.ins")
         .tag("outcome", outcome)
-        .description("Sign-ins of clients: accepted, rejected or busy")
+        .description("Authentication attempts of clients: accepted, rejected or busy")
         .register(meters);
   }
 
@@ -178,8 +178,8 @@ public final class AccessControl implements Access, AutoCloseable {
   }
 
   /**
-   * Answers at once. A right secret also counts while its address has to wait. Without a file, each
-   * wrong one gets the same answer, as in Redis.
+   * Answers at once. A correct secret also counts while its address has to wait. Without a file,
+   * each wrong one gets the same answer, as in Redis.
    */
   private CompletionStage<SignIn> now(Origin origin, String user, Optional<Match> match) {
     boolean mustWait =
@@ -255,8 +255,8 @@ public final class AccessControl implements Access, AutoCloseable {
   }
 
   /**
-   * The present state of a user that has signed in. A user of the file loses its rights with its
-   * secret. As in Redis, one of the cluster stays signed in when its password changes.
+   * The present state of a user that has authenticated. A user of the file loses its permissions
+   * with its secret. As in Redis, one of the cluster stays authenticated when its password changes.
    */
   private static final class SignedIn implements Supplier<User> {
     private final JoinedUsers users;

@@ -2,7 +2,7 @@ package dev.memdi.access;
 
 import java.util.List;
 
-/** Records failed sign-ins, denials and the commands of operators. */
+/** Records failed authentication attempts, denials and the commands of operators. */
 public interface AuditLog {
   /** Records nothing. */
   AuditLog NONE =
@@ -29,7 +29,7 @@ public interface AuditLog {
    * A recorded action.
    *
    * @param epochMillis when it was
-   * @param user empty for a client that has not signed in
+   * @param user empty for a client that has not authenticated
    * @param action the verb, or what the client did, as in {@code sign-in}
    * @param target the key, the channel, the node or the user that it concerned
    */
@@ -48,6 +48,6 @@ public interface AuditLog {
     return false;
   }
 
-  /** The last denials and failed attempts to sign in, the newest first. */
+  /** The last denials and failed authentication attempts, the newest first. */
   List<Entry> denials();
 }

@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes the audit log. Denials and failed attempts to sign in wait for {@link #flush}, so that a
- * client that tries without a pause gets one line for each flush.
+ * Writes the audit log. Denials and failed authentication attempts wait for {@link #flush}, so that
+ * a client that tries without a pause gets one line for each flush.
  */
 final class AuditTrail implements AuditLog {
   static final String SIGN_IN = "sign-in";
@@ -46,7 +46,7 @@ final class AuditTrail implements AuditLog {
     this.writes = writes;
     this.denied =
         Counter.builder("memdi.access.denials")
-            .description("Requests that were denied for lack of a right")
+            .description("Requests that were denied for lack of a permission")
             .register(meters);
   }
 

@@ -11,7 +11,7 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * Turns rules such as {@code +@all -@dangerous} into rights. HTTP and gRPC know verbs and no
+ * Turns rules such as {@code +@all -@dangerous} into permissions. HTTP and gRPC know verbs and no
  * commands for the cluster, so a verb follows from the commands that are as powerful.
  */
 record CommandRules(List<String> rules, List<RuledCommand> table) {

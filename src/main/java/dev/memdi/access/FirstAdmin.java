@@ -36,7 +36,7 @@ public final class FirstAdmin {
     editor.create(NAME, ROLES, () -> Secrets.stored(secretIn(secretFile(users))));
   }
 
-  /** Whether {@link #NAME} can sign in with {@code secret}, by the file {@code users}. */
+  /** Whether {@link #NAME} can authenticate with {@code secret}, by the file {@code users}. */
   public static boolean hasSecret(Path users, String secret) throws IOException {
     String text = TextFile.decodeLeniently(Files.readAllBytes(users));
     UserList list = new UserList(new UserText(text, users.toString()).accounts(), User.NOBODY);

@@ -30,7 +30,7 @@ public final class HeaderSignIn<T> {
   private volatile @Nullable CompletableFuture<T> anonymous;
   private volatile @Nullable Known<T> last;
 
-  /** What an edge makes of a caller, and its errors for a failed sign-in. */
+  /** What an edge makes of a caller, and its errors for a failed authentication. */
   public record Edge<T>(
       Function<Caller, T> guarded,
       Function<String, RuntimeException> rejected,
@@ -38,7 +38,7 @@ public final class HeaderSignIn<T> {
 
   /**
    * @param certifiedUser the user in the client's certificate
-   * @param executor goes on with requests whose secret took long to check
+   * @param executor resumes requests whose secret took long to check
    */
   public HeaderSignIn(
       Access access,
@@ -56,11 +56,11 @@ public final class HeaderSignIn<T> {
   /**
    * A caller that needs no further check.
    *
-   * @param user its user when it signed in. When the list of users changes, it may be another
+   * @param user its user when it authenticated. When the list of users changes, it may be another
    *     object, and the secret may no longer be valid.
    */
   private record Known<T>(Bytes header, Caller caller, User user, CompletableFuture<T> node) {
-    @SuppressWarnings("ReferenceEquality") // fast, and a needless sign-in does no harm
+    @SuppressWarnings("ReferenceEquality") // fast, and a needless authentication does no harm
     boolean has(String other) {
       return MessageDigest.isEqual(header.array(), Bytes.utf8(other).array())
           && caller.user() == user;

@@ -34,7 +34,7 @@ final class JoinedUsers {
   /**
    * The cluster's user {@code default}, for the clients that need no secret.
    *
-   * @param isOpen whether a new connection is signed in as this user
+   * @param isOpen whether a new connection is authenticated as this user
    * @param lockouts grows while more than a password keeps strangers out
    */
   private record Default(User user, boolean isOpen, long lockouts) {}

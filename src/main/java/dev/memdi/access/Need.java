@@ -4,11 +4,11 @@ import dev.memdi.api.Refusal;
 import java.util.Optional;
 
 /**
- * The right that a route or a command needs before it starts. The guards check keys and channels
- * later.
+ * The permission that a route or a command needs before it starts. The guards check keys and
+ * channels later.
  */
 public enum Need {
-  /** Nothing: also for clients that have not signed in, wherever they come from. */
+  /** Nothing: also for clients that have not authenticated, wherever they come from. */
   NOTHING,
   /** A user, whatever it may do. */
   USER,

@@ -63,7 +63,7 @@ public record OpenPorts(List<String> settings) {
 
   /**
    * A warning for each port, with what to do. Empty as soon as there are users, or if clients that
-   * have not signed in may do nothing.
+   * have not authenticated may do nothing.
    */
   public List<String> warnings(Access access) {
     boolean isOpen =
@@ -73,7 +73,7 @@ public record OpenPorts(List<String> settings) {
 
   private static String warning(String setting) {
     return setting
-        + ": other machines can connect, and there are no users, so nobody has to sign in. Create"
-        + " one with: memdi user add admin --role admin";
+        + ": other machines can connect, and there are no users, so nobody has to authenticate."
+        + " Create one with: memdi user add admin --role admin";
   }
 }

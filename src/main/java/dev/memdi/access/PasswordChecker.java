@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Checks passwords, which takes long on purpose, one after the other. They have a thread of their
- * own, so that no number of attempts holds up anything else.
+ * own, so that no number of attempts blocks anything else.
  */
 final class PasswordChecker implements AutoCloseable {
   static final int MOST_WAITING = 64;

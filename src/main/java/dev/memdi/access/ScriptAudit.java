@@ -14,10 +14,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The actions of one run of a script for the audit log. They travel with the script's reply to the
- * asked node, which knows the caller and has its other lines.
+ * node that received the request, which knows the caller and has its other lines.
  */
 public final class ScriptAudit {
-  /** What the asked node wants reported. */
+  /** What the requesting node wants reported. */
   public enum Scope {
     NOTHING,
     /** Denials and flushes. */
@@ -26,7 +26,7 @@ public final class ScriptAudit {
     WRITES
   }
 
-  /** The target lacks the keyspace, which only the asked node knows by name. */
+  /** The target lacks the keyspace, which only the requesting node knows by name. */
   private record Action(String word, Bytes target, boolean isDenied) {}
 
   /** The report is part of the answer. Its keys may take one such part of the answer's limit. */

@@ -64,7 +64,7 @@ public record ScriptTerms(
             .toList());
   }
 
-  /** The same rights, for a script whose reply must come without a {@link ScriptAudit}. */
+  /** The same permissions, for a script whose reply must come without a {@link ScriptAudit}. */
   public static Step.Script.Allowed withoutReport(Step.Script.Allowed allowed) {
     String text = allowed.commands().replace(EVENTS, NOTHING).replace(WRITES, NOTHING);
     return new Step.Script.Allowed(allowed.read(), allowed.write(), allowed.publish(), text);

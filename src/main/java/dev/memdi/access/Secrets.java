@@ -44,7 +44,10 @@ public final class Secrets {
     return random;
   }
 
-  /** Why clients could not sign in with a secret that a person chose; it continues "the secret". */
+  /**
+   * Why clients could not authenticate with a secret that a person chose; it continues "the
+   * secret".
+   */
   public static Optional<String> flaw(String secret) {
     if (secret.chars().anyMatch(Character::isISOControl)) { // RFC 7617 forbids them
       return Optional.of("has a line break or another control character: leave it out");

@@ -10,7 +10,7 @@ import java.util.List;
  * the cluster. With an empty cluster ID, it equals the seal of releases up to 0.2.0.
  *
  * <p>The key is the stored hash of the user's secret. All nodes know it, and no other user does.
- * Users with all rights share one key: they need no protection from each other.
+ * Users with all permissions share one key: they need no protection from each other.
  */
 public final class SessionSeal {
 

@@ -1,6 +1,6 @@
 package dev.memdi.access;
 
-/** The answer to an attempt to sign in. */
+/** The answer to an authentication attempt. */
 public sealed interface SignIn {
   record Accepted(Caller caller) implements SignIn {}
 

@@ -6,15 +6,15 @@ import java.util.List;
 /**
  * A user and what it may do.
  *
- * @param name empty for clients that have not signed in
+ * @param name empty for clients that have not authenticated
  * @param roles the names of its roles
  * @param seal for the sessions of its clients
  */
 public record User(String name, List<String> roles, Grants grants, SessionSeal seal) {
-  /** An anonymous client without rights. */
+  /** An anonymous client without permissions. */
   public static final User NOBODY = new User("", List.of(), Grants.NONE);
 
-  /** An anonymous client of a node without users: it has all rights. */
+  /** An anonymous client of a node without users: it has all permissions. */
   public static final User ANYBODY = new User("", List.of("admin"), Grants.ALL);
 
   /** The user of a connection that has to close, since its user was deleted or disabled. */
@@ -40,7 +40,7 @@ public record User(String name, List<String> roles, Grants grants, SessionSeal s
     this(name, roles, grants, SessionSeal.of(grants, List.of()));
   }
 
-  /** Whether this is a client that has not signed in. */
+  /** Whether this is a client that has not authenticated. */
   public boolean isAnonymous() {
     return name.isEmpty();
   }
@@ -50,7 +50,7 @@ public record User(String name, List<String> roles, Grants grants, SessionSeal s
     return this == REMOVED;
   }
 
-  /** Whether its rights depend on the cluster's users, which the node has not read yet. */
+  /** Whether its permissions depend on the cluster's users, which the node has not read yet. */
   @SuppressWarnings("ReferenceEquality") // there is only one
   public boolean isWaiting() {
     return this == WAITING;
@@ -61,17 +61,17 @@ public record User(String name, List<String> roles, Grants grants, SessionSeal s
     return isAnonymous() ? UserRules.DEFAULT : name;
   }
 
-  /** Why the user may not run a command of Redis, in Redis' words. */
+  /** Why the user may not run a command of Redis, in Redis' wording. */
   public String lacksCommand(String command) {
     return "User %s has no permissions to run the '%s' command".formatted(redisName(), command);
   }
 
   /** Why the user may not do this; {@code target} is a key or a channel, or empty. */
   public Refusal.Invalid denied(Verb verb, String target) {
-    String who = isAnonymous() ? "a client that has not signed in" : name;
+    String who = isAnonymous() ? "an unauthenticated client" : name;
     String problem =
         target.isEmpty()
-            ? "%s does not have the right '%s'".formatted(who, verb.word())
+            ? "%s does not have the permission '%s'".formatted(who, verb.word())
             : "%s may not %s %s".formatted(who, verb.word(), target);
     String allowed = grants.describe(verb);
     return Refusal.Invalid.denied(

@@ -93,7 +93,7 @@ final class UserFile {
     return new UserList(accounts, nobody);
   }
 
-  /** The rights of clients that have not signed in. */
+  /** The permissions of clients that have not authenticated. */
   private User anonymous(String role, boolean noUsers) {
     if (role.isEmpty()) {
       return noUsers ? User.ANYBODY : User.NOBODY;

@@ -15,7 +15,7 @@ final class UserList {
   record Ruled(UserFeed.Stored stored, UserRules rules) {}
 
   /**
-   * A user with everything that it may sign in with.
+   * A user with everything that it may authenticate with.
    *
    * @param ruled empty for a user of the file
    */
@@ -54,7 +54,7 @@ final class UserList {
   private final int mostRounds;
   private final KnownPasswords passwords = new KnownPasswords();
 
-  /** If two users have the same secret, it alone signs in the first. */
+  /** If two users have the same secret, it alone authenticates the first. */
   UserList(List<Account> all, User anonymous) {
     for (Account account : all) {
       accounts.put(account.user().name(), account);
@@ -128,7 +128,7 @@ final class UserList {
         .map(account -> new Match(account, given));
   }
 
-  /** Equal for lists with the same users, rights and secrets; empty if there are no users. */
+  /** Equal for lists with the same users, permissions and secrets; empty if there are no users. */
   String digest() {
     StringBuilder all = new StringBuilder();
     for (Account account : accounts.values()) {

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  * {@code keepnewest}, and {@code #} with a hash as in the file of users.
  */
 public final class UserRules {
-  /** The user whose rules apply to clients that have not signed in. */
+  /** The user whose rules apply to clients that have not authenticated. */
   public static final String DEFAULT = "default";
 
   public static final int MOST_USERS = 1024;
@@ -280,7 +280,7 @@ public final class UserRules {
     return enabled && !needsPassword;
   }
 
-  /** Whether the user is enabled, and has this right for the cluster. */
+  /** Whether the user is enabled, and has this permission for the cluster. */
   public boolean allows(Verb verb, List<RuledCommand> table) {
     return enabled && toUser(DEFAULT, () -> table).grants().allows(verb);
   }
@@ -295,7 +295,7 @@ public final class UserRules {
     return enabled ? List.copyOf(secrets) : List.of();
   }
 
-  /** The rights, as the guards check them. */
+  /** The permissions, as the guards check them. */
   User toUser(String name, Supplier<List<RuledCommand>> table) {
     List<Grant> own = new ArrayList<>(grants);
     roles.forEach(role -> own.addAll(Roles.builtIn().getOrDefault(role, Grants.NONE).list()));

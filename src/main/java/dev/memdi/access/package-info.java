@@ -1,7 +1,7 @@
 /**
- * Users and their rights. Users sign in with a secret, and have roles. A role is a list of grants,
- * such as {@code read,write default/orders:}. The guards in {@code routing.guard} and {@code admin}
- * check every request against them, whatever its protocol.
+ * Users and their permissions. Users authenticate with a secret, and have roles. A role is a list
+ * of grants, such as {@code read,write default/orders:}. The guards in {@code routing.guard} and
+ * {@code admin} check every request against them, whatever its protocol.
  *
  * <pre>
  *   edge ──secret──► Access ──► Caller ──► User ──► Grants

@@ -33,7 +33,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the caller's rights before each query and command. Writes denials and commands to the
+ * Checks the caller's permissions before each query and command. Writes denials and commands to the
  * audit log, and accepted commands to the cluster's list of operations.
  */
 public final class GuardedAdministration implements CommandExecutor {

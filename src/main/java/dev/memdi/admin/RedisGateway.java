@@ -27,7 +27,7 @@ public final class RedisGateway implements Extension {
     void close();
   }
 
-  /** Opens connections for callers that have already signed in. */
+  /** Opens connections for callers that have already authenticated. */
   public interface Server {
     /**
      * Opens a connection, and sends the first requests.

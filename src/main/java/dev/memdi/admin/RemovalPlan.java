@@ -29,8 +29,8 @@ final class RemovalPlan {
 
   /**
    * The incarnations whose removal {@code self} completes: its own, and all of them if it is the
-   * first reachable node. So a removal depends neither on the node that was asked for it nor on the
-   * one that is removed.
+   * first reachable node. So a removal depends neither on the node that received the request for it
+   * nor on the one that is removed.
    */
   SortedSet<NodeId> completedBy(NodeId self, ClusterView view) {
     boolean first =

@@ -4,7 +4,7 @@
  *
  * <pre>
  *   edge ─► GuardedAdministration ─► CatalogAdministration ─► AdministratorClient ─► Administrator
- *           rights, audit log        drain, move, keyspaces,                         status, leadership,
+ *           permissions, audit log   drain, move, keyspaces,                         status, leadership,
  *                                    settings (in the catalog)                       stop, removal
  * </pre>
  */

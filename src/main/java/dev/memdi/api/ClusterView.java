@@ -50,7 +50,7 @@ public record ClusterView(List<Node> nodes, Reach reach) {
     /** The feature level of this version. */
     public static final int LATEST = 9;
 
-    // The levels of the features of memdi 0.2.0. Later features get no constant here.
+    // The feature levels of memdi 0.2.0. Later features get no constant here.
     public static final int COLLECTIONS = 1;
     public static final int CREATES_LEADERLESS = 2;
     public static final int FINDINGS = 3;

@@ -7,7 +7,7 @@ import java.util.List;
  * it gets the same result.
  *
  * @param words the name of the command and its arguments
- * @param keyPositions which of the words are keys, ascending
+ * @param keyPositions which of the arguments are keys, ascending
  * @param database see {@link Database}
  * @param epochMillis the Unix time at which the command arrived
  * @param seed for random choices
@@ -38,7 +38,7 @@ public record CommandCall(
     }
   }
 
-  /** The word at that position as a key. */
+  /** The argument at that position as a key. */
   public Key key(int at) {
     return Database.key(database, words.get(at));
   }

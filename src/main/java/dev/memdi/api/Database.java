@@ -87,7 +87,7 @@ public final class Database {
 
   /**
    * The name of a stored key within its database. A key of {@link #SCRIPTS} keeps its prefix, so
-   * that only a right to all keys covers it.
+   * that only a permission to all keys covers it.
    */
   public static Bytes name(Key key) {
     byte[] bytes = key.bytes().array();

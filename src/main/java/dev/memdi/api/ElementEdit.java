@@ -66,7 +66,8 @@ public sealed interface ElementEdit {
 
     public Restore {
       if (part < 0 || part >= PARTS || (first && part != 0)) {
-        throw new IllegalArgumentException("a collection can't begin or go on with part " + part);
+        throw new IllegalArgumentException(
+            "a collection can't begin or continue with part " + part);
       }
       elements = List.copyOf(elements);
     }

@@ -217,8 +217,8 @@ public sealed interface Operation {
    * changes nothing, and the next one follows. Returns {@link Result.Many}, with one result for
    * each step and {@link Result.Failed} for a refused one.
    *
-   * <p>A transaction is refused as a whole if memory has no room for one of its steps, or if one
-   * exceeds a limit of memdi. Other steps are refused together if they are too large.
+   * <p>A transaction is refused as a whole if there is no free memory for one of its steps, or if
+   * one exceeds a limit of memdi. Other steps are refused together if they are too large.
    */
   record Steps(List<Check> checks, List<Step> steps) implements Write {
     public Steps {
@@ -261,8 +261,8 @@ public sealed interface Operation {
   }
 
   /**
-   * Has a coordinator execute steps on keys of any shards, atomically. Returns the same result as
-   * the steps by themselves. Needs a keyspace with leaders.
+   * Asks a coordinator to execute steps on keys of any shards, atomically. Returns the same result
+   * as the steps by themselves. Needs a keyspace with leaders.
    *
    * @param needsRevisions whether the revisions in the result must be true. If not, more requests
    *     share a round of replication, and the revisions of changed keys mean nothing

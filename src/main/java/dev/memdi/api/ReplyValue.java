@@ -14,7 +14,8 @@ public sealed interface ReplyValue {
   ReplyValue NULL_ARRAY = new Null(true);
 
   /**
-   * The most levels that a reply has; a plain value is one. {@code XINFO STREAM FULL} has eight.
+   * The maximum number of levels that a reply has; a plain value is one. {@code XINFO STREAM FULL}
+   * has eight.
    */
   int DEEPEST = 32;
 
@@ -67,7 +68,7 @@ public sealed interface ReplyValue {
    *
    * @param otherwise the reply after the timeout
    * @param timeoutMillis how long to wait; 0 has no end
-   * @param retry the words of the next attempt
+   * @param retry the arguments of the next attempt
    * @param seen the shard's revision; only a later change of a key can help
    */
   record Blocked(ReplyValue otherwise, long timeoutMillis, List<Bytes> retry, Revision seen)

@@ -45,7 +45,7 @@ public record Request(
     this(operation, ack, consistency, timeout, number, Patience.NONE);
   }
 
-  /** A request that no client repeats. */
+  /** A request that no client retries. */
   public Request(Operation operation, Ack ack, Consistency consistency, Duration timeout) {
     this(operation, ack, consistency, timeout, Optional.empty());
   }

@@ -15,7 +15,7 @@ import java.util.TreeSet;
  */
 @Internal
 public record Shortage(Map<Integer, Long> heap, Set<Integer> inEngine, boolean diskIsFull) {
-  /** A node that has room. */
+  /** A node that has free capacity. */
   public static final Shortage NONE = new Shortage(Map.of(), Set.of(), false);
 
   public Shortage {

@@ -50,7 +50,7 @@ public sealed interface Step {
    *
    * @param words the command, such as {@code EVAL}, and its arguments
    * @param keys those that the script declares; it may use others too
-   * @param allowed the rights of its caller; the node overwrites those that a client has sent
+   * @param allowed the permissions of its caller; the node overwrites those that a client has sent
    * @param reportsReads whether to return {@link Result.Many} of two replies: that of the script,
    *     and an array of the stored keys that it has read, or a null if they are too many
    * @param lacksReplicas whether its writes fail, because of {@code min-replicas-to-write}
@@ -68,7 +68,7 @@ public sealed interface Step {
     /**
      * The prefixes of the keys and channels that a script may use, in each database alike.
      *
-     * @param commands the rights to single commands, as the node encodes them; mostly empty
+     * @param commands the permissions to single commands, as the node encodes them; mostly empty
      */
     public record Allowed(
         List<Bytes> read, List<Bytes> write, List<Bytes> publish, String commands) {
@@ -91,7 +91,7 @@ public sealed interface Step {
       keys = List.copyOf(keys);
     }
 
-    /** A script with all rights. */
+    /** A script with all permissions. */
     public Script(List<Bytes> words, List<Key> keys, int database, long epochMillis, long seed) {
       this(words, keys, database, epochMillis, seed, Allowed.ALL, false, false);
     }

@@ -8,14 +8,14 @@ package dev.memdi.api;
  * @param operation the total bytes of all values that a batch may write
  * @param memory the heap in bytes that the write may use while it runs; {@link #BY_WORK} if a node
  *     of memdi 0.2 or before may apply it
- * @param room whether there is room for more data; if not, no write may add to it
- * @param nearlyFull whether so little room is left that a write may add only {@code operation}
+ * @param room whether there is capacity for more data; if not, no write may add to it
+ * @param nearlyFull whether so little memory is left that a write may add only {@code operation}
  */
 public record WriteBounds(long value, long operation, long memory, Room room, boolean nearlyFull) {
   /** In place of a bound on memory: the fixed limits on work of memdi 0.2 and before hold. */
   public static final long BY_WORK = 0;
 
-  /** Whether there is room for more data. */
+  /** Whether there is capacity for more data. */
   public enum Room {
     FREE,
     /** The memory for data is full. */
@@ -25,10 +25,10 @@ public record WriteBounds(long value, long operation, long memory, Room room, bo
     /** The disk of a replica in a storage engine has only its reserve left. */
     DISK_FULL;
 
-    /** Why no write may add data; call it only without room. */
+    /** Why no write may add data; call it only if there is no capacity. */
     public Refusal.Busy refusal() {
       return switch (this) {
-        case FREE -> throw new IllegalStateException("there is room");
+        case FREE -> throw new IllegalStateException("there is free capacity");
         case OVER_QUOTA -> Refusal.Busy.QUOTA;
         case FULL -> Refusal.Busy.FULL;
         case DISK_FULL -> Refusal.Busy.DISK_FULL;
@@ -60,7 +60,7 @@ public record WriteBounds(long value, long operation, long memory, Room room, bo
     return other == room ? this : new WriteBounds(value, operation, memory, other, nearlyFull);
   }
 
-  /** Why no write may add data; call it only without room. */
+  /** Why no write may add data; call it only if there is no capacity. */
   public Refusal.Busy lackOfRoom() {
     return room.refusal();
   }

@@ -14,7 +14,7 @@ public record WriteNumber(long session, long sequence, long floor) {
   /** The highest sequence. */
   public static final long MOST = (1L << BITS) - 1;
 
-  /** The most sequences from the floor on: shards keep the outcomes of all of them. */
+  /** The maximum number of sequences from the floor on: shards keep the outcomes of all of them. */
   public static final int MOST_OPEN = 8_192;
 
   public WriteNumber {

@@ -19,7 +19,7 @@ public final class ArchiveRetention {
   public static List<String> expired(KeyspaceArchive archive, long millis, ArchiveRules rules)
       throws IOException {
     long firstKept = rules.firstKept(baseUntil(archive, millis).orElse(0L));
-    // only the newest base can be under way
+    // only the newest base can be in progress
     long abandonedBefore =
         archive.allBases().stream().mapToLong(it -> it.id().segment()).max().orElse(0);
     List<String> names = new ArrayList<>();

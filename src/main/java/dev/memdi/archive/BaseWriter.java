@@ -55,7 +55,7 @@ public final class BaseWriter {
   }
 
   /**
-   * Deletes the parts of a base that has failed, since they may take the room that segments need.
+   * Deletes the parts of a base that has failed, since they may take the space that segments need.
    */
   public void abort() throws IOException {
     while (part > 0) {

@@ -38,7 +38,7 @@ public final class KeyspaceArchive {
   public record Copy(String name, long millis, String cluster) {}
 
   /**
-   * Where an archiver goes on.
+   * Where an archiver resumes.
    *
    * @param number of the last segment, or 0
    * @param head of that segment, unless it is damaged

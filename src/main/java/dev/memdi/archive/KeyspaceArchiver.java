@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * the logs, opens the points and bases that are {@link #due}, and stores the segments in order.
  * Times are milliseconds since 1970 of a clock that never jumps. Not thread-safe.
  *
- * <p>Segments go on while a base is read, since a leader keeps too little log to read it
+ * <p>Segments continue while a base is read, since a leader keeps too little log to read it
  * afterwards.
  */
 public final class KeyspaceArchiver {
@@ -46,7 +46,7 @@ public final class KeyspaceArchiver {
   }
 
   /**
-   * A base that is stored, or under way.
+   * A base that is stored, or in progress.
    *
    * @param logBytes the size of all segments before its point, counted from any origin
    */
@@ -80,7 +80,7 @@ public final class KeyspaceArchiver {
   private long coveredAt;
   private boolean awaitsBase; // since it was asked for, until its point is in a segment
 
-  /** Goes on after the last segment of an archive. */
+  /** Resumes after the last segment of an archive. */
   public KeyspaceArchiver(
       KeyspaceArchive.End end, ArchivePolicy policy, ArchiveRules rules, long now) {
     this.keyspace = end.keyspace();

@@ -11,7 +11,7 @@ public final class SegmentUpload {
   private SegmentUpload() {}
 
   /**
-   * May be repeated after any failure.
+   * May be retried after any failure.
    *
    * @throws ArchiveStore.ExistsException if the number has another segment
    */

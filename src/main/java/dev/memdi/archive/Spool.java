@@ -61,7 +61,7 @@ public final class Spool implements Closeable {
       }
     } catch (IOException e) {
       throw new IOException(
-          "can't write a scratch file in %s (%s): make room there, or set TMPDIR"
+          "can't write a scratch file in %s (%s): free up space there, or set TMPDIR"
               .formatted(directory, e.getMessage()),
           e);
     }

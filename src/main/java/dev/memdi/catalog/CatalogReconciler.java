@@ -171,7 +171,7 @@ final class CatalogReconciler {
     return Optional.of(new Operation.Batch(List.of(), deletions));
   }
 
-  /** Records an operation. A repetition is refused, so it is recorded once. */
+  /** Records an operation. A retry is refused, so it is recorded once. */
   static Operation.Write record(ClusterOperation operation) {
     return new Operation.Set(
         ClusterCatalog.key(operation),

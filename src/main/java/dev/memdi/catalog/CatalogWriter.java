@@ -34,7 +34,7 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 /**
  * Writes to the catalog: what operators do at this node, which keyspaces this node has that a
  * rebuilt catalog lacks and, if this node leads the catalog's shard, which nodes there are. One
- * write after the other, each repeated until it is done.
+ * write after the other, each retried until it is done.
  */
 public final class CatalogWriter extends AbstractBehavior<CatalogWriter.Command> {
   public sealed interface Command {}
@@ -78,7 +78,7 @@ public final class CatalogWriter extends AbstractBehavior<CatalogWriter.Command>
   /** No message announces that a leaving node has been away for too long, so a timer checks. */
   private static final Duration LOST_NODES_ARE_NOTICED_IN = Duration.ofSeconds(30);
 
-  /** The most operations that wait while the catalog can't be written. */
+  /** The maximum number of operations that wait while the catalog can't be written. */
   static final int MOST_WAITING = 1_000;
 
   private final TimerScheduler<Command> timers;
@@ -94,7 +94,7 @@ public final class CatalogWriter extends AbstractBehavior<CatalogWriter.Command>
   private List<CreatedKeyspace> held = List.of();
   private boolean leads;
   private boolean isWriting;
-  private boolean writesWaiting; // the write under way is that of the first waiting operation
+  private boolean writesWaiting; // the write in flight is that of the first waiting operation
   private long
       needed; // the cached catalog must include this revision before the next reconciliation
 
@@ -222,7 +222,7 @@ public final class CatalogWriter extends AbstractBehavior<CatalogWriter.Command>
     switch (outcome) {
       case Outcome.Done(Result result, var _) -> written(ClusterCatalog.revision(result));
       case Outcome.Refused(Refusal.ConditionFailed(var _, Revision present)) -> {
-        written(present); // by another node, or this was a repetition
+        written(present); // by another node, or this was a retry
         pause();
       }
       case Outcome.Refused _, Outcome.Unknown _ -> pause();

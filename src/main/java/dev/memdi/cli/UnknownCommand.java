@@ -22,7 +22,7 @@ public final class UnknownCommand {
     if (e instanceof UnmatchedArgumentException unmatched) {
       String option = unmatched.getUnmatched().getFirst().replaceFirst("(?s)=.*|(?<=^-p)\\d+$", "");
       Optional<String> advice = adviceForOption(command, option);
-      if (advice.isPresent()) { // omits the other words, which may include a password
+      if (advice.isPresent()) { // omits the other arguments, which may include a password
         return "there is no option '%s'; %s".formatted(option, advice.get());
       }
       if (command.getCommand() instanceof SettingCommands.Change) {

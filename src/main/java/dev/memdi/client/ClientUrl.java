@@ -9,7 +9,7 @@ import java.util.List;
  * The user and the seed nodes of a client: {@code memdi://user:secret@host:port,host:port}, or
  * {@code memdis} for TLS. Special characters of the user and the secret are percent-encoded.
  *
- * @param user empty if the client does not sign in
+ * @param user empty if the client does not authenticate
  */
 record ClientUrl(boolean tls, String user, String secret, List<NodeAddress> seeds) {
   private static final String PLAIN = "memdi://";

@@ -48,7 +48,10 @@ final class ClusterMaps {
     unconfirmed.addAll(maps.keySet());
   }
 
-  /** Has a doubted map refreshed. A refresh may fail, so each poll for changes calls this. */
+  /**
+   * Starts a refresh if the map may be stale. A refresh may fail, so each poll for changes calls
+   * this.
+   */
   void confirm(String keyspace) {
     if (unconfirmed.contains(keyspace)) {
       markStale(keyspace);

@@ -81,7 +81,7 @@ public final class NodeSocket {
   }
 
   /**
-   * Connects and signs in.
+   * Connects and authenticates.
    *
    * @throws NotConnectedException if the node denies access, as all other nodes would
    */
@@ -174,7 +174,7 @@ public final class NodeSocket {
             : new Refusal.Invalid(failure.line().replaceFirst("^ERR ", "")));
   }
 
-  /** Sends requests in words of at most {@code longestWord} bytes. */
+  /** Sends requests in arguments of at most {@code longestWord} bytes. */
   void execute(byte[] requests, int length, int longestWord) throws IOException {
     int words = (length + longestWord - 1) / longestWord;
     line('*', 2 + words);

@@ -50,7 +50,7 @@ abstract sealed class PendingRead<T> implements PendingCall
     return true;
   }
 
-  /** The message is the same for every level. */
+  /** The message is the same for every protocol level. */
   @Override
   public final void chosen(int level) {}
 

@@ -31,7 +31,7 @@ public final class RedisConnections {
   private final Connector connector;
   private final CompletableFuture<Refusal> closed = new CompletableFuture<>();
   private final CommandQueue messages;
-  private final CommandQueue commands; // KEYS or SAVE must not hold up a message
+  private final CommandQueue commands; // KEYS or SAVE must not delay a message
 
   public RedisConnections(Connector connector) {
     this.connector = connector;

@@ -148,7 +148,7 @@ final class RemoteCall {
     }
   }
 
-  /** A call that has begun to wait goes on while its shard has no leader. */
+  /** A call that has begun to wait continues while its shard has no leader. */
   private synchronized boolean mayPass(Refusal why) {
     return blocked != null
         && (why instanceof Refusal.Unavailable

@@ -55,7 +55,7 @@ public final class WatchProgress {
     return IntStream.range(0, next.length).allMatch(this::isKnown);
   }
 
-  /** Goes on behind an answer. Returns what is missing before its changes. */
+  /** Continues after an answer. Returns what is missing before its changes. */
   public Optional<Changes.Gap> advance(int shard, Changes answer) {
     ChangesQuestion asked = next[shard];
     boolean gap = answer.gap() && asked.from() > 0;

@@ -18,7 +18,7 @@ final class WriteSessions {
   private static final long PAUSE = Duration.ofMinutes(1).toNanos();
 
   /**
-   * @param wallMillis the wall clock, which unlike {@code since} goes on while the machine sleeps
+   * @param wallMillis the wall clock, which unlike {@code since} advances while the machine sleeps
    */
   private record Current(WriteSession session, long since, long wallMillis) {}
 

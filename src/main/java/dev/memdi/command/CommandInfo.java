@@ -5,7 +5,7 @@ public interface CommandInfo {
   /** In lower case; a subcommand has its parent's name in front, as in {@code client|id}. */
   String name();
 
-  /** The number of words including the name; if negative, the minimum. */
+  /** The number of arguments including the name; if negative, the minimum. */
   int arity();
 
   default boolean takes(int words) {

@@ -15,7 +15,7 @@ import java.util.Set;
  *
  * @param name in lower case; a subcommand has its parent's name in front, as in {@code
  *     xinfo|groups}
- * @param arity the number of words including the name; if negative, the minimum
+ * @param arity the number of arguments including the name; if negative, the minimum
  * @param summary a sentence for {@code COMMAND DOCS} and the manual, without a full stop
  * @param waits counts only with {@link Trait#BLOCKING}
  * @param feature what all nodes need
@@ -42,7 +42,7 @@ public record DataCommand(
   }
 
   /**
-   * An action that also reads keys which its words do not name, as {@code SORT … BY} does. Its
+   * An action that also reads keys which its arguments do not name, as {@code SORT … BY} does. Its
    * {@link KeySpec} must be movable.
    */
   public interface ReadsByPattern extends Action {
@@ -124,7 +124,7 @@ public record DataCommand(
     return traits.contains(trait);
   }
 
-  /** The step that runs this command. Throws the command's error if the words name no key. */
+  /** The step that runs this command. Throws the command's error if the arguments name no key. */
   public Step.Call step(List<Bytes> words, int database, long epochMillis, long seed) {
     checkArity(words);
     List<KeySpec.Use> uses = keys.find(words);

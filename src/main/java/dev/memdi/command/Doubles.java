@@ -16,7 +16,7 @@ public final class Doubles {
 
   private Doubles() {}
 
-  /** The number, which may be infinite; NaN if the word is none, or is out of range. */
+  /** The number, which may be infinite; NaN if the argument is none, or is out of range. */
   public static double parse(Bytes word) {
     long whole = 0;
     int digits = 0;
@@ -60,8 +60,8 @@ public final class Doubles {
   }
 
   /**
-   * Parses a bound of a range; NaN if it is no number. An empty word is 0, spaces may come first,
-   * and a number that is out of range is rounded.
+   * Parses a bound of a range; NaN if it is no number. An empty argument is 0, spaces may come
+   * first, and a number that is out of range is rounded.
    */
   public static double parseLeniently(Bytes word) {
     double number = word.isEmpty() ? 0 : parse(word);

@@ -8,8 +8,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Finds the keys among the words of a command. It never fails: for invalid words it finds fewer
- * keys, and the command reports the error.
+ * Finds the keys among the arguments of a command. It never fails: for invalid arguments it finds
+ * fewer keys, and the command reports the error.
  *
  * @param first the position of the first key, as {@code COMMAND INFO} tells it; 0 if there is none
  * @param last that of the last one, from the end if negative
@@ -23,7 +23,7 @@ public record KeySpec(
   public static final KeySpec ONE = at(1, Access.READ_WRITE);
   public static final KeySpec ALL = range(1, -1, 1, Access.READ_WRITE);
 
-  /** The rights that a key needs. A write that returns data of the key needs both. */
+  /** The permissions that a key needs. A write that returns data of the key needs both. */
   public enum Access {
     READ,
     WRITE,
@@ -59,7 +59,7 @@ public record KeySpec(
                 access));
   }
 
-  /** The word at that position is the number of keys, which follow it. */
+  /** The argument at that position is the number of keys, which follow it. */
   public static KeySpec counted(int position, Access access) {
     return movable(words -> {
       long count = position < words.size() ? Numbers.integer(words.get(position)).orElse(0L) : 0;

@@ -10,7 +10,9 @@ import dev.memdi.api.Step;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The keys of a request that names none. Its command only runs to find the error in its words. */
+/**
+ * The keys of a request that names none. Its command only runs to find the error in its arguments.
+ */
 final class NoKeys implements Keys {
   @Override
   public @Nullable CollectionType collectionType(Key key) {

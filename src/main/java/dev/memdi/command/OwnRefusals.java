@@ -57,7 +57,9 @@ public final class OwnRefusals {
 
   private OwnRefusals() {}
 
-  /** Whether Redis would have run the command. Redis refuses for full memory and rights too. */
+  /**
+   * Whether Redis would have run the command. Redis refuses for full memory and permissions too.
+   */
   public static boolean contains(Refusal refusal) {
     return switch (refusal) {
       case Refusal.Busy busy -> !busy.isLackOfRoom();

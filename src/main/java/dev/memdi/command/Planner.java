@@ -4,13 +4,14 @@ import dev.memdi.api.ReplyValue;
 
 /**
  * A command that consists of {@linkplain Step steps}. The Redis protocol sends the steps instead of
- * the words, so the command also works over several shards, without leaders, and with older nodes.
+ * the arguments, so the command also works over several shards, without leaders, and with older
+ * nodes.
  */
 public interface Planner extends DataCommand.Action {
   /** Throws {@link CommandException} if the arguments are invalid. */
   StepPlan plan(Words in);
 
-  /** Whether an edge sends the steps. If not, it sends the words. */
+  /** Whether an edge sends the steps. If not, it sends the arguments. */
   default boolean sendsSteps(CommandContext context) {
     return true;
   }

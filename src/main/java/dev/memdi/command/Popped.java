@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * The elements that a pop has taken from a list or a sorted set, as the command that returns them.
  *
  * <p>A pop with a <i>ticket</i> stays in its shard until that ticket is confirmed. Such a pop has
- * the level of {@link Feature#REDELIVERY}, and its seed is the ticket. A push with that level is a
- * return, and needs no free memory.
+ * the level of {@link Feature#REDELIVERY}, and its seed is the ticket. A push with that feature
+ * level is a return, and needs no free memory.
  *
  * @param push its seed is the pop's ticket, or {@link #NO_TICKET}
  */

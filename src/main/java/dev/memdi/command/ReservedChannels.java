@@ -4,7 +4,9 @@ import dev.memdi.api.Bytes;
 
 /** The channels on which only a node publishes. */
 public final class ReservedChannels {
-  /** Clients of Redis Sentinel connect to any address that they get here, and sign in there. */
+  /**
+   * Clients of Redis Sentinel connect to any address that they get here, and authenticate there.
+   */
   public static final Bytes SWITCH_MASTER = Bytes.utf8("+switch-master");
 
   private ReservedChannels() {}

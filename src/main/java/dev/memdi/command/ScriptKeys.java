@@ -19,7 +19,7 @@ public interface ScriptKeys {
   /** Runs a step on any keys, all or nothing. */
   Outcome run(Step step);
 
-  /** Runs a step that needs no room in memory. */
+  /** Runs a step that needs no free memory. */
   default Outcome runEvenIfFull(Step step) {
     return run(step);
   }
@@ -30,7 +30,7 @@ public interface ScriptKeys {
   /** A script begins that is not known to only read. */
   default void mayWrite() {}
 
-  /** Why there is no room for more data. Empty once the script has written, as in Redis. */
+  /** Why there is no capacity for more data. Empty once the script has written, as in Redis. */
   default Optional<Refusal.Busy> lackOfRoom() {
     return Optional.empty();
   }
@@ -80,10 +80,10 @@ public interface ScriptKeys {
     return OptionalLong.empty();
   }
 
-  /** Has an action run when the batch has run, and is about to be committed. That may fail. */
+  /** Registers an action to run just before the batch is committed. The commit may still fail. */
   void beforeCommit(Runnable action);
 
-  /** Has an action run off the event loops if this run is committed. */
+  /** Registers an action to run off the event loops if this run is committed. */
   void afterCommit(Runnable action);
 
   /** Like {@link #afterCommit}, for an action that only counts. The answer need not wait for it. */

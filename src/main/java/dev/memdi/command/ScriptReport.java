@@ -13,8 +13,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What a script has done, for {@code CLIENT TRACKING} and {@code MONITOR} at the asked node. It
- * travels in the script's result: the reply, the keys read, the commands, and then each change.
+ * What a script has done, for {@code CLIENT TRACKING} and {@code MONITOR} at the node that received
+ * the request. It travels in the script's result: the reply, the keys read, the commands, and then
+ * each change.
  *
  * @param reads empty if they are too many
  * @param changes only the first ones, if they are too many

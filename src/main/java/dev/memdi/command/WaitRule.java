@@ -3,7 +3,9 @@ package dev.memdi.command;
 import dev.memdi.api.Bytes;
 import java.util.List;
 
-/** How a blocking command waits. Its methods never fail, since they see words before any check. */
+/**
+ * How a blocking command waits. Its methods never fail, since they see arguments before any check.
+ */
 public interface WaitRule {
 
   /** No call is like another. */
@@ -12,7 +14,7 @@ public interface WaitRule {
   /** If a call finds nothing at a key, so do all calls of an equal kind. */
   Object kind(List<Bytes> words);
 
-  /** Whether a call with these words waits if it finds nothing. */
+  /** Whether a call with these arguments waits if it finds nothing. */
   default boolean mayWait(List<Bytes> words) {
     return true;
   }

@@ -14,14 +14,16 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The name and the arguments of a command. Word 0 is the name. Invalid ones throw Redis' error. */
+/**
+ * The name and the arguments of a command. Argument 0 is the name. Invalid ones throw Redis' error.
+ */
 public final class Words {
   private final String command;
   private final List<Bytes> words;
   private final CommandContext context;
   private final @Nullable List<Integer> keyPositions; // null if the steps will name the keys
 
-  /** The words for a {@link Planner}. */
+  /** The arguments for a {@link Planner}. */
   public Words(String command, List<Bytes> words, CommandContext context) {
     this(command, words, context, null);
   }
@@ -54,7 +56,7 @@ public final class Words {
     return words;
   }
 
-  /** A missing word is a syntax error. */
+  /** A missing argument is a syntax error. */
   public Bytes word(int at) {
     if (at >= words.size()) {
       throw CommandException.syntax();
@@ -62,12 +64,12 @@ public final class Words {
     return words.get(at);
   }
 
-  /** A word in upper case, for comparison with the names of options. */
+  /** An argument in upper case, for comparison with the names of options. */
   public String option(int at) {
     return latin1(word(at)).toUpperCase(Locale.ROOT);
   }
 
-  /** The constant that a word names, ignoring case; anything else throws that error. */
+  /** The constant that an argument names, ignoring case; anything else throws that error. */
   public <E extends Enum<E>> E choice(int at, E[] choices, Supplier<CommandException> error) {
     String name = option(at);
     return Stream.of(choices).filter(it -> it.name().equals(name)).findFirst().orElseThrow(error);
@@ -81,7 +83,9 @@ public final class Words {
     return option;
   }
 
-  /** The {@link KeySpec} must have found this key, since rights and the shard depend on that. */
+  /**
+   * The {@link KeySpec} must have found this key, since permissions and the shard depend on that.
+   */
   public Key key(int at) {
     if (keyPositions != null
         && (keyPositions.size() == 1
@@ -92,7 +96,7 @@ public final class Words {
     return context.keyOf(context.database(), word(at));
   }
 
-  /** The words from {@code from} on, as keys. */
+  /** The arguments from {@code from} on, as keys. */
   public List<Key> keys(int from) {
     List<Key> keys = new ArrayList<>(size() - from);
     for (int at = from; at < size(); at++) {

@@ -4,7 +4,7 @@
  *
  * <p>Every replica runs a command that writes. So a command is deterministic: it has no clock, no
  * hash order and no floating-point function of {@code Math}. A change of what it writes needs a new
- * level in {@link dev.memdi.api.CommandCall}, since old logs are replayed.
+ * feature level in {@link dev.memdi.api.CommandCall}, since old logs are replayed.
  */
 @NullMarked
 package dev.memdi.command;

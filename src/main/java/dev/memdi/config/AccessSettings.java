@@ -7,19 +7,19 @@ import java.util.regex.Pattern;
  *
  * @param file the file with users and roles; empty if there are no users
  * @param createAdmin whether a new node makes the file, if it is missing, with a first user
- * @param anonymous the role of clients that have not signed in, or {@link #NO_ROLE}; empty for
+ * @param anonymous the role of clients that have not authenticated, or {@link #NO_ROLE}; empty for
  *     everything without users, and nothing with them
  * @param required whether a port that others reach needs users
  * @param auditWrites whether the audit log includes writes
  */
 public record AccessSettings(
     String file, boolean createAdmin, String anonymous, boolean required, boolean auditWrites) {
-  /** Clients have to sign in. */
+  /** Clients have to authenticate. */
   public static final String NO_ROLE = "none";
 
   private static final Pattern ROLE = Pattern.compile("[A-Za-z0-9._-]{0,128}");
 
-  /** Whether rights depend on who the client is, or may come to. */
+  /** Whether permissions depend on who the client is, or may come to. */
   public boolean isLimited() {
     return !file.isEmpty() || !anonymous.isEmpty();
   }

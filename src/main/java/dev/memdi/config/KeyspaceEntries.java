@@ -161,7 +161,7 @@ final class KeyspaceEntries {
           at + "durability",
           ConfigReader.lower(reader.choice(at + "durability", Durability.class)),
           "needs a keyspace with leaders that is on disk too, because copies is set: the cluster"
-              + " has to remember where the copies are",
+              + " has to remember where the replicas are",
           at + "copies",
           DURABILITY);
     }

@@ -12,7 +12,7 @@ import dev.memdi.api.feature.Feature;
  * {@code scan} are in entries, all others in bytes.
  *
  * @param sessionPendingBytes from here on, a connection waits for its pending requests and answers
- * @param message the largest request or reply, and the most that one transaction may write
+ * @param message the largest request or reply, and the maximum that one transaction may write
  * @param commandMemory the heap that one command, script or transaction may use while it runs
  */
 public record Limits(
@@ -202,7 +202,7 @@ public record Limits(
     return Math.min(configured, memory / part / shards);
   }
 
-  /** The most entries in a page whose request has no limit. */
+  /** The maximum number of entries in a page whose request has no limit. */
   public int defaultPage() {
     return Math.min(DEFAULT_PAGE, scan);
   }

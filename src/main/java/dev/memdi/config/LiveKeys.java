@@ -99,7 +99,7 @@ final class LiveKeys {
 
   /**
    * Builds a leaderless keyspace from these settings, and checks it like a configured one. The
-   * catalog checks the rest: room in the cluster, a disk, and a free name.
+   * catalog checks the rest: free capacity in the cluster, a disk, and a free name.
    *
    * @throws InvalidConfigException names settings as {@code settings} does
    */

@@ -194,7 +194,7 @@ public record NodeSettings(
    *
    * @param enabled whether there is a second port, which is only a Sentinel
    * @param advertised {@code host:port} at which clients reach that port
-   * @param signIn whether its clients have to sign in
+   * @param signIn whether its clients have to authenticate
    * @param names the names of the master, on both ports
    */
   public record Sentinel(

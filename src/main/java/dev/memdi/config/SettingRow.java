@@ -17,7 +17,7 @@ import java.util.function.UnaryOperator;
  *     an {@link IllegalArgumentException} with Redis' reason
  * @param reader the configured value; empty where it depends on a client's keyspace
  * @param feature what all nodes must have before the catalog stores a value
- * @param needsStatus whether {@code CONFIG GET} shows it only with the right {@code status}
+ * @param needsStatus whether {@code CONFIG GET} shows it only with the permission {@code status}
  */
 public record SettingRow(
     Scope scope,
@@ -40,7 +40,7 @@ public record SettingRow(
     QUOTA,
     /**
      * In the catalog, for all nodes. As in Redis, it also overrides a node's command line. Beside
-     * nodes of earlier releases, only the asked node has it.
+     * nodes of earlier releases, only the node that received the request has it.
      */
     PARAMETER,
     /** Like {@link #PARAMETER}, but nothing uses it. A program that tunes Redis can thus run. */

@@ -14,7 +14,7 @@ import org.apache.pekko.persistence.SaveSnapshotFailure;
 import org.apache.pekko.persistence.SaveSnapshotSuccess;
 import org.jspecify.annotations.Nullable;
 
-/** Actors that delete the old part of a log while the log itself goes on writing. */
+/** Actors that delete the old part of a log while the log itself continues writing. */
 final class LogTruncation {
   private LogTruncation() {}
 

@@ -74,7 +74,7 @@ public final class ReadOnlyLogs implements Closeable {
         Disk segments = subdirectories.open(journalDisk, place);
         Disk snapshots =
             snapshotDisk.hasDirectory(place) ? subdirectories.open(snapshotDisk, place) : segments;
-        // The node went on writing to the last segment, and may have deleted the log there.
+        // The node continued writing to the last segment, and may have deleted the log there.
         copies.add(new Quarantined(name, segments, snapshots, false));
         copies.add(new Quarantined(name, segments, snapshots, true));
       }

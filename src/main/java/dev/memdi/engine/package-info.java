@@ -3,7 +3,7 @@
  * It imports only the JDK.
  *
  * <p>An engine needs no transactions and no log of its own. memdi writes to it only what is already
- * on disk in a snapshot, and repeats those writes after a crash.
+ * on disk in a snapshot, and replays those writes after a crash.
  */
 @NullMarked
 package dev.memdi.engine;

@@ -3,7 +3,7 @@ package dev.memdi.json;
 import dev.memdi.json.RecordJson.NullIfEmpty;
 import java.util.List;
 
-/** The response of {@code GET /access/me}. The lists of rights hold prefixes of names. */
+/** The response of {@code GET /access/me}. The lists of permissions hold prefixes of names. */
 public record AccessJson(
     @NullIfEmpty String user,
     List<String> roles,

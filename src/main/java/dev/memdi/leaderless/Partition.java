@@ -289,7 +289,7 @@ public final class Partition extends AbstractBehavior<PartitionCommand> {
     }
     switch (nodes.expand(message)) {
       case PartitionMessage.Replicate _, PartitionMessage.SyncDigest _, PartitionMessage.SyncPage _
-          when isOverloaded() -> {} // anti-entropy repeats them
+          when isOverloaded() -> {} // anti-entropy resends them
       case PartitionMessage.Replicate states -> {
         if (!replica.lacksRoomFor(states.put())) {
           replica.merge(states.put());

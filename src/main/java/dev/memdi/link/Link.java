@@ -56,7 +56,7 @@ final class Link extends ByteToMessageDecoder {
   private volatile boolean wasSilent;
 
   /**
-   * @param pendingBytes the most bytes that may wait to be sent
+   * @param pendingBytes the maximum number of bytes that may wait to be sent
    */
   Link(Channel channel, LinkCodec outgoing, LinkCodec incoming, long pendingBytes) {
     this.channel = channel;

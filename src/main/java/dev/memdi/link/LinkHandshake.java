@@ -165,7 +165,7 @@ final class LinkHandshake {
    * receiver, and the token of the offer.
    */
   record Hello(NodeId from, NodeId to, Bytes token) {
-    /** The most bytes that are read from a node before it is identified. */
+    /** The maximum number of bytes that are read from a node before it is identified. */
     static final int LONGEST = 2048;
 
     byte[] encode() {

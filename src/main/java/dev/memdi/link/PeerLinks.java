@@ -37,7 +37,7 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 /**
  * Keeps a link to every other node in the view. This node listens, and sends an offer with its port
  * to the nodes with smaller identities. When it has the offer of a node with a larger identity, it
- * connects there. It repeats both until there is a link. Meanwhile, messages go through a relay if
+ * connects there. It retries both until there is a link. Meanwhile, messages go through a relay if
  * {@link LinkStates} names one.
  */
 public final class PeerLinks extends AbstractBehavior<PeerLinks.Command> {
@@ -75,7 +75,7 @@ public final class PeerLinks extends AbstractBehavior<PeerLinks.Command> {
 
   private record Retry() implements Command {}
 
-  /** The interval at which offers and connection attempts are repeated. */
+  /** The interval at which offers and connection attempts are retried. */
   private static final Duration RETRY_INTERVAL = Duration.ofMillis(300);
 
   private static final int TOKEN_BYTES = 16;

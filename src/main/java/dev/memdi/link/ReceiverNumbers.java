@@ -12,7 +12,7 @@ import org.apache.pekko.actor.typed.ActorRef;
  * mostly have the hash code 0, so they can't be the keys of a hash map. Not thread-safe.
  */
 final class ReceiverNumbers {
-  /** The most receivers of a link. */
+  /** The maximum number of receivers of a link. */
   static final int MOST = 10_000;
 
   /** The fields by which two references are equal. */

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>During a network failure, TCP doubles its pause between retransmissions, up to two minutes. A
  * connection stays silent for the rest of that pause, though the network works again. Attempts to
- * connect repeat every few seconds instead. Pekko has neither a timeout nor a socket option for
+ * connect retry every few seconds instead. Pekko has neither a timeout nor a socket option for
  * this, so its internal actors are searched.
  *
  * <p>Pekko never writes to a connection that it has accepted, so it would keep those of the lost

@@ -116,7 +116,8 @@ public final class TicklessScheduler extends AbstractScheduler implements Closea
     private long due;
 
     /**
-     * @param mostOwed the most runs that are made up for when the task or its thread was late
+     * @param mostOwed the maximum number of runs that are made up for when the task or its thread
+     *     was late
      */
     Repetition(
         FiniteDuration first,

@@ -25,7 +25,7 @@
  * <p>If two nodes can't reach each other at all, a third node <i>relays</i> their messages: see
  * {@link dev.memdi.link.LinkStates} and {@link dev.memdi.cluster.transport.Relays}.
  *
- * <p>When a link breaks, messages on their way are lost, and are never sent again. A link is closed
+ * <p>When a link breaks, messages in flight are lost, and are never sent again. A link is closed
  * after 2 seconds without data ({@link dev.memdi.link.Link#SILENT_CHECKS}). So a network that drops
  * packets does not stop the data path for longer than it would stop Pekko remoting.
  */

@@ -52,7 +52,7 @@ abstract class Expression {
     return this instanceof Constant constant ? constant.value : evaluate(frame);
   }
 
-  /** The value, while the memory of an earlier operand goes on counting. */
+  /** The value, while the memory of an earlier operand is still counted. */
   final @Nullable Object valueAfter(LuaFrame frame, @Nullable Object earlier) {
     if (height == 1 || earlier instanceof Double) {
       return value(frame);

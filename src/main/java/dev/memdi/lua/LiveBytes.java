@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Counts the memory that a run can still reach. It is needed only when the run has allocated as
- * much as its limit, and lets a script go on whose allocations were mostly garbage.
+ * much as its limit, and lets a script continue whose allocations were mostly garbage.
  */
 final class LiveBytes {
   static final int STRING = 40;
@@ -19,7 +19,7 @@ final class LiveBytes {
   static final int ENTRY = 2 * VALUE + 8;
   static final int UPVALUE = VALUE + 16;
 
-  /** The most that a byte of text takes as a syntax tree. */
+  /** The maximum that a byte of text takes as a syntax tree. */
   static final int CODE = 48;
 
   /** Shorter strings count at each reference, which is cheaper than to remember them. */

@@ -11,7 +11,9 @@ public record LuaLimits(long steps, long bytes, int stackBytes) {
   /** The longest string, and the largest array of a table. Java's arrays are not much larger. */
   static final int LARGEST_OBJECT = 1 << 30;
 
-  /** The most values that {@code unpack} and {@code string.byte} return, as in Redis. */
+  /**
+   * The maximum number of values that {@code unpack} and {@code string.byte} return, as in Redis.
+   */
   public static final int RESULTS = 8000;
 
   public static final LuaLimits DEFAULT = new LuaLimits(60_000_000, 64 << 20, 16 << 20);

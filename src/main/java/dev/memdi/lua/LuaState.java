@@ -149,7 +149,7 @@ public final class LuaState {
     return invoke(handler, withSelf, name);
   }
 
-  /** Ends the script if the stack has no room for a builtin to recurse into data that deep. */
+  /** Ends the script if the stack has no space for a builtin to recurse into data that deep. */
   public void checkNesting(int depth) {
     if (depth > levelsLeft / LEVELS_OF_NESTED_DATA) {
       throw new LuaLimitException(

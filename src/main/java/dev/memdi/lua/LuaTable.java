@@ -19,7 +19,7 @@ public final class LuaTable extends LuaObject {
 
   @Nullable Object[] array = LuaValues.NONE;
 
-  /** Keys and values in turn. A removed entry keeps its key, so that a traversal can go on. */
+  /** Keys and values in turn. A removed entry keeps its key, so that a traversal can continue. */
   @Nullable Object[] entries = LuaValues.NONE;
 
   /** The first entry of each bucket, then the successor of each entry; from 1, and 0 for none. */
@@ -306,7 +306,7 @@ public final class LuaTable extends LuaObject {
     links[bucket] = ++entryCount;
   }
 
-  /** Makes room for one more key. {@code newIndex} is that key if it is an int. */
+  /** Makes space for one more key. {@code newIndex} is that key if it is an int. */
   private void rehash(int newIndex) {
     @Nullable Object[] oldArray = array;
     @Nullable Object[] old = entries;
@@ -321,7 +321,7 @@ public final class LuaTable extends LuaObject {
       hadRemovals |= old[i + 1] == null;
       needed += old[i + 1] == null || (index > 0 && index <= arraySize) ? 0 : 1;
     }
-    // Without spare room, a full table that loses and gains a key in turn would be rebuilt each
+    // Without spare space, a full table that loses and gains a key in turn would be rebuilt each
     // time.
     newHashPart(hadRemovals ? needed + needed / 4 : needed);
     resizeArray(arraySize);

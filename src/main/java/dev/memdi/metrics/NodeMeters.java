@@ -38,7 +38,7 @@ public final class NodeMeters {
                   now.expired()),
               counter(
                   "memdi_evicted_keys",
-                  "Keys that were removed to make room; one node counts each",
+                  "Keys that were removed to free memory; one node counts each",
                   now.evicted()));
         };
     meters.getPrometheusRegistry().register(collector);

@@ -102,7 +102,7 @@ final class ShardFindings {
     return findings;
   }
 
-  /** The nodes that lack one kind of room, and the keyspaces that they limit. */
+  /** The nodes that lack one kind of capacity, and the keyspaces that they limit. */
   private final class Lack {
     private final Room lack;
     private final SortedSet<String> nodes = new TreeSet<>();

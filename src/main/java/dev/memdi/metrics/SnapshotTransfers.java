@@ -65,7 +65,7 @@ final class SnapshotTransfers {
   }
 
   /**
-   * All transfers under way.
+   * All transfers in progress.
    *
    * @param bytes the size of the shard
    */

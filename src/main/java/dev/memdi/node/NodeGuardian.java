@@ -286,7 +286,7 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
         withoutData.viewChanged(view);
         leaders.viewChanged(view);
         catalog.ifPresent(present -> present.viewChanged(view));
-        tellSessions(); // before an edge can plan for a higher level
+        tellSessions(); // before an edge can plan for a higher feature level
         limits.accept(view);
         leaderless.viewChanged(view);
         administrator.tell(new Administrator.ViewChanged(view));

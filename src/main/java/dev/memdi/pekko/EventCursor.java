@@ -81,7 +81,7 @@ final class EventCursor extends StreamCursor {
   private void advanceTo(long number) {
     if (gaps == Gaps.NOWHERE && number != after + 1) {
       throw new IllegalStateException(
-          "the events %d to %d of %s were deleted: to skip them, go on from offset %2$d"
+          "the events %d to %d of %s were deleted: to skip them, continue from offset %2$d"
               .formatted(after + 1, number - 1, stream));
     }
     gaps = gaps == Gaps.AT_START ? Gaps.NOWHERE : gaps;

@@ -187,7 +187,7 @@ final class EventLog {
           return numberOf(StoreCommands.bytes(pairs.get(name + 1)).utf8());
         })
         .exceptionallyCompose(failure ->
-            // Also as an unknown outcome, which the client reports if it has repeated the command.
+            // Also as an unknown outcome, which the client reports if it has retried the command.
             String.valueOf(failure.getMessage()).endsWith("ERR no such key")
                 ? CompletableFuture.completedStage(0L)
                 : CompletableFuture.failedStage(failure));

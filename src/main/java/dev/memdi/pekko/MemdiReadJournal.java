@@ -26,8 +26,9 @@ import org.apache.pekko.stream.javadsl.Source;
 import scala.jdk.javaapi.CollectionConverters;
 
 /**
- * The queries of {@code memdi-cluster-journal}. Live ones wait with blocking reads, and go on after
- * a failover. The offsets of a tag are a {@link Sequence} without gaps, in the order of commits.
+ * The queries of {@code memdi-cluster-journal}. Live ones wait with blocking reads, and resume
+ * after a failover. The offsets of a tag are a {@link Sequence} without gaps, in the order of
+ * commits.
  *
  * <pre>{@code
  * PersistenceQuery.get(system).getReadJournalFor(MemdiReadJournal.class, MemdiReadJournal.ID)

@@ -15,7 +15,7 @@ import org.apache.pekko.stream.OverflowStrategy;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.stream.javadsl.SourceQueueWithComplete;
 
-/** Sources of Pekko Streams, with back pressure. They go on after a failover. */
+/** Sources of Pekko Streams, with back pressure. They resume after a failover. */
 public final class MemdiSources {
   private static final int BUFFER = 16;
 
@@ -63,7 +63,7 @@ public final class MemdiSources {
         });
   }
 
-  /** Blocks the thread of the watch until the stream has room, or has ended. */
+  /** Blocks the thread of the watch until the stream has buffer space, or has ended. */
   private static void offer(WatchEvent event, SourceQueueWithComplete<WatchEvent> queue) {
     queue.offer(event).handle((_, _) -> true).toCompletableFuture().join();
   }

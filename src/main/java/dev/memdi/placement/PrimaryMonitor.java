@@ -38,7 +38,7 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 /**
  * Keeps a node's {@link Primary} and its {@link LeaderPreference} current. The monitor on the
  * catalog's leader writes what {@link PrimaryPlan} decides. A hand-over is written by the node that
- * was asked for it.
+ * received the request for it.
  *
  * <p>Monitors also send each new record to each other. So a node learns of a change at once, even
  * if its replica of the catalog is behind, or if it still waits for the answer of a dead one.

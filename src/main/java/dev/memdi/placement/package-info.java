@@ -1,8 +1,8 @@
 /**
- * Moves replicas to where there is room. {@link dev.memdi.placement.Balancer} runs on every node.
- * The one whose node leads the catalog's shard asks the others what they hold, has {@link
- * dev.memdi.placement.core.PlacementPlan} decide, and writes the decision to the catalog. The
- * leaders of the shards carry it out.
+ * Moves replicas to where there is free capacity. {@link dev.memdi.placement.Balancer} runs on
+ * every node. The one whose node leads the catalog's shard asks the others what they hold, has
+ * {@link dev.memdi.placement.core.PlacementPlan} decide, and writes the decision to the catalog.
+ * The leaders of the shards carry it out.
  *
  * <pre>
  *   Balancer ── Describe ──► Balancer of each node ── Described ──► Balancer

@@ -127,8 +127,8 @@ final class BackPressure {
   }
 
   /**
-   * Once there is room again, returns a heartbeat that the core rejects. That makes the leader send
-   * the ignored entries at once.
+   * Once there is free memory again, returns a heartbeat that the core rejects. That makes the
+   * leader send the ignored entries at once.
    */
   Optional<Input.Received> takeReminder() {
     if (reminder == null || entries.bytes() > mostEntries() / 2 || isDeltaFull()) {
@@ -144,7 +144,9 @@ final class BackPressure {
     return core.commit() < leaderCommit;
   }
 
-  /** Whether one entry has made the delta huge, and its flush has gone on since the last call. */
+  /**
+   * Whether one entry has made the delta huge, and its flush has progressed since the last call.
+   */
   boolean takeProgressOfHugeFlush() {
     long before = progress;
     progress = environment.stores().map(ReplicaStores::progress).orElse(0L);

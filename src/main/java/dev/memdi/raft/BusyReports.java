@@ -11,11 +11,11 @@ import java.util.concurrent.Executor;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * Reports to the edges that a replica's store runs a long command. They then wait, and repeat
- * nothing. A replica that is cut off from its shard reports nothing, so their requests time out.
+ * Reports to the edges that a replica's store runs a long command. They then wait, and do not
+ * retry. A replica that is cut off from its shard reports nothing, so their requests time out.
  */
 final class BusyReports {
-  /** An edge with a request under way repeats it within this time, unless it gets reports. */
+  /** An edge with a request in flight retries it within this time, unless it gets reports. */
   private static final long REMEMBERED_NANOS = 10_000_000_000L;
 
   private final ReplicaEnvironment environment;

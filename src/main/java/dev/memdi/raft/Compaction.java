@@ -31,7 +31,7 @@ final class Compaction {
   private static final int PATIENCE = 5;
 
   private long lastLarge; // the index of the last committed large entry
-  private long lastAsked; // a snapshot on its way to followers may delay the compaction
+  private long lastAsked; // a snapshot in flight to followers may delay the compaction
 
   void committed(Entry entry) {
     lastLarge = entry.bytes() > LARGE_ENTRY ? entry.last() : lastLarge;

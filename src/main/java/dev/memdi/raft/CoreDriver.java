@@ -170,7 +170,7 @@ final class CoreDriver {
     }
   }
 
-  /** The store or a worker has done some work, so what waited for that may go on. */
+  /** The store or a worker has done some work, so what waited for that may proceed. */
   void resume() {
     pressure.takeReminder().ifPresent(this::step);
     if (retention.spills()) {
@@ -180,7 +180,7 @@ final class CoreDriver {
     }
   }
 
-  /** Tells the core of the large messages that are on their way. Returns whether there are any. */
+  /** Tells the core of the large messages that are in flight. Returns whether there are any. */
   boolean noteTransfers() {
     boolean any = false;
     if (core.role() instanceof Role.Leader leader) {
@@ -580,7 +580,7 @@ final class CoreDriver {
     }
   }
 
-  /** A repeated request gets no second copy of a large page that is on its way. */
+  /** A retried request gets no duplicate of a large page that is in flight. */
   void readLog(Replicator.ReadLog request) {
     if (core.isLeader() && environment.sender().bytesUnderWay(request.replyTo()) == 0) {
       LogPage page = readers.read(request, core, environment.clock().nanos());

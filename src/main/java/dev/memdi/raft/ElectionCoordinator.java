@@ -169,8 +169,8 @@ public final class ElectionCoordinator extends AbstractBehavior<ElectionCoordina
       case CampaignNow now -> replicator.tell(new Replicator.BeginTerm(now.term(), true));
       case Candidate request -> {
         // A leader may have been heard since the request: the campaign is over then. Restarting it
-        // without a retry timer would keep it under way forever, and every later suspicion would be
-        // ignored.
+        // without a retry timer would keep it in progress forever, and every later suspicion would
+        // be ignored.
         if (campaign instanceof Campaign.Preparing) {
           majorityLoss.heard(self.id(), request.logComplete());
           missingLeader.voters(request.configuration());

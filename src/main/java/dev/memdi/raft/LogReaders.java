@@ -11,7 +11,7 @@ import java.util.SequencedMap;
 
 /**
  * Gives a leader's committed entries to archivers. It remembers how far each has read, so that
- * compaction spares its next entries while there is room. No write waits for a reader.
+ * compaction spares its next entries while there is free memory. No write waits for a reader.
  */
 final class LogReaders {
   private static final int MOST_READERS = 4;

@@ -34,10 +34,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The retention of a leader with a storage engine. A copy of its shard may take hours, and the heap
- * can't hold the writes of that time. So they are spilled to a {@link SpillStore}, and sent from
- * there. To the core, the receiver installs a snapshot until it has reached the log in the heap.
- * Only committed entries are spilled, so these appends are those that the core would have sent.
+ * The retention of a leader with a storage engine. A snapshot transfer of its shard may take hours,
+ * and the heap can't hold the writes of that time. So they are spilled to a {@link SpillStore}, and
+ * sent from there. To the core, the receiver installs a snapshot until it has reached the log in
+ * the heap. Only committed entries are spilled, so these appends are those that the core would have
+ * sent.
  *
  * <p>Writes get half of the bytes that such a member acknowledges, so that it catches up.
  */
@@ -213,7 +214,7 @@ final class LogSpill implements EntryRetention {
         leader.snapshot() instanceof Role.SnapshotState.Ready ready
             ? ready.base().index()
             : Long.MAX_VALUE;
-    // Only a spill that is under way waits for a silent member.
+    // Only a spill that is in progress waits for a silent member.
     long patience =
         spill == null ? core.parameters().quorumNanos() : core.parameters().storingNanos();
     for (Progress member : leader.peers().values()) {

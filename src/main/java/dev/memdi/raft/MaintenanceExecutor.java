@@ -78,7 +78,7 @@ final class MaintenanceExecutor {
 
   /**
    * The winner of a shard's first term waits until it sees the other initial voters. If one of them
-   * never appears, the next term goes on without it.
+   * never appears, the next term continues without it.
    */
   void becomeLeader(Replicator.BecomeLeader won) {
     boolean waits = won.term() == 1 && skips.awaitsInitialVoters(core().log());

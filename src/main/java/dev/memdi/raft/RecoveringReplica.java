@@ -27,7 +27,7 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 /**
  * Reads a replica's log, and continues as a {@link BlankReplica} or an {@link ActiveReplica}. It
  * sends nothing to other nodes in the meantime. If the log can't be read or written, it tries again
- * later, because a full disk may have room again.
+ * later, because a full disk may have free space again.
  *
  * <pre>
  *   RecoveringReplica ── empty log ──► BlankReplica ── created, invited ──► ActiveReplica

@@ -18,7 +18,7 @@ import org.apache.pekko.actor.typed.ActorRef;
  * @param discard restarts the replica without its data
  * @param logFailed restarts the replica with the data on disk
  * @param flushes waits for a storage engine; empty if the table is in memory
- * @param transfers reads and writes the chunks of snapshots. A long flush must not hold it up
+ * @param transfers reads and writes the chunks of snapshots. A long flush must not block it
  */
 record ReplicaActors(
     Optional<ActorRef<DurableLog.Command<LogEvent>>> log,

@@ -29,7 +29,7 @@ import org.slf4j.Logger;
 
 /** The state that all stages of a replica share and pass on. */
 final class ReplicaContext {
-  /** The pause before a failed operation on the log is repeated. */
+  /** The pause before a failed operation on the log is retried. */
   static final Duration PAUSE = Duration.ofSeconds(1);
 
   /** How often a stage checks whether the actors of the earlier stage have stopped. */
@@ -236,7 +236,7 @@ final class ReplicaContext {
         read.replyTo().tell(new Changes(shard, read.from(), 0, false, List.of()));
         yield Behaviors.same();
       }
-      case ShardReplica.AwaitKeys _ -> Behaviors.same(); // its sender repeats it
+      case ShardReplica.AwaitKeys _ -> Behaviors.same(); // its sender retries it
       case ShardReplica.StepAside aside -> Behaviors.stopped();
       case ShardReplica.Drop drop -> DroppedReplica.begin(this);
       case ShardReplica.Settle settle -> {

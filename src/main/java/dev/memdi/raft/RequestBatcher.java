@@ -39,8 +39,8 @@ import org.apache.pekko.actor.typed.javadsl.ActorContext;
 
 /**
  * Collects the requests of edges while the replica is busy, and passes them to its core as one
- * step. Writes that have no room yet wait in their order: see {@link BackPressure} and {@link
- * ShardPressure}. Under load, they also wait for the next {@link GroupCommit}.
+ * step. Writes that do not fit into memory yet wait in their order: see {@link BackPressure} and
+ * {@link ShardPressure}. Under load, they also wait for the next {@link GroupCommit}.
  */
 final class RequestBatcher {
   /** An open snapshot may double the memory of the table, if every key changes meanwhile. */
@@ -68,7 +68,7 @@ final class RequestBatcher {
   private final RequestCounter requests;
   private final BackPressure pressure;
   private final ShardPressure eviction;
-  private final Deque<Delayed> delayed = new ArrayDeque<>(); // until eviction has made room
+  private final Deque<Delayed> delayed = new ArrayDeque<>(); // until eviction has freed memory
   private final AskedFollowers followers = new AskedFollowers();
   private final GroupCommit.Member group;
   private boolean lingers; // its writes wait for the next group
@@ -168,7 +168,9 @@ final class RequestBatcher {
         : markIfLittleRoom(write);
   }
 
-  /** Tells the waiting edges that large entries move, so that they repeat nothing and wait on. */
+  /**
+   * Tells the waiting edges that large entries move, so that they keep waiting and do not retry.
+   */
   void reportLargeEntries(boolean areInTransit) {
     long now = environment.clock().nanos();
     long bytes = core().isLeader() ? core().log().bytesAfter(core().commit()) : 0;
@@ -227,8 +229,8 @@ final class RequestBatcher {
   }
 
   /**
-   * A leader judges room by its own table. So it must have applied a write before its client sends
-   * the next, and no follower may answer.
+   * A leader measures free memory by its own table. So it must have applied a write before its
+   * client sends the next, and no follower may answer.
    */
   private boolean isRoomLimited() {
     return environment.use().limitsData()
@@ -237,7 +239,7 @@ final class RequestBatcher {
   }
 
   private Replicator.Write markIfNoRoom(Replicator.Write asked) {
-    // operators need the catalog to make room: to add a node, or to move or drop data
+    // operators need the catalog to gain capacity: to add a node, or to move or drop data
     WriteBounds.Room room =
         shard < Keyspaces.SYSTEM_SHARD
             ? environment.memory().roomInLog(shard)
@@ -262,9 +264,9 @@ final class RequestBatcher {
   }
 
   /**
-   * When there is no room, writes that add data are rejected as they are applied, by an entry in
-   * the log, so that every replica does the same. The result is not known before, so {@code
-   * ack=leader} does not apply.
+   * When there is no free memory, writes that add data are rejected as they are applied, by an
+   * entry in the log, so that every replica does the same. The result is not known before, so
+   * {@code ack=leader} does not apply.
    */
   private static Replicator.Write markNoRoom(WriteBounds.Room room, Replicator.Write asked) {
     return new Replicator.Write(
@@ -356,7 +358,7 @@ final class RequestBatcher {
             : Props.empty());
   }
 
-  /** A learner passes the reads on. If it knows no leader, their session repeats them. */
+  /** A learner passes the reads on. If it knows no leader, their session retries them. */
   void readLocal(Replicator.ReadLocal read) {
     if (driver.readPermit().servesLocalReads()) {
       readHere(read);
@@ -387,7 +389,7 @@ final class RequestBatcher {
     pressure.reads.sent(OperationSize.ofReads(read.reads()));
   }
 
-  /** Lets writes that were held back go on, if there is room or no leadership any more. */
+  /** Lets writes that were held back proceed, if there is free memory or no leadership any more. */
   void resume() {
     if (writes.takeRelease(core().commit())) {
       driver.step(new Input.AnnounceCommit()); // the coordinator reads the replica on its node

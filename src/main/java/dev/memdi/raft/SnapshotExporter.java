@@ -205,7 +205,7 @@ public final class SnapshotExporter extends AbstractBehavior<SnapshotExporter.Co
     return this;
   }
 
-  /** Answers a request for a position or a chunk's number, unless its first copy is on its way. */
+  /** Answers a request for a position or a chunk's number, unless the same answer is in flight. */
   private Behavior<Command> answer(
       long position, ActorRef<Reply> replyTo, Consumer<ShardSnapshot> reader) {
     if (position == lastPosition && sender.bytesUnderWay(replyTo) > 0) {

@@ -108,7 +108,7 @@ final class WriteQueue {
     return waitingWrites;
   }
 
-  /** Whether the waiting writes neither wait for a {@link GroupCommit}, nor hold one up. */
+  /** Whether the waiting writes neither wait for a {@link GroupCommit}, nor delay one. */
   boolean areUrgent() {
     return waitingBytes >= FULL_BYTES || ackedByLeader > 0;
   }
@@ -177,7 +177,7 @@ final class WriteQueue {
         mayLockUntil = entry.last();
         releaseAt = isRelease(burst) ? entry.last() : releaseAt;
       } else if (BurstEncoder.isEvict(burst)) {
-        releaseAt = entry.last(); // the leaders of other shards must see that there is room
+        releaseAt = entry.last(); // the leaders of other shards must see that there is free memory
       } else if (next.write().isPresent() && !mayBeLocked()) {
         acknowledgeAtOnce(next.write().get(), index);
       }
@@ -191,7 +191,7 @@ final class WriteQueue {
     mayLockUntil = lastIndex;
   }
 
-  /** A write that meets a lock must be repeated, and an edge that has its answer would not. */
+  /** A write that meets a lock must be retried, and an edge that has its answer would not. */
   private boolean mayBeLocked() {
     return table.appliedIndex() < mayLockUntil || table.delaysAcks();
   }

@@ -13,7 +13,9 @@ import java.util.Map;
 public final class PieceCommands {
   private PieceCommands() {}
 
-  /** The words of each command, in order. A collection must not exist before its first piece. */
+  /**
+   * The arguments of each command, in order. A collection must not exist before its first piece.
+   */
   public static List<List<Bytes>> of(Bytes key, Piece piece) {
     return switch (piece) {
       case Piece.Text text -> List.of(words(text.isFirst() ? "SET" : "APPEND", key, text.bytes()));
@@ -55,7 +57,7 @@ public final class PieceCommands {
     return commands;
   }
 
-  /** The words of a command, from bytes, texts, numbers and lists of these. */
+  /** The arguments of a command, from bytes, texts, numbers and lists of these. */
   public static List<Bytes> words(Object... parts) {
     List<Bytes> words = new ArrayList<>(parts.length);
     append(words, parts);

@@ -23,7 +23,7 @@ public interface RdbListener {
   /** The code of a library of functions. */
   default void library(Bytes code) throws IOException {}
 
-  /** The reader has skipped a key of a type that memdi lacks. It goes on if this returns. */
+  /** The reader has skipped a key of a type that memdi lacks. It continues if this returns. */
   default void unsupported(RdbException why) throws IOException {
     throw why;
   }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class RdbOutput implements Closeable {
   private static final int MOST_BUFFERED = 1 << 20;
 
-  /** Room for a footer behind a large value, so that it is not copied again. */
+  /** Space for a footer behind a large value, so that it is not copied again. */
   private static final int SPARE = 64;
 
   private final @Nullable FileChannel file; // null if all stays in memory
@@ -97,7 +97,7 @@ final class RdbOutput implements Closeable {
     put(string.array());
   }
 
-  /** Leaves room for a number that is not known yet. Returns its position for {@link #fillIn}. */
+  /** Leaves space for a number that is not known yet. Returns its position for {@link #fillIn}. */
   long reserveNumber() throws IOException {
     put(Codes.LENGTH_64);
     put(new byte[Long.BYTES]);

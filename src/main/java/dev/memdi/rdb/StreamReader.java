@@ -131,7 +131,7 @@ final class StreamReader {
     owned.flush();
   }
 
-  /** Skips what Redis keeps to detect repeated calls of {@code XADD … IDMP}. */
+  /** Skips what Redis keeps to detect duplicate calls of {@code XADD … IDMP}. */
   private void skipProducers() throws IOException {
     in.skipNumbers(2); // how long and how many are kept
     for (long producers = in.length(); producers > 0; producers--) {

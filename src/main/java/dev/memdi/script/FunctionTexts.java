@@ -70,7 +70,7 @@ final class FunctionTexts {
     return hash.all(LIBRARY).stream().flatMap(name -> ofSha(hash, name.value()).stream()).toList();
   }
 
-  /** Throws {@link CommandException} if a name is taken, or if there is no room. */
+  /** Throws {@link CommandException} if a name is taken, or if there is no space. */
   void load(ScriptKeys keys, FunctionLibrary library, boolean replaces) {
     ReservedHash hash = own(keys, 0);
     Optional<FunctionLibrary> old = library(hash, LIBRARY, library.name());
@@ -90,7 +90,7 @@ final class FunctionTexts {
               + OwnRefusals.TOO_MANY_LIBRARIES);
     }
     List<Element> fields = fields(library);
-    hash.put(fields); // only the first write of a run needs room
+    hash.put(fields); // only the first write of a run needs free memory
     if (old.isPresent()) {
       List<Bytes> stale = new ArrayList<>(names(fields(old.get())));
       stale.removeAll(Set.copyOf(names(fields)));

@@ -195,7 +195,7 @@ public final class LuaScripts {
       ReplyValue reply;
       try {
         Object result = body.run(run);
-        if (result instanceof ReplyValue ofCommand) { // the asked node counts it
+        if (result instanceof ReplyValue ofCommand) { // the requesting node counts it
           return new Outcome.Done(new Result.Replied(ofCommand), new Assurance.Linearizable());
         }
         reply = new ScriptReplies(lua, run.isResp3, mostBytes).of(LuaValues.first(result));

@@ -69,7 +69,7 @@ record ReservedHash(ScriptKeys keys, Key key) {
         keys.run(new Step.Inspect(new Operation.Elements(key, CollectionType.HASH, query))));
   }
 
-  /** Throws if there is no room. */
+  /** Throws if there is no space. */
   void put(List<Element> fields) {
     var _ = new StepAnswers(keys.run(step(new ElementEdit.Put(fields, true)))).result(0);
   }

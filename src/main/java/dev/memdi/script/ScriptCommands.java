@@ -105,7 +105,7 @@ final class ScriptCommands {
     return outsideShards(run, row, words, handler);
   }
 
-  /** For {@code acl_check_cmd}. Words that name no key need no right. */
+  /** For {@code acl_check_cmd}. Arguments that name no key need no permission. */
   static boolean isAllowed(ScriptRun run, List<Bytes> words) {
     run.lua.step(100);
     CommandInfo row = find(run, words);
@@ -240,7 +240,7 @@ final class ScriptCommands {
     return prefixes.isEmpty() ? Optional.of(new Denial(verb, Bytes.utf8("*"))) : Optional.empty();
   }
 
-  /** Counts a command, and checks its number of words and the user's right to it. */
+  /** Counts a command, and checks its number of arguments and the user's permission to run it. */
   private static ScriptTally.Calls admit(ScriptRun run, CommandInfo row, List<Bytes> words) {
     String name = row.name();
     ScriptTally.Calls calls = run.tally.tried(name);
@@ -292,7 +292,8 @@ final class ScriptCommands {
   }
 
   /**
-   * A script does not carry the right {@code status}, so the right to all keys stands in for it.
+   * A script does not carry the permission {@code status}, so the permission to all keys stands in
+   * for it.
    */
   private static ReplyValue info(ScriptRun run, Words in) {
     run.lua.step(STEPS_OF_INFO);

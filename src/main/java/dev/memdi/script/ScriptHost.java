@@ -48,7 +48,7 @@ public interface ScriptHost {
     return List.of();
   }
 
-  /** Has {@link #whenShared} wait for all that this node has sent, such as a cursor. */
+  /** Makes {@link #whenShared} wait for all that this node has sent, such as a cursor. */
   default void awaitPeers() {}
 
   /** Runs {@code then} when other nodes have the messages and cursors of committed scripts. */

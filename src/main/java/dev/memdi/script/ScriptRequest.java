@@ -15,7 +15,7 @@ public record ScriptRequest(
     long epochMillis,
     long seed,
     ScriptRights rights) {
-  /** From the words of {@code EVAL} or its kin. Throws {@link CommandException}. */
+  /** From the arguments of {@code EVAL} or its kin. Throws {@link CommandException}. */
   public static ScriptRequest of(
       List<Bytes> words, int database, long epochMillis, long seed, ScriptRights rights) {
     String name = Words.lower(words.getFirst());

@@ -169,7 +169,9 @@ final class ScriptRun {
     }
   }
 
-  /** This node logs a flush too: the report is lost if the asked node gets no answer in time. */
+  /**
+   * This node logs a flush too: the report is lost if the requesting node gets no answer in time.
+   */
   void flushed(String command) {
     audit.flushed(command, database);
     if (!hasFlushed) {

@@ -42,7 +42,7 @@ final class ScriptTally {
     errors.merge(code(line), 1, Integer::sum);
   }
 
-  /** The asked node counts an error that the script passes on as its reply. */
+  /** The requesting node counts an error that the script passes on as its reply. */
   void replied(ReplyValue reply) {
     if (lastError != null
         && reply instanceof ReplyValue.Failure(String line)

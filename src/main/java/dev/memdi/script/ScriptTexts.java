@@ -65,7 +65,7 @@ final class ScriptTexts {
     return epochMillis - renewedAt > RENEWAL_MILLIS;
   }
 
-  /** Keeps a script until a flush; returns false if there is no room. */
+  /** Keeps a script until a flush; returns false if there is no space. */
   boolean load(ScriptKeys keys, CompiledScript script, long epochMillis) {
     ReservedHash hash = new ReservedHash(keys, ScriptCommand.LOADED);
     try {
@@ -93,7 +93,7 @@ final class ScriptTexts {
     hash.edit(new ElementEdit.Retime(Optional.of(TTL)));
   }
 
-  /** Makes room for a text, and drops those whose TTL has ended. */
+  /** Makes space for a text, and drops those whose TTL has ended. */
   private static void evict(ReservedHash hash, long neededBytes, long epochMillis) {
     List<Element> uses = hash.all(USE);
     uses.sort(Comparator.comparingLong(use -> -timeOf(use.value())));

@@ -97,8 +97,8 @@ public final class BatchExecutor {
   }
 
   /**
-   * Makes the next request ask for a {@linkplain CommandMemory#turn turn} if it needs much memory.
-   * A script must not, since it would get that refusal as an error.
+   * Makes the next request ask for a {@linkplain CommandMemory#turn reservation} if it needs much
+   * memory. A script must not, since it would get that refusal as an error.
    */
   public void nextMayNeedTurn(int requestBytes) {
     executor.transaction().memory().setRequestBytes(requestBytes);

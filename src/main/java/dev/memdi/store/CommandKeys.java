@@ -38,7 +38,9 @@ final class CommandKeys implements Keys {
    */
   static final long MOST_WORK = 400_000;
 
-  /** A command may do more work for each of its words, since the size of requests is bounded. */
+  /**
+   * A command may do more work for each of its arguments, since the size of requests is bounded.
+   */
   private static final int WORK_PER_WORD = 16;
 
   private static final int BYTES_PER_UNIT = 256;

@@ -31,7 +31,8 @@ final class CommandMemory {
   private static final long LARGE = 4 << 20;
   private static final int LARGE_PART = 16;
 
-  // Without a turn, a write may use between these parts of its limit, and a multiple of its size.
+  // Without a reservation, a write may use between these parts of its limit, and a multiple of its
+  // size.
   private static final int MOST_WITHOUT_TURN = 64;
   private static final int LEAST_WITHOUT_TURN = 2048;
   private static final int PER_LOGGED_BYTE = 64;
@@ -48,8 +49,8 @@ final class CommandMemory {
   }
 
   /**
-   * The memory for a write without a turn. A node gives a smaller allowance the more writes wait,
-   * so these can't fill the heap together. One that brings its data is not sent twice.
+   * The memory for a write without a reservation. A node gives a smaller allowance the more writes
+   * wait, so these can't fill the heap together. One that brings its data is not sent twice.
    */
   static long withoutTurn(WriteBounds bounds, long allowance, int loggedBytes) {
     long limit = bounds.memory();

@@ -60,7 +60,7 @@ final class EntryAnswers implements StateMachine.OutcomeListener {
     entry = null;
     if (heldBy.isPresent() && !heldBy.equals(lockedBy())) {
       heldBy = Optional.empty();
-      heldWrites.propose(proposer); // before the coordinator learns that it may go on
+      heldWrites.propose(proposer); // before the coordinator learns that it may proceed
     }
   }
 

@@ -178,7 +178,7 @@ final class History {
   }
 
   /**
-   * A watch may lag by as many bytes of values as the history has room for. Otherwise each small
+   * A watch may lag by as many bytes of values as the history has space for. Otherwise each small
    * change of a long string would put a slow watch further behind, and it would never get a gap.
    */
   private long firstWithValues(Bytes prefix, long from) {

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Moves a store's long work off the event loop: a long command, a large entry, or the replay of a
- * log. So heartbeats, elections and other shards go on meanwhile.
+ * log. So heartbeats, elections and other shards continue meanwhile.
  *
  * <p>Each run begins on the store's thread with a {@link LoopBudget}. If that is not enough, the
  * store lends its state to a child actor, which continues the run. The store touches nothing until
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * closed under a run.
  */
 final class LongRuns {
-  /** An edge gets its first report before it would repeat a request. */
+  /** An edge gets its first report before it would retry a request. */
   private static final Duration REPORT_EVERY = Duration.ofMillis(200);
 
   private final ActorContext<Store.Command> context;

@@ -123,7 +123,7 @@ public final class LoopBudget {
    */
   void awaitTurn() {
     if (hasTurn || left > Long.MAX_VALUE / 2) {
-      return; // without a limit, nothing may interrupt the run or hold it up
+      return; // without a limit, nothing may interrupt the run or block it
     }
     if (onLoop) {
       throw new Exceeded();

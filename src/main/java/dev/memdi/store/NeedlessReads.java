@@ -11,14 +11,17 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * Finds the reads for which no edge waits: copies of a slow read that has its answer, and reads
+ * Finds the reads for which no edge waits: duplicates of a slow read that has its answer, and reads
  * that their edge has given up. Running them would keep a slow shard slow for good.
  */
 final class NeedlessReads {
-  /** An edge repeats no read whose answer takes less. */
+  /** An edge retries no read whose answer takes less. */
   static final long SLOW_NANOS = 100_000_000;
 
-  /** A copy that arrives this soon after the answer has crossed it. A later one replaces a loss. */
+  /**
+   * A duplicate that arrives this soon after the answer has crossed it. A later one replaces a
+   * loss.
+   */
   private static final long CROSSING_NANOS = 1_000_000_000;
 
   private record ReadId(ActorRef<Answers> edge, long sequence) {
@@ -27,7 +30,7 @@ final class NeedlessReads {
     }
   }
 
-  /** {@code allowance} is the largest one with which a copy would get the same outcome. */
+  /** {@code allowance} is the largest one with which a duplicate would get the same outcome. */
   private record Answered(long nanos, long allowance) {}
 
   private final LinkedHashMap<ReadId, Answered> answered = new LinkedHashMap<>();
@@ -64,7 +67,7 @@ final class NeedlessReads {
         || (first != null && Allowance.of(read.sequence()) <= first.allowance);
   }
 
-  /** A read has its outcome, and was slow enough to have copies. */
+  /** A read has its outcome, and was slow enough to have duplicates. */
   void answered(ActorRef<Answers> edge, NumberedRead read, Outcome outcome, long now) {
     boolean needsRoom = Allowance.excess(outcome) != null;
     long allowance = needsRoom ? Allowance.of(read.sequence()) : Allowance.ANY;

@@ -33,7 +33,7 @@ public final class PublishedTable {
   /** A larger answer comes from the store, since its reader may have to wait for memory. */
   public static final int LARGE_ANSWER = 64 << 10;
 
-  /** Copying a larger value would hold up the reader's thread. */
+  /** Copying a larger value would block the reader's thread. */
   private static final int LARGEST_VALUE = 1 << 20;
 
   static final long NO_REPLAY = Long.MAX_VALUE;

@@ -128,7 +128,7 @@ final class ReadExecutor {
         });
   }
 
-  /** Handles reads in their order. After an interruption, it goes on with the same read. */
+  /** Handles reads in their order. After an interruption, it continues with the same read. */
   private final class InTurn<T> implements Runnable {
     private final List<T> reads;
     private final Consumer<T> handler;
@@ -153,7 +153,7 @@ final class ReadExecutor {
     return waiting.stream().map(Waiting::replyTo);
   }
 
-  /** Has the keys removed for which reads wait. */
+  /** Requests the removal of the keys for which reads wait. */
   void hurry() {
     if (latest != Long.MIN_VALUE) {
       expiry.hurry(latest);
@@ -191,7 +191,9 @@ final class ReadExecutor {
     }
   }
 
-  /** A read that was neither late nor long can't have a copy, unless it has waited for a disk. */
+  /**
+   * A read that was neither late nor long can't have a duplicate, unless it has waited for a disk.
+   */
   private void answer(
       ActorRef<Answers> replyTo, NumberedRead one, Outcome outcome, long arrived, boolean late) {
     replies.add(replyTo, one.sequence(), outcome);

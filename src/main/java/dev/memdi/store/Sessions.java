@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes repeated operations harmless (thesis §6.3): keeps the outcomes that an edge may still ask
+ * Makes retried operations harmless (thesis §6.3): keeps the outcomes that an edge may still ask
  * for. An edge is one incarnation of a node or a {@linkplain ClientSession session of a client}.
  * Part of the replicated state.
  */
@@ -58,8 +58,8 @@ final class Sessions {
   }
 
   /**
-   * The most bytes of outcomes that are kept for clients, which choose their own floors. Replicas
-   * may differ in what they have dropped, since no key depends on it.
+   * The maximum number of bytes of outcomes that are kept for clients, which choose their own
+   * floors. Replicas may differ in what they have dropped, since no key depends on it.
    */
   private static final long MOST_BYTES = 32 << 20;
 
@@ -115,7 +115,7 @@ final class Sessions {
     Outcome outcome = apply.get();
     if (ClientSession.is(incarnation)
         && (Allowance.excess(outcome) != null || Freeze.isPaused(outcome))) {
-      return outcome; // the edge has no other number with which it could repeat the write
+      return outcome; // the edge has no other number with which it could retry the write
     }
     if (rules.keepsRefusals() || !(outcome instanceof Outcome.Refused)) {
       keep(incarnation, session, sequence, outcome);

@@ -258,7 +258,7 @@ public final class StateMachine implements WaitedKeys.Source {
     participant.restore(Freeze.NONE);
   }
 
-  /** Grows whenever a batch goes on with its work and keeps its lock. It is not replicated. */
+  /** Grows whenever a batch makes progress and keeps its lock. It is not replicated. */
   public long lockProgress() {
     return participant.lockProgress();
   }

@@ -61,7 +61,8 @@ final class StepExecutor {
    * All answers together have to fit in one message, and so do all written values. If the write is
    * refused halfway, the caller undoes its changes.
    *
-   * @param whole false for the log entries of earlier releases, which went on after an own refusal
+   * @param whole false for the log entries of earlier releases, which continued after an own
+   *     refusal
    * @param allowance for the answers of the steps, apart from small ones; also see {@link
    *     CommandMemory#turn}
    */
@@ -90,7 +91,7 @@ final class StepExecutor {
           };
       if (result instanceof Result.Failed(Refusal.TooLarge(String what, long needed, _))
           && what.equals(Refusal.TooLarge.MEMORY)) {
-        if (needed <= transaction.memory().limit()) { // it has only lacked a turn
+        if (needed <= transaction.memory().limit()) { // it has only lacked a reservation
           long turn = CommandMemory.turn(transaction.bounds());
           return new Outcome.Refused(Allowance.refusal(turn, allowance));
         }
@@ -132,7 +133,7 @@ final class StepExecutor {
         || (whole && OwnRefusals.contains(ofStep));
   }
 
-  /** Consumers must go on while memory is full, although a group notes what they have read. */
+  /** Consumers must continue while memory is full, although a group notes what they have read. */
   private Outcome withRoom(Step step, Outcome outcome, int since) {
     if (step instanceof Step.Script) {
       return outcome; // its steps were checked

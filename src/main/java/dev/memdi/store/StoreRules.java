@@ -12,12 +12,12 @@ import dev.memdi.table.StoredValue;
 public interface StoreRules extends CommitRules {
   StoreRules SOUND = new StoreRules() {};
 
-  /** A repeated sequence number is answered with its stored outcome and not applied again. */
+  /** A duplicate sequence number is answered with its stored outcome and not applied again. */
   default boolean answersRepeatsFromStored(Outcome kept) {
     return true;
   }
 
-  /** A refusal is an outcome like any other: it is stored, and returned again if repeated. */
+  /** A refusal is an outcome like any other: it is stored, and returned again if retried. */
   default boolean keepsRefusals() {
     return true;
   }
@@ -38,14 +38,14 @@ public interface StoreRules extends CommitRules {
   }
 
   /**
-   * A session that is forgotten is closed: what is still under way is not taken for a first try.
+   * A session that is forgotten is closed: what is still in flight is not taken for a first try.
    */
   default boolean closesForgotten() {
     return true;
   }
 
   /**
-   * Sessions are part of a snapshot, so a replica that was built from one recognises repeated
+   * Sessions are part of a snapshot, so a replica that was built from one recognises retried
    * commands.
    */
   default boolean snapshotsIncludeSessions() {
@@ -95,12 +95,12 @@ public interface StoreRules extends CommitRules {
     return true;
   }
 
-  /** The edges learn of a long run, so that they wait and repeat nothing. */
+  /** The edges learn of a long run, so that they wait and do not retry. */
   default boolean reportsLongRuns() {
     return true;
   }
 
-  /** A copy of a slow read does not run again. */
+  /** A duplicate of a slow read does not run again. */
   default boolean dropsCopiesOfReads() {
     return true;
   }

@@ -53,7 +53,7 @@ final class StringWriter {
 
   /**
    * Whether a string of that length may go into pieces. They take more than one array, so without
-   * room, a whole string stays whole unless it grows.
+   * free memory, a whole string stays whole unless it grows.
    */
   boolean maySplit(@Nullable StoredValue before, long length) {
     boolean fitsWhole = before != null && !before.hasElements() && length <= before.length();

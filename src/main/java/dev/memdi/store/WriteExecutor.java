@@ -33,13 +33,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class WriteExecutor {
   /**
-   * The most keys that one expiry removes. Its removals share a revision, so watches get them in
-   * one piece, and no other write is applied meanwhile. It has to be equal on every replica, so it
-   * is not a setting.
+   * The maximum number of keys that one expiry removes. Its removals share a revision, so watches
+   * get them in one piece, and no other write is applied meanwhile. It has to be equal on every
+   * replica, so it is not a setting.
    */
   static final int MOST_EXPIRED_AT_ONCE = 4096;
 
-  /** The fewest expired fields that one hash loses at once, if it has that many. */
+  /** The minimum number of expired fields that one hash loses at once, if it has that many. */
   private static final int FEWEST_FIELDS = 32;
 
   private static final Outcome NEEDS_COORDINATOR =
@@ -104,7 +104,7 @@ final class WriteExecutor {
 
   /**
    * Removes the keys whose deadline has passed at {@code until}, earliest first, with the revision
-   * {@code atIndex}. Hashes share a limit of as many fields, so none of them holds up a key.
+   * {@code atIndex}. Hashes share a limit of as many fields, so none of them delays a key.
    */
   void expire(long until, long atIndex, Predicate<Key> locked) {
     transaction.begin(WriteBounds.WIDEST, atIndex, until);

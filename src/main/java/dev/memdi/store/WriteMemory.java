@@ -10,7 +10,7 @@ final class WriteMemory {
 
   private final ElementChanges elements;
   private long limit = Long.MAX_VALUE;
-  private long withoutTurn = Long.MAX_VALUE; // a lower limit, until the write has a turn
+  private long withoutTurn = Long.MAX_VALUE; // a lower limit, until the write has a reservation
   private long written;
   private long further; // what it holds beside values and elements
   private int requestBytes = NEEDS_NO_TURN;

@@ -98,7 +98,7 @@ final class WriteTransaction {
     elements.begin(atIndex);
   }
 
-  /** From now on, the state may hold what nodes below the level of commands can't read. */
+  /** From now on, the state may hold what nodes below the feature level of commands can't read. */
   void noteCommands() {
     usesCommands = true;
   }
@@ -498,7 +498,7 @@ final class WriteTransaction {
 
   /**
    * Refuses changes that add data while the memory is full. A TTL takes memory too, but is allowed:
-   * clients use it to make room.
+   * clients use it to free memory.
    *
    * @param since the number of changes before this one
    */
@@ -509,7 +509,9 @@ final class WriteTransaction {
     return growth(since) > 0 ? new Outcome.Refused(bounds.lackOfRoom()) : outcome;
   }
 
-  /** While little room is left, a short command may add no more data than a request could bring. */
+  /**
+   * While little memory is left, a short command may add no more data than a request could bring.
+   */
   Outcome.@Nullable Refused overshoot() {
     long growth = bounds.nearlyFull() && memory.held() > bounds.operation() ? growth(0) : 0;
     return growth <= bounds.operation()

@@ -5,7 +5,7 @@
  *
  * <pre>
  *   Replicator ─ Apply, Read, Install ─► Store ─► StateMachine
- *   edges ◄───── Answers, Changes ─────────┤       ├─ Sessions       outcomes, for repeated writes
+ *   edges ◄───── Answers, Changes ─────────┤       ├─ Sessions       outcomes, for retried writes
  *   log ◄─────── Burst (Expire) ───────────┘       ├─ WriteExecutor  one write, all or nothing
  *                                                  ├─ Participant    locks, for coordinators
  *                                                  ├─ Table          keys, values, collections

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * create, and its readers are not affected by writes.
  */
 public final class BPlusTree implements RankedCells {
-  /** The most that an entry adds to a snapshot besides its key and value. */
+  /** The maximum that an entry adds to a snapshot besides its key and value. */
   static final int OVERHEAD = 32;
 
   /** Visits one entry after the other; returns whether to continue. */

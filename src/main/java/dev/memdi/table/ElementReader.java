@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Answers queries about one part of a collection, from a tree of {@link Elements} or its view. */
 public final class ElementReader {
-  /** The most elements of a sample that one pass over a small collection finds. */
+  /** The maximum number of elements of a sample that one pass over a small collection finds. */
   private static final int SAMPLED_AT_ONCE = 1 << 14;
 
   private final OrderedCells cells;

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  *   key = number of the collection, 8 bytes | part, 1 byte | name of the element
  * </pre>
  *
- * <p>Hashes and sets have one part, {@link #MAIN}. The number leaves room for types that need a
+ * <p>Hashes and sets have one part, {@link #MAIN}. The number leaves space for types that need a
  * second order of the same elements. An element has the revision 0 and no deadline.
  */
 public abstract class Elements {
@@ -163,7 +163,7 @@ public abstract class Elements {
 
   /**
    * The approximate heap size of {@code count} elements with that weight in the tree. Nodes and
-   * spare room add an eighth to small elements. Shared prefixes count in full: how leaves are
+   * spare space add an eighth to small elements. Shared prefixes count in full: how leaves are
    * packed depends on their history, and all replicas must get the same number.
    */
   static long footprint(long weight, long count) {

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * usable that way while the log removes a million of them, a few thousand at a time.
  */
 public final class LiveFields implements OrderedCells {
-  /** The most expired fields that a write steps over under the limits of memdi 0.2. */
+  /** The maximum number of expired fields that a write steps over under the limits of memdi 0.2. */
   public static final int MOST_SKIPPED = 10_000;
 
   /** The refusal of a scan or a sample while there are more. */

@@ -34,7 +34,7 @@ final class PackedLeaf extends TreeNode {
   /** The longest key of a large entry that the array repeats, so that searches skip the cell. */
   private static final int SHORT_KEY = 64;
 
-  /** The room for further entries in a new array. */
+  /** The space for further entries in a new array. */
   private static final int SPARE = 96;
 
   private static final byte[] NOTHING = {};
@@ -163,8 +163,8 @@ final class PackedLeaf extends TreeNode {
 
   /**
    * Skips small entries that are below the key and share no more with it: they share more with the
-   * entry before them, or go on with a lower byte. One comparison covers both, since the processor
-   * would mispredict a branch between them.
+   * entry before them, or continue with a lower byte. One comparison covers both, since the
+   * processor would mispredict a branch between them.
    */
   private int skipLower(int position, int end, int matched, byte following) {
     int bound = matched << Byte.SIZE | (~following & 0xFF);
@@ -584,7 +584,7 @@ final class PackedLeaf extends TreeNode {
     return right;
   }
 
-  /** Gives up all spare room, since this half may never grow again. */
+  /** Gives up all spare space, since this half may never grow again. */
   private void trim() {
     data = Arrays.copyOf(data, used);
     lastAdded = -1;

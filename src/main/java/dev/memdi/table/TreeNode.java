@@ -90,7 +90,7 @@ abstract sealed class TreeNode permits CellNode, PackedLeaf {
   /** The cell by which the parent tells the two halves of a split apart. */
   abstract byte[] separator(int at);
 
-  /** Whether this node has room for all keys of its right neighbour. */
+  /** Whether this node has space for all keys of its right neighbour. */
   abstract boolean fits(TreeNode right);
 
   /** Adds all keys of the right neighbour. Only for the owner. */

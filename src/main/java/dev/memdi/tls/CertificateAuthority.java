@@ -107,7 +107,7 @@ public final class CertificateAuthority {
     issue(name, template(Use.NODE, name, names, lifetime));
   }
 
-  /** Makes the certificate by which a client signs in as {@code user}. */
+  /** Makes the certificate by which a client authenticates as {@code user}. */
   public void issueClient(String user, Duration lifetime) throws IOException {
     issue(user, template(Use.CLIENT, user, List.of(), lifetime));
   }

@@ -76,7 +76,7 @@ final class CertificatePaths {
     extend(List.of(chain.getFirst()));
   }
 
-  /** As OpenSSL does, it goes on from a trusted intermediate CA to a trusted root. */
+  /** As OpenSSL does, it continues from a trusted intermediate CA to a trusted root. */
   private void extend(List<Entry> path) {
     Entry last = path.getLast();
     boolean isTrusted = authorities.contains(last);

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 
 /**
  * The certificates that a node uses now: its own, and perhaps a second one for its clients. Each is
- * replaced for itself, so wrong files of one don't hold up the other. Thread-safe.
+ * replaced for itself, so wrong files of one don't delay the other. Thread-safe.
  */
 final class Certificates {
   private final TlsSettings settings;

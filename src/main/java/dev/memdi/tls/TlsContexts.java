@@ -44,7 +44,7 @@ record TlsContexts(
   /** The bits of the largest curve that BoringSSL accepts, P-384. */
   private static final int LARGEST_CURVE = 384;
 
-  /** A client that has signed in an hour ago shows its certificate again. */
+  /** A client that has authenticated an hour ago shows its certificate again. */
   private static final long SESSION_SECONDS = 3600;
 
   /**

@@ -49,7 +49,7 @@ final class TlsDetector extends ByteToMessageDecoder {
   private @Nullable ScheduledFuture<?> timer;
 
   /**
-   * @param handshakes does the slow parts of handshakes, which would hold up the event loop
+   * @param handshakes does the slow parts of handshakes, which would block the event loop
    * @param refusal the answer to a client without TLS; empty if it is served
    */
   TlsDetector(

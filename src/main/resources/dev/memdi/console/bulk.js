@@ -145,7 +145,7 @@ function enter(own, phase, state) {
 byId('bulk-typed').addEventListener('input', ({ target }) => (byId('bulk-yes').disabled = target.value !== CONFIRMATION));
 byId('bulk-yes').addEventListener('click', () => deleteMatches(job));
 byId('bulk-no').addEventListener('click', () => (job.phase === 'deleting' ? (job.isStopped = true) : dialog.close()));
-dialog.addEventListener('close', () => { // also by Esc: nothing goes on unseen
+dialog.addEventListener('close', () => { // also by Esc: nothing continues unseen
   Object.assign(job, { isStopped: true, phase: 'over' });
   job = undefined;
 });

@@ -42,7 +42,7 @@ export const stop = (node) =>
 export const drain = (node) =>
   submit({
     title: `Drain ${node}?`,
-    text: 'Its replicas move to other nodes, if these have room. It goes on serving clients. You can cancel the drain.',
+    text: 'Its replicas move to other nodes, if these have free capacity. It continues serving clients. You can cancel the drain.',
     action: 'Drain',
     method: 'POST',
     path: `cluster/nodes/${encode(node)}/drain?timeout=15s`,
@@ -60,7 +60,7 @@ export const undrain = (node) =>
 export const remove = (node) =>
   submit({
     title: `Remove ${node} from the cluster?`,
-    text: 'Its replicas move to other nodes, if these have room. Then its process ends for good.',
+    text: 'Its replicas move to other nodes, if these have free capacity. Then its process ends for good.',
     action: 'Remove',
     mustType: node,
     method: 'DELETE',

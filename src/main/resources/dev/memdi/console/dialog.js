@@ -18,7 +18,7 @@ export function confirmed({ title, text, action, mustType = '' }) {
   wanted = mustType;
   typed.value = '';
   byId('dialog-field').hidden = !mustType;
-  say(byId('dialog-label'), `Type ${mustType} to go on`);
+  say(byId('dialog-label'), `Type ${mustType} to continue`);
   compare();
   dialog.returnValue = '';
   dialog.showModal();

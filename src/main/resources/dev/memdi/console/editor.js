@@ -250,7 +250,7 @@ form.addEventListener('submit', (event) => {
 
 byId('delete').addEventListener('click', async () => {
   const asked = open;
-  const { revision } = stored; // the form goes on behind the dialog
+  const { revision } = stored; // the form continues behind the dialog
   const text = `Delete the key ${label(asked.key)} in ${scopeLabel(asked.keyspace)}? This can't be undone.`;
   if (!(await confirmed({ title: 'Delete', text, action: 'Delete' }))) {
     return;

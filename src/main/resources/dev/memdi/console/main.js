@@ -1,4 +1,4 @@
-// The entry point: reads the user's rights, and shows the page that the address names.
+// The entry point: reads the user's permissions, and shows the page that the address names.
 
 import { ask, scopeOf } from './api.js';
 import { byId, element, list, say } from './dom.js';

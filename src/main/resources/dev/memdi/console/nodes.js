@@ -68,7 +68,7 @@ const commands = (node) =>
     ),
   );
 
-/** Says how much is used and, where there is room, of how much. */
+/** Says how much is used and, where there is space, of how much. */
 function fill(cell, { used, limit } = {}) {
   if (!cell.firstChild) {
     cell.append(element('span'), ' ', element('span', { class: 'roomy' }));

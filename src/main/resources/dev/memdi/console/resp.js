@@ -10,7 +10,7 @@ export const readable = (letters) => new TextDecoder().decode(octetsOf(letters))
 const ESCAPES = { n: '\n', r: '\r', t: '\t', b: '\b', a: '\x07' };
 const WORD = /([^ \t\r\n"']*)(?:"((?:[^"\\]|\\.)*)"|'((?:\\'|\\(?!')|[^'\\])*)')?(?=[ \t\r\n]|$)/sy;
 
-/** Returns the words of each line. A word in quotes may have several lines. */
+/** Returns the arguments of each line. An argument in quotes may have several lines. */
 export function split(text) {
   const letters = lettersOf(new TextEncoder().encode(text));
   const lines = [[]];

@@ -1,4 +1,4 @@
-// The user's rights. The page offers only what they allow; the node checks it again in any case.
+// The user's permissions. The page offers only what they allow; the node checks it again in any case.
 
 import { json } from './api.js';
 import { encode } from './names.js';

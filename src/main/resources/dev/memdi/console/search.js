@@ -40,7 +40,7 @@ export function endSearch() {
   byId('search').hidden = true;
 }
 
-/** A search for the largest keys would go on behind another page. */
+/** A search for the largest keys would continue behind another page. */
 export function pauseSearch() {
   if (current?.run) {
     current.run = undefined;
@@ -77,7 +77,7 @@ async function resume(own) {
       prefixes.splice(0, next === undefined ? 1 : 0);
     }
   } catch ({ message }) {
-    trouble = `The search can't go on: ${message}.`;
+    trouble = `The search can't continue: ${message}.`;
   }
   if (isWanted()) {
     own.run = undefined;

@@ -19,7 +19,7 @@ const summariesIn = (docs) =>
     return [[name.toUpperCase().replace('|', ' '), summary], ...summariesIn(subcommands)];
   });
 
-/** A user without the right to COMMAND gets none. */
+/** A user without the permission to COMMAND gets none. */
 export async function loadSuggestions(keyspace) {
   if (summaries.size === 0) {
     const docs = await replyTo(keyspace, ['COMMAND', 'DOCS']).catch(() => []);

@@ -15,7 +15,7 @@ export function bytes(number) {
   return `${three(number)} ${units[unit]}`;
 }
 
-/** A large number that has little room, as in 12k. */
+/** A large number that has little space, as in 12k. */
 export function short(number) {
   if (number < 1000) {
     return whole(number);

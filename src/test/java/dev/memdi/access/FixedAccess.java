@@ -104,7 +104,7 @@ public final class FixedAccess implements Access {
     return this;
   }
 
-  /** What clients may do without signing in; nothing at first. */
+  /** What clients may do without authenticating; nothing at first. */
   public FixedAccess withAnonymous(String... grants) {
     anonymous = new User("", List.of(), grants(grants));
     return this;
@@ -114,7 +114,7 @@ public final class FixedAccess implements Access {
     accounts.remove(name);
   }
 
-  /** Forgets all users and sign-ins. */
+  /** Forgets all users and authentications. */
   public void reset() {
     accounts.clear();
     records.clear();
@@ -163,7 +163,7 @@ public final class FixedAccess implements Access {
     return reloads.get();
   }
 
-  /** How many times a client tried to sign in. */
+  /** How many times a client tried to authenticate. */
   public int signIns() {
     return signIns.get();
   }

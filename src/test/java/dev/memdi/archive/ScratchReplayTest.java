@@ -59,7 +59,7 @@ class ScratchReplayTest {
     assertThat(BackupReader.read(file, (_, _, _) -> {}).keys()).isEqualTo(71);
   }
 
-  /** Commands that are not idempotent show one that is lost or repeated at the move. */
+  /** Commands that are not idempotent show one that is lost or duplicated at the move. */
   @Test
   void keysAreTheSameWhereverTheReplayMovesToDisk() throws IOException {
     var keyspace = new ScriptedKeyspace(new MapStore(), "default");

@@ -130,7 +130,9 @@ class NodeConnectionTest {
     }
   }
 
-  /** The limit for a word may fall while the node runs, and a longer one ends the connection. */
+  /**
+   * The limit for an argument may fall while the node runs, and a longer one ends the connection.
+   */
   @Test
   void largeValueIsSentInShortWords() throws Exception {
     try (SilentNode node = new SilentNode(ServerSocketFactory.getDefault())) {

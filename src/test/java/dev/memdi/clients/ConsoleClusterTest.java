@@ -130,7 +130,7 @@ class ConsoleClusterTest {
     cluster.close(); // before its directories are deleted
   }
 
-  /** A transfer may come to nothing, so it is repeated until the page shows the new leader. */
+  /** A transfer may come to nothing, so it is retried until the page shows the new leader. */
   @Test
   void anotherNodeTakesOverAShard() {
     String leader = "#shards tbody tr:nth-child(%d) td:nth-child(2) .leader";

@@ -48,7 +48,7 @@ class ConsoleUsersTest {
       browser.type("#name", "by the shop");
       browser.type("#value", "hello");
       browser.click("#save");
-      // the list follows the watch, which signs in too
+      // the list follows the watch, which authenticates too
       browser.text("#rows a", "by the shop"::equals);
       assertThat(browser.isShown("#to-cluster")).isFalse();
       assertThat(browser.isShown("#cluster")).isFalse();

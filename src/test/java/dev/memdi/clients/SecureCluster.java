@@ -28,12 +28,12 @@ import javax.net.ssl.SSLContext;
  * clients of Redis Cluster to the leaders.
  */
 final class SecureCluster implements AutoCloseable {
-  /** Signs in with a generated secret. */
+  /** Authenticates with a generated secret. */
   static final String SHOP = "shop";
 
   static final String SHOP_SECRET = Secrets.generate();
 
-  /** Signs in with a password. */
+  /** Authenticates with a password. */
   static final String ADA = "ada";
 
   static final String ADA_PASSWORD = "correct-horse";

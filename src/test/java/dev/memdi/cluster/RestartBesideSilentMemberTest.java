@@ -73,7 +73,7 @@ class RestartBesideSilentMemberTest {
     List<Member> predecessors = new CopyOnWriteArrayList<>();
     nodes.values().forEach(node -> collectPredecessors(node, predecessors));
 
-    // Stands for b's handshake. Without any, b drops c's messages until c repeats Pekko's.
+    // Stands for b's handshake. Without any, b drops c's messages until c resends Pekko's.
     new ActorLocator(nodes.get("b").kit.system())
         .actorAt(nodes.get("c").address().toString(), "/system/nobody")
         .tell("hello");

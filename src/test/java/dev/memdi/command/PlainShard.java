@@ -59,7 +59,7 @@ public final class PlainShard {
     }
   }
 
-  /** Runs a command whose words are separated by spaces. */
+  /** Runs a command whose arguments are separated by spaces. */
   public String run(String line) {
     return run(operation(line));
   }

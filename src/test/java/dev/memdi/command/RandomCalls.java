@@ -111,7 +111,7 @@ public final class RandomCalls {
     return new Operation.Steps(List.of(), Stream.generate(() -> write(random)).limit(200).toList());
   }
 
-  /** The call of a command whose words have no spaces. */
+  /** The call of a command whose arguments have no spaces. */
   public static Step.Call of(String line) {
     return of(Stream.of(line.split(" ")).map(Bytes::utf8).toList(), 1);
   }

@@ -40,7 +40,7 @@ public abstract class RandomComparison {
 
   @TempDir private Path directory;
 
-  /** The words of a random command. Characters are bytes. */
+  /** The arguments of a random command. Characters are bytes. */
   protected abstract List<String> next(Random random);
 
   /** The commands that {@link #next} must have sent without an error at least once. */

@@ -12,10 +12,10 @@ import java.util.List;
 
 /**
  * Derives requests from the row of a command, so that tests cover a new command without an edit.
- * Their keys are in one shard. Their other words need not make sense, unless a plan needs that.
+ * Their keys are in one shard. Their other arguments need not make sense, unless a plan needs that.
  */
 public final class SampleRequests {
-  /** Words that may add keys or rights. */
+  /** Arguments that may add keys or permissions. */
   private static final List<String> OPTIONS =
       List.of("STREAMS", "STORE", "STOREDIST", "GET", "IFEQ", "PERSIST");
 
@@ -28,7 +28,7 @@ public final class SampleRequests {
         .toList();
   }
 
-  /** The first request is the shortest, and the last one needs the most rights. */
+  /** The first request is the shortest, and the last one needs the most permissions. */
   public static List<List<String>> of(DataCommand row) {
     List<String> name = List.of(row.name().split("\\|", -1));
     List<List<String>> requests = new ArrayList<>();

@@ -12,8 +12,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * A page with examples for a shell. In a block of {@code console} commands stand behind a dollar
- * sign, and what they answer below; a block of {@code sh} has commands only. A command goes on over
- * the lines that are indented by four blanks.
+ * sign, and what they answer below; a block of {@code sh} has commands only. A command continues
+ * over the lines that are indented by four blanks.
  */
 public final class ShellPage {
   private static final String FENCE = "```";
@@ -27,7 +27,7 @@ public final class ShellPage {
   public interface Shell {
     /**
      * @param command may have several lines; is empty where a block begins with an answer, which is
-     *     then that of a command that goes on
+     *     then that of a command that continues
      * @param shown what the page says of it
      * @return what the page should say
      */

@@ -20,7 +20,7 @@ import java.util.Set;
  *   C                |--get 1--|   at C's end:  only [B A C] has not failed
  * </pre>
  *
- * <p>The most advanced attempt goes on first, so a good history costs little more than one pass.
+ * <p>The most advanced attempt continues first, so a good history costs little more than one pass.
  * What keeps a bad one, and one with many writes that may or may not have happened, in bounds:
  *
  * <ul>
@@ -140,7 +140,7 @@ final class Search {
     return choose(event, attempt.reached(), near);
   }
 
-  /** Goes on with the optional tasks that are worth it. */
+  /** Continues with the optional tasks that are worth it. */
   private Result choose(int event, SearchState reached, long near) {
     Set<Integer> tried = new HashSet<>();
     for (int i = 0; i < schedule.begun(event); i++) {
@@ -253,7 +253,7 @@ final class Search {
     return near;
   }
 
-  /** Goes on to the next end of a task that is not in the order yet. */
+  /** Continues to the next end of a task that is not in the order yet. */
   private Result advance(int from, SearchState reached) {
     SearchState now = reached;
     int event = from;

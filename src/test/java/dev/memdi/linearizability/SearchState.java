@@ -2,8 +2,8 @@ package dev.memdi.linearizability;
 
 /**
  * How far a possible order has come: the state it leads to and the pending tasks that it holds, one
- * bit each. Which other tasks it holds, and in which order, makes no difference to how it can go
- * on; that is why configurations seen before need not be searched again (Lowe, "Testing for
+ * bit each. Which other tasks it holds, and in which order, makes no difference to how it can
+ * continue; that is why configurations seen before need not be searched again (Lowe, "Testing for
  * linearizability", 2017).
  *
  * @param chosen how many optional tasks it holds

@@ -89,8 +89,7 @@ class TicklessSchedulerTest {
   void aCancelledTaskIsNotRun() throws InterruptedException {
     AtomicInteger runs = new AtomicInteger();
     CompletableFuture<Void> cancelled = new CompletableFuture<>();
-    var _ =
-        scheduler.scheduleOnce(Duration.ofMillis(1), cancelled::join, HERE); // holds up the next
+    var _ = scheduler.scheduleOnce(Duration.ofMillis(1), cancelled::join, HERE); // blocks the next
     Cancellable task = scheduler.scheduleOnce(Duration.ofMillis(20), runs::incrementAndGet, HERE);
 
     boolean wasWaiting = task.cancel();

@@ -236,7 +236,7 @@ class StatusBoardTest {
     assertThat(gauge("memdi.raft.role")).isZero();
   }
 
-  /** A node that was removed and started again is ready when the others have all copies. */
+  /** A node that was removed and started again is ready when the others have all replicas. */
   @Test
   void replicaThatWasDiscardedIsUnborn() {
     StateMachine state = new StateMachine(1, 1 << 10, StoreRules.SOUND);

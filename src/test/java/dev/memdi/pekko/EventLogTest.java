@@ -227,7 +227,7 @@ class EventLogTest {
         acknowledged.add(List.copyOf(history));
       } catch (CompletionException e) {
         if (bug == Bug.UNKNOWN_IS_REJECTION && e.getCause() instanceof IllegalArgumentException) {
-          rejected += events.size(); // the entity goes on without them
+          rejected += events.size(); // the entity continues without them
         } else {
           incarnations.set(which, null);
         }

@@ -25,7 +25,7 @@ final class Notebook extends EventSourcedBehavior<Notebook.Write, String, String
     this.snapshotEvery = snapshotEvery;
   }
 
-  /** It stops after a failure, and goes on after a rejection. */
+  /** It stops after a failure, and continues after a rejection. */
   static Behavior<Write> create(String id) {
     return Behaviors.supervise(new Notebook(id, 1000))
         .onFailure(EventRejectedException.class, SupervisorStrategy.resume());

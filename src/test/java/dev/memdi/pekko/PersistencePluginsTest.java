@@ -172,7 +172,7 @@ class PersistencePluginsTest {
     assertThat(await(all(queries.currentEventsByTag("a", Offset.noOffset())))).hasSize(1);
     await(store.call("XTRIM", "pekko:tag:a", "MAXLEN", "0"));
     assertThatThrownBy(() -> await(all(queries.currentEventsByTag("a", Offset.sequence(3)))))
-        .hasMessageContaining("go on from offset 4");
+        .hasMessageContaining("continue from offset 4");
     assertThat(await(all(queries.currentEventsByTag("a", Offset.noOffset())))).isEmpty();
   }
 

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An application goes on in a cluster with other shards, which was restored from its backup. */
+/** An application continues in a cluster with other shards, which was restored from its backup. */
 @Tag("cluster")
 @Tag("long")
 class RestoredJournalTest {

@@ -97,7 +97,7 @@ class ElectionCoordinatorTest {
     replicator.expectNoMessage();
   }
 
-  /** It once went on under way without a retry, and so was deaf to every later suspicion. */
+  /** It once stayed in progress without a retry, and so was deaf to every later suspicion. */
   @Test
   void aLeaderHeardMeanwhileEndsTheCampaignForGood() {
     coordinator.tell(new ElectionCoordinator.Suspect());

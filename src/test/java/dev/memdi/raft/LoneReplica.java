@@ -250,7 +250,7 @@ final class LoneReplica {
     return type.cast(await(type::isInstance, Duration.ZERO));
   }
 
-  /** Goes on until it is blank, with its log read, if it has one; avoids a proposal. */
+  /** Continues until it is blank, with its log read, if it has one; avoids a proposal. */
   void awaitBlank() {
     tell(view(Stage.SELF, Stage.OTHER));
     await(
@@ -260,7 +260,7 @@ final class LoneReplica {
         ANNOUNCE_INTERVAL);
   }
 
-  /** Goes on until it holds the shard; time passes in such steps meanwhile. */
+  /** Continues until it holds the shard; time passes in such steps meanwhile. */
   ShardBootstrap.InitialVoters awaitCreated(Duration step) {
     Object bootstrapped =
         await(

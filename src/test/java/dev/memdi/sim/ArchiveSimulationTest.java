@@ -172,7 +172,7 @@ class ArchiveSimulationTest {
         .hasMessageContaining("retention keeps all points");
   }
 
-  /** A node hears no answers of one leader, so it repeats its writes across a base. */
+  /** A node hears no answers of one leader, so it retries its writes across a base. */
   private static void repeatWrites(Scenario scenario) throws IOException {
     try (ArchiveRun run = new ArchiveRun(1, scenario, ROOMY)) {
       Cluster cluster = run.bank.cluster;

@@ -129,7 +129,7 @@ class BackPressureSimulationTest {
     assertThat((written - before) * VALUE).as("written meanwhile").isGreaterThan(MEMORY / 2);
   }
 
-  /** The heap has room for a fraction of the writes that arrive meanwhile. */
+  /** The heap has space for a fraction of the writes that arrive meanwhile. */
   @Test
   @Tag("long")
   void longCopyHoldsNoWriteForLong() {

@@ -17,8 +17,8 @@ import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
 /**
- * Clients that slowly copy the shards of the default keyspace. A copy must have the values of its
- * revision, whatever was flushed meanwhile. Some clients never close their copy.
+ * Clients that slowly copy the shards of the default keyspace. A snapshot must have the values of
+ * its revision, whatever was flushed meanwhile. Some clients never close their snapshot.
  */
 final class Backups implements Invariant {
   private record Place(int shard, long index) {}
@@ -111,7 +111,7 @@ final class Backups implements Invariant {
     }
   }
 
-  /** Whether a copy has a key with a TTL depends on when it was read. */
+  /** Whether a snapshot has a key with a TTL depends on when it was read. */
   private static Map<Key, Revision> lasting(List<Result.Entry> values) {
     Map<Key, Revision> revisions = new TreeMap<>();
     values.stream()

@@ -35,9 +35,9 @@ import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
 /**
- * Clients whose keys show whether a copy is from one point in time. Transfers keep the sum of the
- * accounts at 0. A series of plain writes puts rising numbers into keys of all shards, each after
- * the one before was acknowledged.
+ * Clients whose keys show whether a snapshot is from one point in time. Transfers keep the sum of
+ * the accounts at 0. A series of plain writes puts rising numbers into keys of all shards, each
+ * after the one before was acknowledged.
  */
 final class Bank {
   static final int SHARDS = 3;
@@ -173,7 +173,7 @@ final class Bank {
             });
   }
 
-  /** Returns the check of a copy that begins now. */
+  /** Returns the check of a snapshot that begins now. */
   Consumer<Map<Key, Long>> checkFromNow() {
     long transfersBefore = transfers;
     List<Long> stepsBefore = List.copyOf(series);

@@ -148,7 +148,7 @@ class BlockingSimulationTest {
       awaitWhole(world, cluster);
       world.run(Duration.ofSeconds(3)); // no later failover makes up for these wake-ups
       queues.producing = false;
-      world.run(Duration.ofSeconds(12)); // lost polls are repeated
+      world.run(Duration.ofSeconds(12)); // lost polls are retried
       queues.check();
     }
   }

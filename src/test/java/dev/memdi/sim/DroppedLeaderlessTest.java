@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * A keyspace without leaders is dropped, and created again under its name. One node hears of that
- * late, and goes on with the earlier one meanwhile.
+ * late, and continues with the earlier one meanwhile.
  */
 class DroppedLeaderlessTest {
   private static final Duration WITHIN = Duration.ofSeconds(30);

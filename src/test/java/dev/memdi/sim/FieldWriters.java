@@ -131,7 +131,7 @@ final class FieldWriters {
             whenDone);
   }
 
-  /** Reads the hash at each node, when nothing is under way any more. */
+  /** Reads the hash at each node, when nothing is in flight any more. */
   void check() {
     List<Outcome> answers = new ArrayList<>();
     List<Cluster.Life> lives = List.copyOf(cluster.lives());

@@ -334,7 +334,7 @@ class FreezeSimulationTest {
           });
     }
 
-    /** Repeats an operator's command at any node until it succeeds. A node may die meanwhile. */
+    /** Retries an operator's command at any node until it succeeds. A node may die meanwhile. */
     private <T> T repeat(BiConsumer<Router, Consumer<Optional<T>>> command) {
       for (int attempt = 0; attempt < 100; attempt++) {
         CompletableFuture<Optional<T>> end = new CompletableFuture<>();

@@ -30,8 +30,8 @@ import java.util.random.RandomGenerator;
 
 /**
  * Clients whose writes increment a counter of their own, and read a value whose size keeps
- * changing. So a repetition may fit an allowance that the original has exceeded. Slow clients fill
- * the memory now and then.
+ * changing. So a retry may fit an allowance that the original has exceeded. Slow clients fill the
+ * memory now and then.
  */
 final class LargeAnswerClients implements ExtraClients {
   private static final Key VALUE = Key.utf8("{large}value");
@@ -95,7 +95,7 @@ final class LargeAnswerClients implements ExtraClients {
     Request exec = request(new Operation.Exec(all, random.nextBoolean()));
     switch (random.nextInt(4)) {
       case 0 -> submit(life, exec, counter);
-      case 1 -> { // the Java client repeats it at another node
+      case 1 -> { // the Java client retries it at another node
         Request numbered = exec.with(new WriteNumber(session, outcomes.size(), 1));
         life.routers().byDefault().submit(numbered, outcome -> noteIfDone(counter, outcome));
         world.schedule(

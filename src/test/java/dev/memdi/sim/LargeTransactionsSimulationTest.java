@@ -39,7 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Large commands and scripts over shards, wherever their data are. The keys {@code high} and {@code
- * low} are in shards 1 and 2. The limits are so low that the fetched rows have no room.
+ * low} are in shards 1 and 2. The limits are so low that the fetched rows do not fit.
  */
 @Tag("long")
 class LargeTransactionsSimulationTest {

@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Many clients copy large keys at the same moment, and only some of the copies have room. */
+/** Many clients copy large keys at the same moment, and only some of the copies fit. */
 class LargeWritesSimulationTest {
   private static final int CLIENTS = 20;
   private static final int LARGE = 100_000;

@@ -153,7 +153,7 @@ final class LeaderlessChecks {
     };
   }
 
-  /** An actor would go on after a failure. */
+  /** An actor would continue after a failure. */
   private void check(Runnable assertion) {
     try {
       assertion.run();

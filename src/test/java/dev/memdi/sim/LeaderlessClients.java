@@ -201,7 +201,7 @@ final class LeaderlessClients {
   }
 
   /**
-   * Sends one request. It is answered while time goes on.
+   * Sends one request. It is answered while time passes.
    *
    * @param whenDone not called if it is refused
    */

@@ -242,17 +242,17 @@ final class LeaderlessCluster implements AutoCloseable {
         });
   }
 
-  /** Sends a request to a node. It answers while time goes on. */
+  /** Sends a request to a node. It answers while time passes. */
   void submit(SimNode machine, Operation operation) {
     clients.submit(running.get(machine.name())::submit, operation, run.disks().quorum(), _ -> {});
   }
 
-  /** Sends a request to a node, and lets time go on until it is done. */
+  /** Sends a request to a node, and lets time pass until it is done. */
   Result ask(SimNode machine, Operation operation, Ack ack) {
     return attempt(machine, operation, ack).orElseThrow(() -> new AssertionError("no answer"));
   }
 
-  /** Sends a request to a node, and lets time go on. Empty if it is not done in time. */
+  /** Sends a request to a node, and lets time pass. Empty if it is not done in time. */
   Optional<Result> attempt(SimNode machine, Operation operation, Ack ack) {
     List<Result> results = new ArrayList<>();
     clients.submit(running.get(machine.name())::submit, operation, ack, results::add);

@@ -72,7 +72,7 @@ class LeaderlessSimulationTest {
         .assertCaught(20, seed -> run(seed, broken));
   }
 
-  /** Two more nodes join while it goes on. */
+  /** Two more nodes join while it continues. */
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
   @Tag("long")

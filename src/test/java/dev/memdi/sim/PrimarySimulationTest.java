@@ -248,7 +248,7 @@ class PrimarySimulationTest {
       assertThat(areGathered()).isTrue();
     }
 
-    /** The link breaks while transactions are under way, so that keys are locked. */
+    /** The link breaks while transactions are in flight, so that keys are locked. */
     void breakLinkOfLeader(int shard) {
       SimNode one = cluster.leaderOf(shard).orElseThrow();
       SimNode other = other(one);

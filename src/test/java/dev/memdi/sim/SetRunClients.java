@@ -25,7 +25,7 @@ import java.util.random.RandomGenerator;
 
 /**
  * Clients that send runs of sets, each key only once. They read a key at all nodes while its run is
- * under way, and right after its answer.
+ * in flight, and right after its answer.
  */
 final class SetRunClients implements ExtraClients {
   private final World world;

@@ -217,7 +217,7 @@ final class SimArchiver {
     } catch (ArchiveStore.ExistsException e) {
       kill();
     } catch (IOException e) {
-      // it is repeated
+      // it is retried
     }
     soon(this::upload);
   }

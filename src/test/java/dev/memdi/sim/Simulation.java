@@ -207,7 +207,7 @@ final class Simulation implements AutoCloseable {
     fieldWriters.ifPresent(FieldWriters::stop);
     extra.ifPresent(ExtraClients::finish);
     transactions.ifPresent(clients -> clients.finish(watchers));
-    world.run(Duration.ofSeconds(6)); // whatever is under way ends or times out
+    world.run(Duration.ofSeconds(6)); // whatever is in flight ends or times out
     readEverything(workload);
     findNothingElsewhere(workload);
     fieldWriters.ifPresent(FieldWriters::check);

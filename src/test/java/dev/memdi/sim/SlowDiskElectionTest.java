@@ -29,6 +29,6 @@ class SlowDiskElectionTest {
     it.await(() -> it.cluster.leaderOf(0).filter(node -> node != leader).isPresent());
     it.world.nodes().forEach(node -> node.disks().troubles().delays(Duration.ZERO, Duration.ZERO));
     it.cluster.start(leader);
-    it.world.run(MOST.multipliedBy(2)); // the last slow writes end, and clients go on
+    it.world.run(MOST.multipliedBy(2)); // the last slow writes end, and clients continue
   }
 }

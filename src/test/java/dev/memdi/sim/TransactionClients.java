@@ -301,7 +301,7 @@ public final class TransactionClients {
         });
   }
 
-  /** Goes on exactly once, also if the node dies. */
+  /** Continues exactly once, also if the node dies. */
   private void send(int client, String kind, Operation operation, Consumer<Outcome> then) {
     boolean[] over = {false};
     Consumer<Outcome> once =

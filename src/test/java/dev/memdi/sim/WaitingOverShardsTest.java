@@ -126,7 +126,7 @@ class WaitingOverShardsTest {
     block("a", "BLPOP high low 0");
     leader.kill();
     clients.call(node, "RPUSH low #1");
-    world.run(Duration.ofSeconds(3)); // before the polls are repeated
+    world.run(Duration.ofSeconds(3)); // before the polls are retried
     assertThat(received).containsExactly("a[#1]");
   }
 }

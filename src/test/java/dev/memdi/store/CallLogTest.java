@@ -32,14 +32,14 @@ import org.junit.jupiter.api.Test;
 /**
  * Replays a log with calls of each type. Each line of its file has a call, after a digest of the
  * call's bytes and of the state that it leaves. Replicas of all releases must agree on these, so a
- * command may write something else only from a new level on. To add a call, append a line with any
- * digest, and run this test with {@code -Dcalls.rewrite=true}. Released lines must never change. A
- * word that starts with {@code 0x} is binary.
+ * command may write something else only from a new feature level on. To add a call, append a line
+ * with any digest, and run this test with {@code -Dcalls.rewrite=true}. Released lines must never
+ * change. A word that starts with {@code 0x} is binary.
  */
 class CallLogTest {
   private static final Path FILE = Path.of("src/test/resources/dev/memdi/store/calls.txt");
 
-  /** The level of these calls, whatever the latest one is. */
+  /** The feature level of these calls, whatever the latest one is. */
   private static final int LEVEL = 5;
 
   private static final Map<String, Integer> LATER_LEVELS =

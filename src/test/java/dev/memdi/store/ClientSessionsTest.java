@@ -96,7 +96,7 @@ class ClientSessionsTest {
     assertThat(shard.apply(other, 21, 21, append)).isInstanceOf(Outcome.Done.class);
   }
 
-  /** Whatever is repeated, forgotten or restored, and when. */
+  /** Whatever is retried, forgotten or restored, and when. */
   @Test
   void noWriteIsEverDoneTwice() {
     for (int seed = 0; seed < 300; seed++) {

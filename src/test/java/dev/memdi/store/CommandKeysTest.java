@@ -23,7 +23,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Commands in a state machine: undo, the bound on work, room, and the steps of older commands. */
+/**
+ * Commands in a state machine: undo, the bound on work, free memory, and the steps of older
+ * commands.
+ */
 class CommandKeysTest {
   private static final long NOW = 1_000_000;
 

@@ -90,7 +90,7 @@ class LogReplayTest {
     bent.goOn.complete(true);
   }
 
-  /** Rules that stop the store after its first write, until the test lets it go on. */
+  /** Rules that stop the store after its first write, until the test lets it continue. */
   private static class Paused implements StoreRules {
     final CompletableFuture<String> thread = new CompletableFuture<>();
     final CompletableFuture<Boolean> goOn = new CompletableFuture<>();

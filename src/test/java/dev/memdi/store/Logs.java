@@ -22,8 +22,8 @@ import net.jqwik.api.Tuple;
 import net.jqwik.api.domains.DomainContextBase;
 
 /**
- * Logs in which much collides: few keys, few edges, repeated sequences, short TTLs, conditions that
- * hold half of the time.
+ * Logs in which much collides: few keys, few edges, duplicate sequences, short TTLs, conditions
+ * that hold half of the time.
  */
 public final class Logs extends DomainContextBase {
   static final List<Key> KEYS =

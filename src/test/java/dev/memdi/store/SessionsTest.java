@@ -21,7 +21,7 @@ class SessionsTest {
     Outcome first = shard.apply(1, 1, 1, PLUS_ONE);
     assertThat(shard.apply(1, 1, 1, PLUS_ONE)).isEqualTo(first);
     assertThat(shard.get("n")).isEqualTo("1");
-    assertThat(shard.state.appliedIndex()).isEqualTo(2); // the repetition took an index
+    assertThat(shard.state.appliedIndex()).isEqualTo(2); // the retry took an index
   }
 
   @Test

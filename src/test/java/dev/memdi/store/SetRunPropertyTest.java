@@ -56,7 +56,7 @@ class SetRunPropertyTest {
       together.add(10L * round + 9, other);
       oneByOne.add(10L * round + 9, other);
       List<Burst> bursts = List.of(together.build(0), oneByOne.build(0));
-      for (int sent = random.nextInt(2); sent >= 0; sent--) { // a repetition changes nothing
+      for (int sent = random.nextInt(2); sent >= 0; sent--) { // a retry changes nothing
         List<Outcome> actual = fast.at(round).entry(bursts.getFirst());
         List<Outcome> expected = general.at(round).entry(bursts.getLast());
         assertThat(actual.removeLast()).isEqualTo(expected.removeLast());

@@ -80,7 +80,7 @@ class StateMachinePropertyTest {
     ShardSnapshot snapshot = original.capture(chunkBytes);
     Bytes firstChunk = snapshot.chunk(0);
 
-    // Writes go on meanwhile, and do not show.
+    // Writes continue meanwhile, and do not show.
     List<Logs.Entry> rest = log.entries().subList(captured, log.entries().size());
     List<List<Outcome>> outcomes = new ArrayList<>();
     for (Logs.Entry entry : rest) {
@@ -102,7 +102,7 @@ class StateMachinePropertyTest {
     assertThat(copy.capture(chunkBytes).chunkCount()).isEqualTo(snapshot.chunkCount());
     assertThat(travelled.chunk(0)).isEqualTo(firstChunk);
 
-    // And both go on alike.
+    // And both continue alike.
     for (int i = 0; i < rest.size(); i++) {
       assertThat(apply(copy, rest.get(i))).isEqualTo(outcomes.get(i));
     }

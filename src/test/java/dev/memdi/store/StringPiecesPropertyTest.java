@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Strings in pieces behave as plain arrays: for commands, reads, backups and watches, in both
- * tables, with undone writes, coordinators, restarts, and writes of an earlier level.
+ * tables, with undone writes, coordinators, restarts, and writes of an earlier feature level.
  */
 class StringPiecesPropertyTest {
   private static final byte[] NONE = {};

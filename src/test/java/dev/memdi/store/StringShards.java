@@ -64,7 +64,7 @@ final class StringShards {
     return ((Result.Replied) run(LARGE, words)).value();
   }
 
-  /** Runs steps on a copy of the shard, and commits their effects. */
+  /** Runs steps on a snapshot of the shard, and commits their effects. */
   Outcome coordinate(Operation.Steps steps) {
     Table copy = MemoryTable.copyOf(twins.memory.state.cached()).orElseThrow();
     var executor = new BatchExecutor(new MergedTable(new One(copy)), Scripts.NONE, () -> false);

@@ -137,7 +137,7 @@ public class Application {
     System.out.println("misses after a put: " + misses + ", evicted values: " + stale);
   }
 
-  /** Asks again if a command was under way to the node that was killed. */
+  /** Asks again if a command was in flight to the node that was killed. */
   private static int patiently(Prices prices, String product) {
     while (true) {
       try {

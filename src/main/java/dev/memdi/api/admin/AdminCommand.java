@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * An operator's command that changes the cluster. Each needs the right {@code operate}, or {@code
- * manage} for users. Later releases may add commands.
+ * An operator's command that changes the cluster. Each needs the permission {@code operate}, or
+ * {@code manage} for users. Later releases may add commands.
  */
 public sealed interface AdminCommand {
   /**

@@ -10,9 +10,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The largest answer that the sender of a request has room for. A request with a larger answer is
- * refused without any effect. The allowance travels as the exponent of a power of two; 0 allows any
- * answer.
+ * The largest answer that the sender of a request has free memory for. A request with a larger
+ * answer is refused without any effect. The allowance travels as the exponent of a power of two; 0
+ * allows any answer.
  *
  * <p>A write has it in its burst. A read has it in bits 55 to 60 of its number, which nodes of
  * earlier releases return as it is.

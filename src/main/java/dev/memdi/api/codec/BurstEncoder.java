@@ -161,8 +161,8 @@ public final class BurstEncoder {
   }
 
   /**
-   * Marks a burst that arrives while there is no room for more data. Its writes that would add to
-   * the data are refused. A burst without bounds is returned unchanged.
+   * Marks a burst that arrives while there is no capacity for more data. Its writes that would add
+   * to the data are refused. A burst without bounds is returned unchanged.
    */
   public static Burst without(WriteBounds.Room room, Burst burst) {
     if (burst.bytes().at(KIND_OFFSET) != BOUNDED) {

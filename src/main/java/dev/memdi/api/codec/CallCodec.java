@@ -51,12 +51,12 @@ final class CallCodec {
   }
 
   /**
-   * A command of a later level is malformed: this node might run it in another way.
+   * A command of a later feature level is malformed: this node might run it in another way.
    *
    * @param before the previous call of a pipeline, which often has the same name and key
    */
   static CommandCall read(ByteReader in, @Nullable CommandCall before) {
-    int level = (int) in.takeUpTo(ClusterView.Node.LATEST, "the level of a command");
+    int level = (int) in.takeUpTo(ClusterView.Node.LATEST, "the feature level of a command");
     int database = (int) in.takeUpTo(Database.COUNT - 1, "a database");
     long epochMillis = in.takeSigned();
     long seed = in.takeLong();
@@ -231,7 +231,7 @@ final class CallCodec {
     return takeWords(in, List.of());
   }
 
-  /** Shares the first two words with {@code likely} where they are the same. */
+  /** Shares the first two arguments with {@code likely} where they are the same. */
   private static List<Bytes> takeWords(ByteReader in, List<Bytes> likely) {
     Bytes[] words = new Bytes[in.takeCount("words", DecodeBudget.STRING)];
     int shared = Math.min(2, likely.size());

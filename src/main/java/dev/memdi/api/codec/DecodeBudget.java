@@ -26,7 +26,8 @@ public final class DecodeBudget {
   /**
    * @param messageLimit {@code memdi.limits.message}
    * @param exception makes what is thrown if the items exceed the limit
-   * @param reserve gets the total after each charge, and may throw if the node has no room for it
+   * @param reserve gets the total after each charge, and may throw if the node has no free memory
+   *     for it
    */
   public DecodeBudget(
       long messageLimit, Function<Refusal, RuntimeException> exception, LongConsumer reserve) {

@@ -49,7 +49,7 @@ public final class FrameWriter {
 
   /**
    * Writes the frame at the position of {@code out}. Throws {@link
-   * java.nio.BufferOverflowException} if there is not enough room.
+   * java.nio.BufferOverflowException} if there is not enough space.
    */
   public void writeTo(ByteBuffer out) {
     if (head.isDivided()) {

@@ -25,7 +25,7 @@ public record Freeze(boolean frozen, long writesPausedUntil, long readsPausedUnt
       RefusalKind.FROZEN.with(
           ": use the cluster that it has moved to, or open it again with memdi keyspace thaw");
 
-  /** The node of the client repeats the request. Only one with its own timeout gets this. */
+  /** The node of the client retries the request. Only one with its own timeout gets this. */
   public static final Refusal PAUSED =
       new Refusal.Unavailable("clients are paused: wait, or end the pause with CLIENT UNPAUSE");
 

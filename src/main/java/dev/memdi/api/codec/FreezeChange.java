@@ -28,8 +28,8 @@ public record FreezeChange(Kind kind, long millis) {
   }
 
   /**
-   * The request to the coordinator of shard 0. Like that of a backup, it is a script without words.
-   * Its time holds the length, and its seed the kind.
+   * The request to the coordinator of shard 0. Like that of a backup, it is a script without
+   * arguments. Its time holds the length, and its seed the kind.
    */
   public Operation.Exec request() {
     Step script = new Step.Script(List.of(), List.of(), 0, millis, KINDS.indexOf(kind) + 1L);

@@ -9,8 +9,8 @@ import java.util.List;
  * Something that nodes of earlier releases lack, with the lowest feature level that has it. Each
  * node publishes its level. A feature that changes logs or messages is used once all nodes have it.
  *
- * <p>Levels are stored and sent, so that of a released feature never changes. All features of the
- * next release share {@link ClusterView.Node#LATEST}.
+ * <p>Feature levels are stored and sent, so that of a released feature never changes. All features
+ * of the next release share {@link ClusterView.Node#LATEST}.
  */
 public enum Feature {
   STRINGS(0, "strings"),
@@ -62,7 +62,7 @@ public enum Feature {
     ANY,
     /** Only for keyspaces with leaders. */
     LEADER,
-    /** The Redis commands that a level has added. They need leaders too. */
+    /** The Redis commands that a feature level has added. They need leaders too. */
     COMMANDS
   }
 
@@ -90,7 +90,7 @@ public enum Feature {
     return other >= level;
   }
 
-  /** Whether a keyspace has it, if the lowest level of the nodes is {@code other}. */
+  /** Whether a keyspace has it, if the lowest feature level of the nodes is {@code other}. */
   public boolean isIn(Keyspace keyspace, int other) {
     return isIn(other) && (mode == Mode.ANY || !keyspace.isLeaderless());
   }
@@ -109,18 +109,18 @@ public enum Feature {
         "a node has an earlier version without " + what + ": upgrade all nodes first");
   }
 
-  /** The one of the two that has the higher level. */
+  /** The one of the two that has the higher feature level. */
   public Feature and(Feature other) {
     return other.level > level ? other : this;
   }
 
-  /** The feature of a command that names this level. */
+  /** The feature of a command that names this feature level. */
   public static Feature ofCommand(int level) {
     for (Feature feature : ALL) {
       if (feature.mode == Mode.COMMANDS && feature.level >= level) {
         return feature;
       }
     }
-    return ALL.getLast(); // a client may name any level up to the latest
+    return ALL.getLast(); // a client may name any feature level up to the latest
   }
 }

@@ -9,7 +9,7 @@ import java.util.List;
  * A state of a keyspace that has only whole transactions.
  *
  * @param cluster the ID of its cluster
- * @param release the version of the node that was asked
+ * @param release the version of the node that received the request
  * @param millis that node's wall clock after the pause, so the point has no later write
  * @param shardTimes for each shard, the time from which its TTLs count
  */

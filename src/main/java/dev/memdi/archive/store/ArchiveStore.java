@@ -69,7 +69,7 @@ public interface ArchiveStore extends Closeable {
     }
   }
 
-  /** A wrong credential, no such bucket, no permission: repeating will not help. */
+  /** A wrong credential, no such bucket, no permission: retrying will not help. */
   final class DeniedException extends IOException {
     private static final long serialVersionUID = 1L;
 

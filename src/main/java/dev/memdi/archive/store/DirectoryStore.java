@@ -202,7 +202,7 @@ public final class DirectoryStore implements ArchiveStore {
       default -> {
         String why = String.valueOf(cause.getMessage());
         boolean isFull = why.contains("No space left") || why.contains("quota exceeded");
-        yield new IOException(start + why + (isFull ? ": make room there" : ""), cause);
+        yield new IOException(start + why + (isFull ? ": free up space there" : ""), cause);
       }
     };
   }

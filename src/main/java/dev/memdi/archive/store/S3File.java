@@ -18,7 +18,7 @@ import software.amazon.awssdk.services.s3.model.CompleteMultipartUploadRequest;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
 import software.amazon.awssdk.services.s3.model.UploadPartRequest;
 
-/** One object of any size in a bucket. Its transfers go on after an outage of up to a minute. */
+/** One object of any size in a bucket. Its transfers resume after an outage of up to a minute. */
 public final class S3File implements Closeable {
   static final int PART_BYTES = 16 << 20;
 
@@ -30,7 +30,7 @@ public final class S3File implements Closeable {
   public interface Progress {
     void transferred(long bytes, long total);
 
-    /** A request has failed, and will be repeated. */
+    /** A request has failed, and will be retried. */
     default void retrying(IOException failure) {}
   }
 
@@ -230,7 +230,7 @@ public final class S3File implements Closeable {
     }
   }
 
-  /** Copies the object. After a lost connection it goes on where it was. */
+  /** Copies the object. After a lost connection it resumes where it was. */
   public void download(OutputStream out, Progress progress) throws IOException {
     try (S3Download in = new S3Download(store, name, progress::retrying)) {
       byte[] buffer = new byte[1 << 16];

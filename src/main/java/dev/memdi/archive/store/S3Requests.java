@@ -180,7 +180,7 @@ final class S3Requests {
       } else if (status == 412) {
         return new ExistsException(location);
       } else if (status == 507 || code.matches("(?i).*(quota|full|capacity|CapExceeded).*")) {
-        return new IOException(start() + "the store is full: make room " + answer, refusal);
+        return new IOException(start() + "the store is full: free up space " + answer, refusal);
       }
       String advice =
           switch (code) {

@@ -100,7 +100,7 @@ final class S3Store implements ArchiveStore {
     try {
       send(call("write", name), name, content, ifNoneMatch, write);
     } catch (ExistsException e) {
-      if (!isFrom(name, write)) { // or else the SDK has repeated a request that was done
+      if (!isFrom(name, write)) { // or else the SDK has retried a request that had succeeded
         throw e;
       }
     }

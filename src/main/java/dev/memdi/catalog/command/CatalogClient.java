@@ -128,7 +128,7 @@ record CatalogClient(Router router, CachedCatalog cache, Deadline deadline) {
    * Writes a node's entry, unless it has changed since {@code catalog}.
    *
    * @param whenDone gets the revision of the write
-   * @param again repeats the command after a conflict, which is common: nodes report their capacity
+   * @param again retries the command after a conflict, which is common: nodes report their capacity
    */
   CompletionStage<Verdict> writeNode(
       String node,
@@ -143,7 +143,7 @@ record CatalogClient(Router router, CachedCatalog cache, Deadline deadline) {
             deadline.isNear()
                 ? impossible("the state of %s has just changed: try again".formatted(node))
                 : again.get(),
-        "the command can be repeated");
+        "the command can be retried");
   }
 
   /**

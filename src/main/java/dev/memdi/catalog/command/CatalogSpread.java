@@ -18,7 +18,7 @@ record CatalogSpread(Supplier<CompletionStage<CatalogState>> catalogState, Catal
   /** The nodes are then asked again: one that has just failed may be unreachable by now. */
   private static final Duration NODES_ANSWER_IN = Duration.ofSeconds(1);
 
-  /** The write is done, so a node that has just died must not hold up the answer for long. */
+  /** The write is done, so a node that has just died must not delay the answer for long. */
   private static final Duration PATIENCE = Duration.ofSeconds(5);
 
   /** Answers with {@code message} when the nodes have the write with this result. */

@@ -46,7 +46,7 @@ record KeyspaceChanges(
   /** The start of the keys of all entries about keyspaces. */
   private static final String ENTRIES = "keyspace";
 
-  /** The most attempts while other commands keep changing the keyspaces. */
+  /** The maximum number of attempts while other commands keep changing the keyspaces. */
   private static final int ATTEMPTS = 20;
 
   /** See {@link Administration#createKeyspace}. */
@@ -78,7 +78,7 @@ record KeyspaceChanges(
         : wanted.refuseMode(wanted.read()).map(Refusal::message);
   }
 
-  /** Refuses a command because the cluster's level is too low, or not known yet. */
+  /** Refuses a command because the cluster's feature level is too low, or not known yet. */
   static CompletionStage<Verdict> needsUpgrade(IntSupplier level, Feature feature) {
     return impossible(
         level.getAsInt() == ClusterLimits.UNKNOWN

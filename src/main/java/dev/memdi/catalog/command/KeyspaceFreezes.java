@@ -108,11 +108,11 @@ record KeyspaceFreezes(Routers routers, IntSupplier level, Duration timeout) {
       case Outcome.Done _ -> before;
       case Outcome.Refused(Refusal why) ->
           new Verdict.Impossible(
-              "keyspace %s has not changed: %s. See memdi status, and repeat the command"
+              "keyspace %s has not changed: %s. See memdi status, and retry the command"
                   .formatted(name, why.message()));
       case Outcome.Unknown(String why) ->
           throw new IllegalStateException(
-              "keyspace %s may have changed: %s. Repeat the command".formatted(name, why));
+              "keyspace %s may have changed: %s. Retry the command".formatted(name, why));
     };
   }
 }

@@ -118,7 +118,7 @@ record NodeRemovals(
         () -> remove(node));
   }
 
-  /** The removal has begun when the catalog gets it, so it goes on if that fails. */
+  /** The removal has begun when the catalog gets it, so it continues if that fails. */
   private CompletionStage<Verdict> removeNow(
       String node, ClusterCatalog catalog, CatalogEntry before, NodeHoldings holdings) {
     return administration

@@ -281,7 +281,7 @@ public record ClusterCatalog(long epoch, SortedMap<Key, Stored> entries) {
     return operation.user().isEmpty() ? entry : entry.with("user", operation.user());
   }
 
-  /** The key of an operation. A repeated write has the same one, so it is recorded once. */
+  /** The key of an operation. A retried write has the same one, so it is recorded once. */
   public static Key key(ClusterOperation operation) {
     return Key.utf8(
         "%s%013d/%s/%s"

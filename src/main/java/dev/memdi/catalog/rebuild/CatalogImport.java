@@ -18,7 +18,7 @@ import java.util.Map;
  * nothing.
  */
 public final class CatalogImport {
-  /** The most bytes of keys and values that are written at once. */
+  /** The maximum number of bytes of keys and values that are written at once. */
   static final int PAGE_BYTES = 64 * 1024;
 
   private CatalogImport() {}

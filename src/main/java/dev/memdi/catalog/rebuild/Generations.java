@@ -247,7 +247,7 @@ public final class Generations extends AbstractBehavior<Generations.Command> {
   }
 
   private void accept(int generation, List<CreatedKeyspace.InitialVoter> initialVoters) {
-    if (file.moveTo(generation, initialVoters)) { // if not, the sender repeats its message
+    if (file.moveTo(generation, initialVoters)) { // if not, the sender resends its message
       takesPart = true;
       parts.valid().accept(file.persisted());
     }

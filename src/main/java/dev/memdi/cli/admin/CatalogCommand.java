@@ -52,7 +52,8 @@ public final class CatalogCommand extends CommandGroup {
         throw new IOException("the node has not joined the cluster yet: try again");
       }
       err().println(loss(catalog));
-      confirmation.ask("Type rebuild to go on: ", "rebuild", "the catalog stays as it is", err());
+      confirmation.ask(
+          "Type rebuild to continue: ", "rebuild", "the catalog stays as it is", err());
       submit(node, "POST", "/cluster/catalog/rebuild?timeout=50s");
     }
 

@@ -16,7 +16,7 @@ import picocli.CommandLine.Parameters;
     name = "drain",
     description = {
       "Moves all replicas away from a node, which stays in the cluster and serves clients. Other"
-          + " nodes need room for them.",
+          + " nodes need free capacity for them.",
       "",
       "The command returns once the cluster accepts it, and names the replicas that can't move."
           + " Repeat it to see the progress.",

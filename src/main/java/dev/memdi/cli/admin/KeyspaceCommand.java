@@ -376,7 +376,7 @@ public final class KeyspaceCommand extends CommandGroup {
 
     @Override
     protected void run(NodeClient node) throws IOException {
-      String prompt = "This deletes all data of keyspace " + name + ". Type its name to go on: ";
+      String prompt = "This deletes all data of keyspace " + name + ". Type its name to continue: ";
       confirmation.ask(prompt, name, "the keyspace stays as it is", err());
       submit(node, "DELETE", "/cluster/keyspaces/" + escape(name) + query(Map.of()));
     }

@@ -62,7 +62,7 @@ public final class MembershipCommands {
     }
 
     /**
-     * Uses the console's words. A missing report shows a crash earlier than the membership does.
+     * Uses the console's wording. A missing report shows a crash earlier than the membership does.
      */
     private static String state(PlacementJson.Node node) {
       boolean answers = node.reachable() && node.memory().used().isPresent();
@@ -107,7 +107,7 @@ public final class MembershipCommands {
       name = "remove",
       description = {
         "Removes a node from the cluster. First its replicas move to other nodes, as far as these"
-            + " have room. Then its process ends.",
+            + " have free capacity. Then its process ends.",
         "",
         "The command returns once the cluster accepts it. Repeat it to see the progress.",
         ""

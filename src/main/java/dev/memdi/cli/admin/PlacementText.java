@@ -23,7 +23,7 @@ final class PlacementText {
       case "drain" -> "a node is drained";
       case "zones" -> "spread over zones";
       case "full" -> "a node was full";
-      case "space" -> "more room elsewhere";
+      case "space" -> "more capacity elsewhere";
       case "leaders" -> "spread the leaders";
       case "requests" -> "leader follows requests"; // only by earlier releases
       case "stalled" -> "a move got stuck";

@@ -227,7 +227,7 @@ public final class ShardCommands {
       return answer.moves().stream()
           .findFirst()
           .map(first ->
-              "%s under way; shard %s: %s, waits for %s"
+              "%s in progress; shard %s: %s, waits for %s"
                   .formatted(count, first.shard(), percent(first), first.waitsFor()));
     }
 

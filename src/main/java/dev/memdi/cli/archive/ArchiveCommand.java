@@ -46,8 +46,8 @@ import picocli.CommandLine.Spec;
     },
     footer = {
       "",
-      "Exit codes: 0 nothing is wrong, 1 the archiver can't go on or the archive has a fault, 2 the"
-          + " command line is wrong.",
+      "Exit codes: 0 nothing is wrong, 1 the archiver can't continue or the archive has a fault, 2"
+          + " the command line is wrong.",
       "",
       "  memdi archive s3://bucket/shop --keep 7d",
       "  memdi archive --list s3://bucket/shop"

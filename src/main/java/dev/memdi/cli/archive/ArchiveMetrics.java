@@ -30,7 +30,7 @@ final class ArchiveMetrics implements AutoCloseable {
               .formatted(address.getHostString(), address.getPort(), e.getMessage()),
           e);
     }
-    // a thread for each request, so that a stalled client holds up no other
+    // a thread for each request, so that a stalled client blocks no other
     server.setExecutor(Thread::startVirtualThread);
     server.createContext(
         "/metrics",

@@ -165,7 +165,7 @@ final class Archiver {
     }
   }
 
-  /** Points would go on without a base if others have deleted objects. */
+  /** Points would continue without a base if others have deleted objects. */
   private void check(String keyspace, KeyspaceWorker worker) throws IOException {
     long usable = worker.usablePoint().orElse(0L);
     KeyspaceArchive archive = KeyspaceArchive.list(context.store, keyspace, ArchiveRules.SOUND);
@@ -173,7 +173,7 @@ final class Archiver {
     if (usable > listed.map(SegmentHead.Point::segment).orElse(0L)) {
       String why =
           archive.faults().stream().reduce((_, last) -> last).orElse("objects are missing");
-      context.log.print("%s: %s; points go on after a new base".formatted(keyspace, why));
+      context.log.print("%s: %s; points continue after a new base".formatted(keyspace, why));
       worker.baseIsLost(listed.map(SegmentHead.Point::millis).orElse(KeyspaceArchiver.NEVER));
     }
   }

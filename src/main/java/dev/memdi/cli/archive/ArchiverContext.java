@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /** What the threads of one archiver share, and how one of them ends all. Thread-safe. */
 final class ArchiverContext implements AutoCloseable {
-  /** The archiver can't go on. The message says what to do. */
+  /** The archiver can't continue. The message says what to do. */
   static final class FatalException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -103,7 +103,8 @@ final class ArchiverContext implements AutoCloseable {
   }
 
   /**
-   * Reports a failed attempt. A missing right at the start is a mistake that waiting won't mend.
+   * Reports a failed attempt. A missing permission at the start is a mistake that waiting won't
+   * fix.
    */
   void failed(String task, Exception cause) {
     boolean isDenied =

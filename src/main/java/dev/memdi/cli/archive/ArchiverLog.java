@@ -26,7 +26,7 @@ final class ArchiverLog {
    * @param task as in {@code default: storing a segment}
    */
   void failed(String task, String why) {
-    printEachMinute(task, "%s fails, and is repeated: %s".formatted(task, why));
+    printEachMinute(task, "%s fails, and is retried: %s".formatted(task, why));
   }
 
   void warnOfClock(String problem) {

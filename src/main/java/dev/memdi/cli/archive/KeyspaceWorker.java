@@ -117,7 +117,7 @@ final class KeyspaceWorker {
   private synchronized void await(BooleanSupplier condition) throws InterruptedException {
     while (!await(condition, IDLE_PAUSE_MILLIS)) {
       if (!archiver.uploads().isEmpty()) {
-        changed(); // the scratch directory may have room again
+        changed(); // the scratch directory may have free space again
       }
     }
   }
@@ -162,7 +162,8 @@ final class KeyspaceWorker {
     if (!archiver.received(after, answer.pages(), askedAt)) {
       context.log.print(
           keyspace
-              + ": the cluster no longer has the next log entries; points go on after a new base");
+              + ": the cluster no longer has the next log entries; points continue after a new"
+              + " base");
     }
     changed();
   }

@@ -37,8 +37,8 @@ import picocli.CommandLine.Spec;
           + " keeps serving.",
       "",
       "The file holds each keyspace with leaders at one point in time. Its requests pause for a"
-          + " moment when its copy begins. If its shards can't pause together, they are copied in"
-          + " turn, and the command warns.",
+          + " moment when its snapshot begins. If its shards can't pause together, they are copied"
+          + " in turn, and the command warns.",
       "",
       BackupCommand.S3_HELP,
       "",

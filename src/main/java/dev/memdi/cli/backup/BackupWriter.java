@@ -185,7 +185,7 @@ public final class BackupWriter implements Closeable {
 
     WriteException(Path file, IOException cause) {
       super(
-          "can't write %s: %s. Make room there, or choose another place"
+          "can't write %s: %s. Free up space there, or choose another place"
               .formatted(file, cause.getMessage()),
           cause);
     }

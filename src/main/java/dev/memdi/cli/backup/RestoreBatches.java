@@ -27,7 +27,7 @@ final class RestoreBatches implements AutoCloseable {
   private final List<Result.Entry> batch = new ArrayList<>(); // of whole keys
   private int batchKeys;
   private long batchBytes;
-  private final List<Result.Entry> parts = new ArrayList<>(); // of the last key, which may go on
+  private final List<Result.Entry> parts = new ArrayList<>(); // of the last key, which may continue
   private long partsBytes;
   private RestoredKeys.@Nullable Pieces pieces; // if the last key is sent in pieces
   private CompletableFuture<?> sent = CompletableFuture.completedFuture(null);
@@ -143,7 +143,7 @@ final class RestoreBatches implements AutoCloseable {
     await();
   }
 
-  /** Waits for the batch on its way, so that nothing is written after a failure is reported. */
+  /** Waits for the batch in flight, so that nothing is written after a failure is reported. */
   @Override
   public void close() {
     sent.exceptionally(_ -> null).join();

@@ -49,7 +49,7 @@ import picocli.CommandLine.Spec;
       "",
       "The whole backup is checked before the first key is written. Each key gets the TTL that it had"
           + " left when the backup was made, unless you add --keep-deadlines. A key that the cluster"
-          + " refuses is named, and all others are written. An interrupted restore can be repeated"
+          + " refuses is named, and all others are written. An interrupted restore can be retried"
           + " with --into-existing.",
       "",
       BackupCommand.S3_HELP,

@@ -160,7 +160,7 @@ public final class RestoredKeys {
         failures.accept(
             key,
             "it was deleted or evicted while its parts were written. Keep clients out, and give"
-                + " the keyspace room for all keys");
+                + " the keyspace space for all keys");
       }
     }
 

@@ -50,7 +50,7 @@ public final class ScratchFile implements Closeable {
   IOException failure(Throwable cause) {
     String why = cause instanceof FileSystemException ? "" : " (" + cause.getMessage() + ")";
     return new IOException(
-        "can't write a temporary file in %s%s: set TMPDIR to a directory with room for the backup"
+        "can't write a temporary file in %s%s: set TMPDIR to a directory with space for the backup"
             .formatted(parent, why),
         cause);
   }

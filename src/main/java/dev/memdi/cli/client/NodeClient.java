@@ -121,7 +121,7 @@ public final class NodeClient {
       return status == 408 || status == 429 || status == 503 || status == 504;
     }
 
-    /** Whether the user is unknown, or lacks the right. */
+    /** Whether the user is unknown, or lacks the permission. */
     public boolean isDenial() {
       return status == 401 || status == 403;
     }
@@ -341,7 +341,7 @@ public final class NodeClient {
     }
     String detail = field(problem, "detail").orElse(status + " " + problem);
     return problem.contains("urn:memdi:denied")
-        ? detail + "; sign in as another user, or give this one the right"
+        ? detail + "; authenticate as another user, or give this one the permission"
         : detail;
   }
 

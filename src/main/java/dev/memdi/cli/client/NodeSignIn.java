@@ -10,7 +10,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 
 /**
- * How a command signs in at a node: as the user in the node's URL, or as the one in the
+ * How a command authenticates at a node: as the user in the node's URL, or as the one in the
  * environment. It is not a record, so that no message can show the secret.
  */
 public final class NodeSignIn {
@@ -91,7 +91,7 @@ public final class NodeSignIn {
             + " and the user in the URL";
   }
 
-  /** Whether requests have the rights of the user {@code default}. */
+  /** Whether requests have the permissions of the user {@code default}. */
   public boolean isDefault() {
     return authorization.isEmpty()
         || (authorization.startsWith("Basic ")

@@ -39,7 +39,7 @@ public final class NodesOption {
               + " the environment, or the nodes of memdi local).")
   private String at = "";
 
-  /** Nodes of one cluster, and how to sign in there. */
+  /** Nodes of one cluster, and how to authenticate there. */
   public record Nodes(List<URI> urls, NodeSignIn user, Map<String, String> environment) {
     /** The nodes of {@code memdi local}, for a client that sends no secret. */
     public static Nodes local() {

@@ -3,7 +3,7 @@ package dev.memdi.cli.client;
 import java.io.IOException;
 import java.time.Duration;
 
-/** Repeats a request for a limited time while its error may be temporary. */
+/** Retries a request for a limited time while its error may be temporary. */
 public final class Retry {
   private static final long FIRST_PAUSE_MILLIS = 100;
   private static final long LONGEST_PAUSE_MILLIS = 2_000;
@@ -22,7 +22,7 @@ public final class Retry {
     return answer[0];
   }
 
-  /** The request to repeat. It must be idempotent. */
+  /** The request to retry. It must be idempotent. */
   public interface Attempt {
     void run() throws IOException;
   }

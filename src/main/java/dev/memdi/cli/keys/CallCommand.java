@@ -61,7 +61,7 @@ final class CallCommand extends KeyWriteCommand {
    * Runs a command that was typed without {@code call}, and returns the exit code.
    *
    * @param cli has the environment, the output, and the handlers of errors
-   * @param queued {@code MULTI} and the commands after it, if the words are {@code EXEC}
+   * @param queued {@code MULTI} and the commands after it, if the arguments are {@code EXEC}
    */
   static int run(CommandLine cli, List<RedisWords> queued, List<String> words) {
     CommandLine call = new CommandLine(new CallCommand(true, queued));

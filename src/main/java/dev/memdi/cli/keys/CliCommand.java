@@ -112,7 +112,7 @@ public final class CliCommand implements Callable<Integer>, CommandEnvironment {
         .add("Keys", keyCommands.stream().map(CliCommand::nameOf).toList())
         .add("The cluster", clusterCommands.stream().map(CliCommand::nameOf).toList())
         .applyTo(cli);
-    Optional.ofNullable(cli.getSubcommands().get("call")) // its words may begin with a dash
+    Optional.ofNullable(cli.getSubcommands().get("call")) // its arguments may begin with a dash
         .ifPresent(call -> call.setStopAtPositional(true));
     cli.setAllowSubcommandsAsOptionParameters(true); // a keyspace may be named keys
     // otherwise @name is replaced by a file, and the value -hello asks for help
@@ -135,8 +135,8 @@ public final class CliCommand implements Callable<Integer>, CommandEnvironment {
    * Puts {@code --} before a form that only Redis has, so that no subcommand takes it. Refuses
    * redis-cli's {@code -h HOST}, which would only print the help.
    *
-   * @param stack the words, of which the first is the last
-   * @return false, since the words are still to be parsed
+   * @param stack the arguments, of which the first is the last
+   * @return false, since the arguments are still to be parsed
    */
   private static boolean prepare(CommandLine cli, List<String> stack) {
     List<String> words = stack.reversed();

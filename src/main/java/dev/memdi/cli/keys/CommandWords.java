@@ -84,7 +84,7 @@ final class CommandWords implements CompletingParsedLine {
     if (at == line.length()) {
       refuse("a quote is not closed");
     } else if (++at < line.length() && !Character.isWhitespace(line.charAt(at))) {
-      refuse("a word goes on after its closing quote: put all of it in quotes of the other kind");
+      refuse("a word continues after its closing quote: put all of it in quotes of the other kind");
     }
     return word;
   }
@@ -196,7 +196,7 @@ final class CommandWords implements CompletingParsedLine {
     return line.length();
   }
 
-  /** The quotes of an incomplete word stay open, so that the user can go on typing. */
+  /** The quotes of an incomplete word stay open, so that the user can continue typing. */
   @Override
   public CharSequence escape(CharSequence candidate, boolean complete) {
     String word = TerminalText.word(candidate.toString());

@@ -25,8 +25,8 @@ record RedisWords(List<String> words) {
       Pattern.compile("(?is)\\b(auth\\s|acl\\s+setuser|config\\s+set\\s.*(pass|auth|secret))");
 
   /**
-   * Forms of Redis that the command of the same name in {@code memdi cli} would refuse. Each word
-   * ends with a NUL. A word that begins with a dash may be an option of that command.
+   * Forms of Redis that the command of the same name in {@code memdi cli} would refuse. Each
+   * argument ends with a NUL. An argument that begins with a dash may be an option of that command.
    */
   private static final Pattern ONLY_OF_REDIS =
       Pattern.compile(
@@ -114,7 +114,7 @@ record RedisWords(List<String> words) {
     return command != null && command.has(DataCommand.Trait.BLOCKING);
   }
 
-  /** Whether its replies go on until the client ends. */
+  /** Whether its replies continue until the client ends. */
   boolean isEndless() {
     return name().matches("[ps]?subscribe|monitor");
   }

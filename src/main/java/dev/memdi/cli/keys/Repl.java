@@ -217,7 +217,7 @@ final class Repl {
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
         Files.createFile(history, owner);
       } else {
-        Files.createFile(history); // on Windows, it inherits the rights of the home directory
+        Files.createFile(history); // on Windows, it inherits the permissions of the home directory
       }
     }
     return history;
@@ -373,7 +373,10 @@ final class Repl {
       this.select = select;
     }
 
-    /** Asks for the user's rights, since every user may read these, but not the cluster's state. */
+    /**
+     * Asks for the user's permissions, since every user may read these, but not the cluster's
+     * state.
+     */
     @Override
     protected void run(NodeClient node) throws IOException {
       List<String> usable =

@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Prints the changes of the keys that begin with a text, or of all keys, until Ctrl-C.",
       "",
-      "If the node ends, it goes on at another one, without a gap."
+      "If the node ends, it resumes at another one, without a gap."
     })
 final class WatchKeysCommand extends KeyCommand {
   private static final long PAUSE_MILLIS = 500;

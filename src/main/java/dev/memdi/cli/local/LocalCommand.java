@@ -139,9 +139,9 @@ public final class LocalCommand implements Callable<Integer> {
   @Option(
       names = "--secure",
       description =
-          "Encrypt all connections, and let clients in only if they sign in. The first start makes"
-              + " the certificates, the user admin and its secret in the subdirectory access of"
-              + " --data. The output has commands that use them.")
+          "Encrypt all connections, and let clients in only if they authenticate. The first start"
+              + " makes the certificates, the user admin and its secret in the subdirectory access"
+              + " of --data. The output has commands that use them.")
   private boolean secure;
 
   @Option(

@@ -91,7 +91,7 @@ record LocalSecurity(Path directory) {
         .formatted(LocalNode.quote(ca().toString()), LocalNode.quote(secret().toString()));
   }
 
-  /** The variables with which the commands of memdi trust the CA and sign in. */
+  /** The variables with which the commands of memdi trust the CA and authenticate. */
   String variables() {
     return "%s=%s %s=$(cat %s)"
         .formatted(

@@ -20,7 +20,7 @@ final class TrainingClient implements Closeable {
 
   /** Requests that are sent together, and the number of their answers. */
   record Pipeline(Bytes bytes, int answers) {
-    /** Commands of the Redis protocol, with spaces between their words. */
+    /** Commands of the Redis protocol, with spaces between their arguments. */
     static Pipeline ofCommands(List<String> commands) {
       StringBuilder text = new StringBuilder();
       for (String command : commands) {

@@ -26,7 +26,7 @@ final class TrainingLoad implements Closeable {
 
   private static final String VALUE = "v".repeat(100);
 
-  /** It has tabs, since spaces separate the words of a command. */
+  /** It has tabs, since spaces separate the arguments of a command. */
   private static final String RATE_LIMITER =
       """
       local count = redis.call('incr', KEYS[1])

@@ -268,7 +268,7 @@ final class CommandReplay implements RdbListener {
             step(selected, words("XPENDING", in.subList(2, 4), "-", "+", 1, in.get(4)))));
   }
 
-  /** Redis 8 also takes options behind a counted list, whose items have {@code width} words. */
+  /** Redis 8 also takes options behind a counted list, whose items have {@code width} arguments. */
   private static List<Bytes> optionsFirst(List<Bytes> in, String list, int from, int width) {
     int start = indexOf(list, in, from);
     int end = start + 2 + width * Math.clamp(number(in.get(start + 1)), 0, in.size());
@@ -403,7 +403,7 @@ final class CommandReplay implements RdbListener {
         .orElseGet(() -> DataCommands.step(words, database, 0, 0));
   }
 
-  /** Returns the number of words if the option is not among them. */
+  /** Returns the number of arguments if the option is not among them. */
   private static int indexOf(String option, List<Bytes> words, int from) {
     return IntStream.range(from, words.size())
         .filter(at -> upper(words.get(at)).equals(option))

@@ -140,7 +140,7 @@ public final class ImportCommand implements Callable<Integer> {
 
   @Option(
       names = "--allow-eviction",
-      description = "Go on if Redis is so full that it evicts keys, or may refuse writes.")
+      description = "Continue if Redis is so full that it evicts keys, or may refuse writes.")
   private boolean allowEviction;
 
   @Option(

@@ -81,7 +81,7 @@ final class ImportWriter {
 
   /**
    * From now on each write changes the markers that exist, so that their import stops. They keep
-   * their start and their size, so this needs no room.
+   * their start and their size, so this needs no free memory.
    */
   void takeOver() {
     flush();
@@ -237,7 +237,7 @@ final class ImportWriter {
           new IOException(why.message());
       case Outcome.Refused(Refusal.Busy why) ->
           throw new ImportException(
-              "the keys do not fit into %s: make room, and run the import again"
+              "the keys do not fit into %s: free up space, and run the import again"
                   .formatted(why.what()));
       case Outcome.Refused(Refusal why) -> throw failure(steps.getFirst(), why.message());
       case Outcome.Done _ -> throw new ImportException("unexpected answer: %s".formatted(outcome));

@@ -73,7 +73,7 @@ final class ImportedKeyspace implements ImportTarget {
         progress.print("deleting %s of an unfinished import".formatted(ProgressPrinter.keys(keys)));
       }
       writer.takeOver();
-      clear(scope); // before new markers, which need room
+      clear(scope); // before new markers, which need free memory
       if (scope.equals(KeyScope.ALL)) {
         writer.add(CommandReplay.step(0, words("FUNCTION", "FLUSH")));
       }

@@ -120,7 +120,7 @@ final class LimitCheck implements ImportTarget {
     return length;
   }
 
-  /** Throws if memdi would refuse a key, or has no room for all. */
+  /** Throws if memdi would refuse a key, or has no free memory for all. */
   void requireFit() {
     ImportProblems findings = new ImportProblems();
     refused.forEach((key, size) -> {

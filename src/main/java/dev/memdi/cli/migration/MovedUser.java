@@ -9,8 +9,8 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 
 /**
- * A user of Redis with memdi's rules. It never has more rights than in Redis. A rule that memdi
- * lacks is left out if it allows something. If it may forbid something, the user is disabled.
+ * A user of Redis with memdi's rules. It never has more permissions than in Redis. A rule that
+ * memdi lacks is left out if it allows something. If it may forbid something, the user is disabled.
  *
  * @param losses the rules that were left out, and what follows from that
  */

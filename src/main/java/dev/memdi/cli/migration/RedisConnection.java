@@ -36,7 +36,7 @@ final class RedisConnection implements Closeable {
   /** TLS, and the name that the certificate must have if it is not the host's. */
   record Tls(SSLContext context, Optional<String> name) {}
 
-  /** A server, and the words of {@code AUTH} if it needs them. Its text has no password. */
+  /** A server, and the arguments of {@code AUTH} if it needs them. Its text has no password. */
   record Server(String host, int port, Optional<Tls> tls, List<Bytes> signIn) {
     /** Another server of the same deployment. */
     Server at(String otherHost, String otherPort) {

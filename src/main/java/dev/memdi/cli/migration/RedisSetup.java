@@ -29,7 +29,9 @@ final class RedisSetup {
   /** The rules of each user, from a user that may do nothing. Passwords are hashes. */
   final Map<String, List<String>> users = new LinkedHashMap<>();
 
-  /** The hashes of the passwords that the operator has shown, and can sign in with over HTTP. */
+  /**
+   * The hashes of the passwords that the operator has shown, and can authenticate with over HTTP.
+   */
   final Set<String> knownHashes = new HashSet<>();
 
   /** Commands that {@code rename-command} has taken from the clients. */
@@ -79,7 +81,7 @@ final class RedisSetup {
     return users.putIfAbsent(bytes(words.get(1)).utf8(), rules) == null;
   }
 
-  /** Gives {@code default} all rights and the password of {@code requirepass}, if any. */
+  /** Gives {@code default} all permissions and the password of {@code requirepass}, if any. */
   void addDefaultUser(String rawPassword) {
     String password = rawPassword.isEmpty() ? "nopass" : ">" + rawPassword;
     var _ = addUser(List.of("user", UserRules.DEFAULT, "on", password, "~*", "&*", "+@all"));

@@ -90,7 +90,7 @@ final class RedisSetupQuery {
   private void readUsers(List<Bytes> lines, Map<String, String> info) {
     if (lines.isEmpty()) {
       setup.warnings.add(
-          "the server refuses ACL LIST, so its users and passwords are not known. Sign in as a"
+          "the server refuses ACL LIST, so its users and passwords are not known. Authenticate as a"
               + " user that may send it, or write them into a file for --acl-file");
     }
     // ACL LIST shows all channels of a user, but Redis 6.0 has no rules for them

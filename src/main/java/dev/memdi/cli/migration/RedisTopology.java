@@ -25,7 +25,7 @@ record RedisTopology(Map<Server, KeyScope> servers, Optional<Sentinel> sentinel)
   record Sentinel(Server server, Optional<String> name) {}
 
   /**
-   * @param sentinel the same address, with the sign-in to try if that of {@code given} fails
+   * @param sentinel the same address, with the credentials to try if that of {@code given} fails
    */
   static RedisTopology find(Server given, Sentinel sentinel, KeyScope scope) {
     Server asked = given;

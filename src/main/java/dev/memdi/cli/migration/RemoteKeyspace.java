@@ -77,7 +77,7 @@ record RemoteKeyspace(NodeClient node, KeyspacesJson.Entry entry) {
     return rooms;
   }
 
-  /** Repeats an attempt while the cluster may only be changing its leaders. */
+  /** Retries an attempt while the cluster may only be changing its leaders. */
   void retry(Retry.Attempt attempt) {
     try {
       RETRY.run(attempt);

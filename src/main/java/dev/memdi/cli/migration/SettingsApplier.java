@@ -24,8 +24,8 @@ import java.util.stream.Stream;
 /**
  * Applies a {@link SettingsPlan} to a running cluster. Each step can be repeated.
  *
- * <p>The operator keeps a way in. No user that signs in with a password loses it or a right, and
- * {@code default} changes last.
+ * <p>The operator keeps a way in. No user that authenticates with a password loses it or a
+ * permission, and {@code default} changes last.
  */
 final class SettingsApplier {
   private final SettingsPlan plan;
@@ -49,7 +49,7 @@ final class SettingsApplier {
   }
 
   /**
-   * @param actsAsDefault whether the operator's own rights are those of {@code default}
+   * @param actsAsDefault whether the operator's own permissions are those of {@code default}
    * @throws ImportException unless all steps are done
    */
   void apply(boolean actsAsDefault) throws IOException {
@@ -118,7 +118,7 @@ final class SettingsApplier {
     }
     if (done < steps.size()) {
       throw new ImportException(
-          "%d of %d changes are done. Mend the causes above, and run the command again"
+          "%d of %d changes are done. Fix the causes above, and run the command again"
               .formatted(done, steps.size()));
     }
   }
@@ -167,7 +167,7 @@ final class SettingsApplier {
     }
   }
 
-  /** Whether the cluster has the user with the same rights. It does not show the passwords. */
+  /** Whether the cluster has the user with the same permissions. It does not show the passwords. */
   private boolean isThere(MovedUser user) {
     UsersJson.Entry there = existing.get(user.name());
     return there != null
@@ -197,7 +197,7 @@ final class SettingsApplier {
         .orElseThrow(() ->
             new ImportException(
                 "nothing was changed, since you could be locked out: the user default would lose"
-                    + " its rights or need a password, and no password of an admin was given."
+                    + " its permissions or need a password, and no password of an admin was given."
                     + " Run 'memdi user add memdi-admin --role admin', set MEMDI_USER and"
                     + " MEMDI_SECRET, and run this command again"));
   }

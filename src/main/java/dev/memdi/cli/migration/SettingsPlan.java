@@ -81,8 +81,8 @@ final class SettingsPlan {
     users.removeIf(MovedUser::isInitial);
     if (!setup.users.containsKey(UserRules.DEFAULT)) {
       attention.add(
-          "user default is not known, so clients that don't sign in keep their rights in memdi. To"
-              + " end that: memdi user set default off");
+          "user default is not known, so clients that don't authenticate keep their permissions in"
+              + " memdi. To end that: memdi user set default off");
     } else if (users.stream().anyMatch(MovedUser::isDefault)
         && users.stream().noneMatch(it -> it.rules().allows(Verb.OPERATE, table))) {
       attention.add(
@@ -112,7 +112,7 @@ final class SettingsPlan {
     }
   }
 
-  /** Whether the plan uses the value of a setting, which then must be one word. */
+  /** Whether the plan uses the value of a setting, which then must be one argument. */
   static boolean reads(String name) {
     return name.matches(COMBINED)
         || (!name.matches("save|" + SettingTable.BUFFER_LIMIT)
@@ -146,7 +146,7 @@ final class SettingsPlan {
       users.add(user);
       user.losses().forEach(loss -> attention.add("user %s: %s".formatted(name, loss)));
       if (user.rules().isOpen() && !user.isDefault()) {
-        attention.add("user %s: any password signs it in, also over HTTP".formatted(name));
+        attention.add("user %s: any password authenticates it, also over HTTP".formatted(name));
       }
     } catch (IllegalArgumentException e) {
       attention.add("user %s is left out: %s".formatted(name, e.getMessage()));
@@ -301,7 +301,9 @@ final class SettingsPlan {
     addLine("a directory for this node alone", "memdi.node.data = \"memdi-data\"");
   }
 
-  /** A Sentinel's users have no rights to keys, so they must not become users of the cluster. */
+  /**
+   * A Sentinel's users have no permissions to keys, so they must not become users of the cluster.
+   */
   private void addSentinel() {
     addLine("each node answers as a Sentinel", "memdi.node.resp.enabled = on");
     config.add("memdi.node.sentinel.enabled = on");
@@ -313,7 +315,8 @@ final class SettingsPlan {
     List<String> rules = setup.users.getOrDefault(UserRules.DEFAULT, List.of());
     if (!rules.contains("nopass") || !rules.contains("on")) {
       addLine("the Sentinel asks for a password", "memdi.node.sentinel.sign-in = on");
-      attention.add("a Sentinel's users are left out: its clients sign in as users of the cluster");
+      attention.add(
+          "a Sentinel's users are left out: its clients authenticate as users of the cluster");
     }
     if (setup.settings.containsKey(KNOWN_REPLICA)) {
       attention.add(

@@ -123,7 +123,7 @@ public final class SalvageCommand implements Callable<Integer> {
         return write(survivors, file, scratch.path());
       } catch (EngineException e) {
         return fail(
-            ("%s. The scratch directory in %s needs room for one shard's store, and for two of a"
+            ("%s. The scratch directory in %s needs space for one shard's store, and for two of a"
                     + " leaderless partition. Choose another with --scratch")
                 .formatted(e.getMessage(), parent));
       }

@@ -49,7 +49,7 @@ public final class CertsCommand implements Callable<Integer> {
   @Option(
       names = "--client",
       paramLabel = "USER",
-      description = "A certificate by which a client signs in as this user. Can be repeated.")
+      description = "A certificate by which a client authenticates as this user. Can be repeated.")
   private List<String> clients = List.of();
 
   @Option(

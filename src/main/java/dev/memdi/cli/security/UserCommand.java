@@ -38,7 +38,7 @@ import picocli.CommandLine.TypeConversionException;
 @Command(
     name = "user",
     description = {
-      "Adds, lists, changes and removes the users that may sign in at nodes.",
+      "Adds, lists, changes and removes the users that may authenticate at nodes.",
       "",
       "A change holds at all reachable nodes when the command ends.",
       "",
@@ -91,7 +91,7 @@ public final class UserCommand extends CommandGroup {
       },
       mixinStandardHelpOptions = true)
   int add(
-      @Parameters(paramLabel = "NAME", description = "The name to sign in with.") String name,
+      @Parameters(paramLabel = "NAME", description = "The name to authenticate with.") String name,
       @Option(
               names = "--role",
               paramLabel = "ROLE",
@@ -147,7 +147,8 @@ public final class UserCommand extends CommandGroup {
         });
     if (staysOpen) {
       report(
-          "Clients that do not sign in keep their rights. To end that: memdi user set default off");
+          "Clients that do not authenticate keep their permissions. To end that: memdi user set"
+              + " default off");
     }
   }
 
@@ -155,7 +156,7 @@ public final class UserCommand extends CommandGroup {
       name = "set",
       description = {
         "Applies rules of ACL SETUSER to a user of the cluster. The user default stands for clients"
-            + " that do not sign in.",
+            + " that do not authenticate.",
         "",
         "  memdi user set default off",
         "  memdi user set shop -- -@dangerous '+config|set'",
@@ -264,7 +265,7 @@ public final class UserCommand extends CommandGroup {
     }
     out.flush();
     if (all.open()) {
-      report("Clients need not sign in.");
+      report("Clients need not authenticate.");
     }
   }
 
@@ -342,7 +343,7 @@ public final class UserCommand extends CommandGroup {
 
   @Command(
       name = "remove",
-      description = "Removes a user. Its connections lose their rights at once.",
+      description = "Removes a user. Its connections lose their permissions at once.",
       mixinStandardHelpOptions = true)
   int remove(
       @Parameters(paramLabel = "NAME", description = "The name of the user.") String name,

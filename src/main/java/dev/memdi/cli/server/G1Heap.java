@@ -11,7 +11,7 @@ import java.util.concurrent.locks.LockSupport;
 /**
  * The heap of this process under G1, which can return memory to the system. {@code System.gc()}
  * must run concurrently ({@code -XX:+ExplicitGCInvokesConcurrent}, set in conf/jvm.options). G1
- * reads the limits for free heap again after each marking.
+ * reads the limits for free heap again after each concurrent GC cycle.
  */
 final class G1Heap implements IdleHeap.Heap, MarkingPacer.Heap {
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(20);
@@ -99,7 +99,9 @@ final class G1Heap implements IdleHeap.Heap, MarkingPacer.Heap {
     collect(5, 15);
   }
 
-  /** Returns after the marking, which resizes the heap until that much of it is free. */
+  /**
+   * Returns after the concurrent GC cycle, which resizes the heap until that much of it is free.
+   */
   private void collect(int leastPercent, int mostPercent) {
     int least = percent(MIN_FREE);
     int most = percent(MAX_FREE);

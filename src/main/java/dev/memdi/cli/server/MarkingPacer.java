@@ -1,18 +1,18 @@
 package dev.memdi.cli.server;
 
 /**
- * Starts a marking when the old generation has grown by a fifth, and then shrinks the heap. So the
- * memory of a node follows its data. G1 alone waits until a share of the heap is full, however
- * little of that is live.
+ * Starts a concurrent GC cycle when the old generation has grown by a fifth, and then shrinks the
+ * heap. So the memory of a node follows its data. G1 alone waits until a share of the heap is full,
+ * however little of that is live.
  */
 final class MarkingPacer {
   /** A small heap would be marked all the time for little gain. */
   private static final long LEAST_GROWTH = 48 << 20;
 
-  /** The time between two markings, as a multiple of the time of the first. */
+  /** The time between two concurrent GC cycles, as a multiple of the time of the first. */
   private static final int REST = 4;
 
-  /** With less room, G1 would begin the next marking at once. */
+  /** With less free memory, G1 would begin the next concurrent GC cycle at once. */
   private static final int FREE_PERCENT = 30;
 
   private static final long LEAST_FREE = 160 << 20;
@@ -29,7 +29,7 @@ final class MarkingPacer {
   }
 
   private final Heap heap;
-  private long liveBytes; // the least that was used since the last marking
+  private long liveBytes; // the least that was used since the last concurrent GC cycle
   private long restsUntil;
 
   MarkingPacer(Heap heap, long nowNanos) {

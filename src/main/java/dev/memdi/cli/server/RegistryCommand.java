@@ -16,7 +16,8 @@ import picocli.CommandLine.Spec;
     description = {
       "Runs a registry, in the foreground: nodes find each other through it.",
       "",
-      "It keeps nothing on disk, and a cluster goes on without it. Each node can serve as one too.",
+      "It keeps nothing on disk, and a cluster continues without it. Each node can serve as one"
+          + " too.",
       "Users and TLS are those of memdi.access and memdi.tls, as for a node."
     },
     footer = {

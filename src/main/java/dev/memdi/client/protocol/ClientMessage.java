@@ -6,7 +6,7 @@ import dev.memdi.api.codec.MalformedBytesException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A message from a client to a node. The {@link NodeAnswer} repeats its sequence number. */
+/** A message from a client to a node. The {@link NodeAnswer} echoes its sequence number. */
 public sealed interface ClientMessage
     permits ClientRequest, NumberedRequest, ChangesRequest, QuorumReadRequest {
   /** A client joins messages up to 64 KiB, which are far fewer. */

@@ -8,7 +8,7 @@ import dev.memdi.api.codec.OperationCodec;
 /**
  * A request of a client.
  *
- * @param sequence a number that its answer repeats
+ * @param sequence a number that its answer echoes
  * @param shard the shard for which the client has chosen this node; {@link #ANY} if any node will
  *     do
  */

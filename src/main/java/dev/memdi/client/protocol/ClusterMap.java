@@ -15,8 +15,8 @@ import java.util.stream.Stream;
  * A keyspace and the nodes that serve it, as one node knows them.
  *
  * @param defaults the options of requests that choose none
- * @param longestWord the most bytes of one word of a command
- * @param longestCommand the most bytes of all its words
+ * @param longestWord the maximum number of bytes of one argument of a command
+ * @param longestCommand the maximum number of bytes of all its arguments
  * @param self the name of the node that has sent this map
  * @param nodes the nodes that clients can reach
  * @param leaders for each shard the name of the node that leads it, or empty if that is unknown
@@ -47,25 +47,25 @@ public record ClusterMap(
   /** A client sends this if it also knows {@link dev.memdi.api.Cause#EVICTED}. */
   public static final int VERSION_WITH_EVICTIONS = 3;
 
-  /** The lowest level of a node that answers a {@link ChangesRequest}. */
+  /** The lowest protocol level of a node that answers a {@link ChangesRequest}. */
   public static final int WATCHES = 1;
 
-  /** The lowest level of a node that answers a {@link QuorumReadRequest}. */
+  /** The lowest protocol level of a node that answers a {@link QuorumReadRequest}. */
   public static final int QUORUM_READS = 2;
 
-  /** The lowest level of a node that answers a {@link NumberedRequest}. */
+  /** The lowest protocol level of a node that answers a {@link NumberedRequest}. */
   public static final int SESSIONS = 3;
 
-  /** The lowest level of a node that serves clients in keyspaces without leaders. */
+  /** The lowest protocol level of a node that serves clients in keyspaces without leaders. */
   public static final int LEADERLESS = 4;
 
-  /** The lowest level of a node that changes hashes and sets for clients. */
+  /** The lowest protocol level of a node that changes hashes and sets for clients. */
   public static final int COLLECTIONS = 5;
 
-  /** The lowest level of a node that runs Redis commands for clients. */
+  /** The lowest protocol level of a node that runs Redis commands for clients. */
   public static final int COMMANDS = 6;
 
-  /** The lowest level of a node that lets a client's request wait for a long command. */
+  /** The lowest protocol level of a node that lets a client's request wait for a long command. */
   public static final int LONG_COMMANDS = 7;
 
   /** The address of a node for clients. */
@@ -134,7 +134,7 @@ public record ClusterMap(
     }
     String keyspace = in.takeText();
     RequestOptions defaults = RequestOptions.read(in);
-    int longestWord = (int) in.takeUpTo(Integer.MAX_VALUE, "the longest word");
+    int longestWord = (int) in.takeUpTo(Integer.MAX_VALUE, "the longest argument");
     long longestCommand = in.takeUpTo(Long.MAX_VALUE, "the longest command");
     String self = in.takeText();
     int nodeCount = in.takeCount("nodes");

@@ -120,7 +120,7 @@ final class Admission {
 
   /**
    * Adopts the cluster ID of a node, and the directories that the node knows. Their versions are
-   * not adopted: a handshake that is still on its way would look like that of an older copy.
+   * not adopted: a handshake that is still in flight would look like that of an older copy.
    */
   private void adopt(Handshake node) {
     Identity own = decided.identity().inCluster(node.cluster());
@@ -349,7 +349,7 @@ final class Admission {
   }
 
   /**
-   * The write has ended. A node with a full disk has to serve, so it goes on after a failure. But
+   * The write has ended. A node with a full disk has to serve, so it continues after a failure. But
    * it reports no ID or version of its directory that a restart might undo.
    */
   void saved(boolean isDurable) {

@@ -80,7 +80,7 @@ public final class AdmissionStatus implements Extension {
 
   /**
    * Whether replicas may take a message from that address. The sender has checked this node's
-   * handshake, and its own handshake may still be on its way.
+   * handshake, and its own handshake may still be in flight.
    */
   public boolean mayHear(String address) {
     Decisions now = decisions;

@@ -34,7 +34,7 @@ public record Handshake(
     REFUSED
   }
 
-  /** Of two processes with the same directory, the greater one goes on. */
+  /** Of two processes with the same directory, the greater one keeps running. */
   static final Comparator<Handshake> RANK =
       Comparator.<Handshake, Identity.Version>comparing(node -> node.identity.version())
           .thenComparing(Handshake::stage)

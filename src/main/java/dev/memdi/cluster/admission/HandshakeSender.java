@@ -7,7 +7,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 
-/** Repeats this node's handshake until each reachable member has the latest one. */
+/** Resends this node's handshake until each reachable member has the latest one. */
 final class HandshakeSender {
   private final KnownPeers peers;
   private final BiConsumer<String, String> post;

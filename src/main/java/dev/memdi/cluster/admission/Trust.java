@@ -11,7 +11,7 @@ enum Trust {
   FOREIGN,
   /** Its directory is an older copy. */
   OLDER,
-  /** Another process has the same directory, and goes on. */
+  /** Another process has the same directory, and keeps running. */
   DUPLICATE,
   /** It has found out that it has to stop. */
   REFUSED;

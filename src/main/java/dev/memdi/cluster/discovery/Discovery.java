@@ -26,7 +26,7 @@ import org.slf4j.Logger;
 
 /**
  * Finds the cluster through a {@link NodeSource}, and joins it or starts it. {@link ClusterSearch}
- * decides. Afterwards it goes on to report this node, and to answer other nodes that look for a
+ * decides. Afterwards it continues to report this node, and to answer other nodes that look for a
  * cluster.
  */
 public final class Discovery extends AbstractBehavior<Discovery.Command> {
@@ -196,13 +196,13 @@ public final class Discovery extends AbstractBehavior<Discovery.Command> {
     return !member && !node.equals(self) && admission.hasOtherClusterName(node);
   }
 
-  /** The cluster goes on without a registry, but new nodes may not find it. */
+  /** The cluster continues without a registry, but new nodes may not find it. */
   private void reportAsMember(NodeSource.Answer answer, Optional<String> before) {
     if (answer.problem().isPresent()) {
       if (before.isEmpty()) {
         log()
             .warn(
-                "{}: {} (new nodes can't find this one there; the cluster goes on)",
+                "{}: {} (new nodes can't find this one there; the cluster continues)",
                 answer.source(),
                 answer.problem().get());
       }

@@ -33,7 +33,7 @@ import java.util.stream.Stream;
  */
 record Formation(Address self, int expect, Duration steady, boolean othersLost) {
   private static final String WAY_OUT =
-      "\n  start the missing nodes; if none is missing, or the cluster must go on without them,"
+      "\n  start the missing nodes; if none is missing, or the cluster must continue without them,"
           + " start one of these again with memdi.cluster.others-lost = on;"
           + " if the data of the catalog is gone, rebuild it then";
 

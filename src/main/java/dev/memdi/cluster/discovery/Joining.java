@@ -218,7 +218,7 @@ public final class Joining extends AbstractBehavior<Joining.Command> {
   }
 
   /**
-   * How long the seeds have for an answer. Pekko repeats the question only after {@code
+   * How long the seeds have for an answer. Pekko resends the question only after {@code
    * seed-node-timeout}. That is also how long the first seed waits for the other seeds' answers, so
    * it should be long, while this time should be short. But after a new question, Pekko ignores
    * answers to the one before. So where answers are slow, this time grows.

@@ -37,6 +37,8 @@ public interface NodeSource {
    */
   void ask(Address address, Optional<String> cluster, Consumer<Answer> receiver);
 
-  /** Whether members must go on asking, because the source forgets a node that does not report. */
+  /**
+   * Whether members must continue asking, because the source forgets a node that does not report.
+   */
   boolean needsReports();
 }

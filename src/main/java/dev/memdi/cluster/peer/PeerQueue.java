@@ -7,7 +7,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The notes that one other node has not acknowledged. Only one batch is under way at a time. So
+ * The notes that one other node has not acknowledged. Only one batch is in flight at a time. So
  * notes keep their order on any route, and those that come meanwhile share the next batch.
  */
 final class PeerQueue {
@@ -27,7 +27,7 @@ final class PeerQueue {
 
   private static final long FIRST_REPEAT_MILLIS = 250;
 
-  /** A large batch is repeated only when even a slow network would have carried it. */
+  /** A large batch is resent only when even a slow network would have carried it. */
   private static final long LEAST_BYTES_PER_MILLI = 4000;
 
   /** A note with its position among all that this node has sent. A question ends its batch. */
@@ -36,7 +36,7 @@ final class PeerQueue {
   private final Deque<Queued> queue = new ArrayDeque<>();
   private long bytes;
   private long unpacedBytes;
-  private List<Queued> batch = List.of(); // the head of the queue, if that is under way
+  private List<Queued> batch = List.of(); // the head of the queue, if that is in flight
   private long batchBytes;
   private long sentAt;
   private long repeatAt;
@@ -89,7 +89,7 @@ final class PeerQueue {
     }
   }
 
-  /** The position of the last note under way; 0 if there is none. */
+  /** The position of the last note in flight; 0 if there is none. */
   long sequence() {
     return batch.isEmpty() ? 0 : batch.getLast().position;
   }
@@ -109,7 +109,7 @@ final class PeerQueue {
 
   /** Removes a question that nobody waits for. {@code CLIENT KILL} must not act much later. */
   void withdraw(long position) {
-    if (position == sequence()) { // its batch is repeated under the same number
+    if (position == sequence()) { // its batch is resent under the same number
       batch.set(
           batch.size() - 1, new Queued(PeerNote.PROBE, position, batch.getLast().since, true));
     }

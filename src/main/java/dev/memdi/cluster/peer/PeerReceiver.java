@@ -56,7 +56,7 @@ public final class PeerReceiver {
             try {
               var _ = system.scheduler().scheduleOnce(delay, task, system.executionContext());
             } catch (IllegalStateException e) {
-              system.log().debug("repeating no notes, since the node has stopped", e);
+              system.log().debug("resending no notes, since the node has stopped", e);
             }
           }
 

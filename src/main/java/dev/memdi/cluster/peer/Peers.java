@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Sends {@link PeerNote}s to the other nodes, and reports when they have handled them. The notes to
- * one node are handled in order, and at most once. They are repeated until that node is removed, so
+ * one node are handled in order, and at most once. They are resent until that node is removed, so
  * one is lost only if its queue is full. The nodes of earlier releases are left out.
  *
  * <p>Thread-safe. Services and callbacks never run under its lock, so they may have their own.
@@ -35,7 +35,7 @@ public final class Peers {
   private static final Duration TICK = Duration.ofMillis(100);
   private static final int REMEMBERED_REMOVALS = 1024;
 
-  /** The surroundings of a node. A message may be lost, late or repeated. */
+  /** The surroundings of a node. A message may be lost, late or duplicated. */
   public interface Network {
     void send(String address, NoteMessage message);
 
@@ -401,7 +401,7 @@ public final class Peers {
     Service service = services.get(note.topic());
     try {
       return service == null ? Bytes.EMPTY : service.handle(from, note);
-    } catch (RuntimeException e) { // the sender would repeat the note for ever
+    } catch (RuntimeException e) { // the sender would resend the note for ever
       LOG.error("a note of node {} on {} failed", from.name(), note.topic(), e);
       return Bytes.EMPTY;
     }

@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 public final class SharedQuestions {
   private final Peers peers;
 
-  /** The questions that are under way, each with the callers that have come since. */
+  /** The questions that are in flight, each with the callers that have come since. */
   private final Map<PeerNote, List<Consumer<List<Bytes>>>> asked = new HashMap<>();
 
   public SharedQuestions(Peers peers) {

@@ -20,7 +20,7 @@ public sealed interface Fragment extends LargeMessageReceiver.Command {
    * Follows the sent fragments on their stream. So what the receiver lacks by then is lost, however
    * slow the network is.
    *
-   * @param round how often the sender has repeated fragments, counted from 1
+   * @param round how often the sender has resent fragments, counted from 1
    */
   record Probe(Header header, int sent, int round) implements Fragment {}
 

@@ -19,9 +19,9 @@ interface FragmentHost {
   /** Decodes and delivers a message on another thread; {@code then} runs on the caller's. */
   void deliver(Fragment.Header header, byte[] message, Runnable then);
 
-  /** Whether the real heap has room for the copies of a message of that length. */
+  /** Whether the real heap has space for the copies of a message of that length. */
   boolean hasHeapFor(int length);
 
-  /** Changes the bytes that are under way to that actor. */
+  /** Changes the bytes that are in flight to that actor. */
   void count(ActorRef<?> to, long more);
 }

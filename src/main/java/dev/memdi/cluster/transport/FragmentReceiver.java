@@ -104,7 +104,7 @@ final class FragmentReceiver {
   }
 
   /**
-   * Small and large messages each have a part of the heap, so that neither kind holds up the other.
+   * Small and large messages each have a part of the heap, so that neither kind blocks the other.
    * Within a kind, they take turns. Large ones get less, since each causes further large copies.
    */
   private boolean hasRoom(Arrival arrival) {

@@ -12,7 +12,7 @@ import org.apache.pekko.actor.ActorPath;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * Sends messages in fragments, within a window, and repeats only lost fragments (go-back-N). An
+ * Sends messages in fragments, within a window, and resends only lost fragments (go-back-N). An
  * actor gets its messages in order. Messages to different actors share the window.
  */
 final class FragmentSender {

@@ -43,20 +43,20 @@ public final class MessageSender {
     this.largestOrdinary = largestOrdinary(system);
   }
 
-  /** Leaves room for the envelope, and for estimates that are slightly too low. */
+  /** Leaves space for the envelope, and for estimates that are slightly too low. */
   static int largestOrdinary(ActorSystem<?> system) {
     return (int) (system.settings().config().getBytes(FRAME) / 4 * 3);
   }
 
   /**
-   * The approximate size of the messages that are on their way to that actor in fragments. Above 0
+   * The approximate size of the messages that are in flight to that actor in fragments. Above 0
    * also for an actor of this node, while such a message arrives.
    */
   public long bytesUnderWay(ActorRef<?> to) {
     return transfers.bytesUnderWay(to);
   }
 
-  /** Builds a large message on another thread, and sends it. It counts as under way from now on. */
+  /** Builds a large message on another thread, and sends it. It counts as in flight from now on. */
   public <T> void buildAndSend(ActorRef<T> to, Supplier<T> message, int sizeEstimate) {
     transfers.count(to, sizeEstimate);
     transfers.onWorker(() -> {

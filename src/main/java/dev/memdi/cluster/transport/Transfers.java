@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The messages that this node sends or receives in fragments. Actors ask for these, so that they
- * repeat no message whose first copy is under way. Thread-safe.
+ * resend no message whose original is in flight. Thread-safe.
  */
 public final class Transfers implements Extension {
   private static final ExtensionId<Transfers> ID =
@@ -43,7 +43,7 @@ public final class Transfers implements Extension {
     allowed = allNodesCan;
   }
 
-  /** Sets the test whether the heap has room for the copies of a message of a given length. */
+  /** Sets the test whether the heap has space for the copies of a message of a given length. */
   public void receiveIf(LongPredicate test) {
     hasHeapFor = test;
   }

@@ -54,7 +54,7 @@ public final class BitmapCommands {
 
   /** Inclusive positions in units of that many bits. Negative ones count from the end. */
   private record Range(long start, long end, int unit) {
-    /** Parses the words from a position on, which may end early. */
+    /** Parses the arguments from a position on, which may end early. */
     static Range of(Words in, int at) {
       if (in.size() > at + 3) {
         throw CommandException.syntax();

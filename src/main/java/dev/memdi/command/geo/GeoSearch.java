@@ -109,7 +109,9 @@ final class GeoSearch {
     return search.run(Cause.GEOSEARCHSTORE);
   }
 
-  /** Parses an option of {@code GEOSEARCH}. All parsers return the position of the next word. */
+  /**
+   * Parses an option of {@code GEOSEARCH}. All parsers return the position of the next argument.
+   */
   private int searchOption(int at) {
     String option = in.option(at);
     int left = in.size() - at - 1;

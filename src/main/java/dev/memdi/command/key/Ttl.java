@@ -13,7 +13,9 @@ import java.util.OptionalLong;
  * @param from the Unix time from which it counts, if the client has named its end
  */
 public record Ttl(Duration left, OptionalLong from) {
-  /** Parses the option {@code EX}, {@code PX}, {@code EXAT} or {@code PXAT} and the next word. */
+  /**
+   * Parses the option {@code EX}, {@code PX}, {@code EXAT} or {@code PXAT} and the next argument.
+   */
   public static Ttl ofOption(Words in, int at) {
     return switch (in.option(at)) {
       case "EX" -> TtlUnit.SECONDS.fromNow(in, at + 1);

@@ -8,11 +8,11 @@ import dev.memdi.command.CommandException;
 import java.util.List;
 import java.util.Optional;
 
-/** Turns the words of a {@link ScriptCommand} or of {@link DataCommands} into a request. */
+/** Turns the arguments of a {@link ScriptCommand} or of {@link DataCommands} into a request. */
 public final class CommandSteps {
   private CommandSteps() {}
 
-  /** The step that carries the words to where they run. Throws {@link CommandException}. */
+  /** The step that carries the arguments to where they run. Throws {@link CommandException}. */
   public static Step step(List<Bytes> words, int database, long epochMillis, long seed) {
     Optional<ScriptCommand> script = ScriptCommand.of(words);
     return script.isPresent()

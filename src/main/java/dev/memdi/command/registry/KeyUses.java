@@ -16,8 +16,8 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Describes how a request uses keys, for rights, audit, locks, offers, routing and expiry. Locks
- * are applied during replay, so the keys and prefixes of a released write must never change.
+ * Describes how a request uses keys, for permissions, audit, locks, offers, routing and expiry.
+ * Locks are applied during replay, so the keys and prefixes of a released write must never change.
  */
 public final class KeyUses {
   /** A key may have several uses. A write that reveals the value also reads it. */

@@ -37,13 +37,13 @@ public enum ScriptCommand {
   FUNCTION_STATS("function|stats", 2, Kind.OPEN),
   FUNCTION_KILL("function|kill", 2, Kind.MANAGES);
 
-  /** What a command does, and so which rights it needs. */
+  /** What a command does, and so which permissions it needs. */
   public enum Kind {
     RUNS,
     RUNS_READ_ONLY,
     /** Changes nothing that others run. Any user of the keyspace may send it. */
     OPEN,
-    /** Changes what others run with their rights, so it needs the rights to all keys. */
+    /** Changes what others run with their permissions, so it needs the permissions to all keys. */
     MANAGES
   }
 
@@ -99,7 +99,7 @@ public enum ScriptCommand {
     return word;
   }
 
-  /** The number of words including the name; if negative, the minimum. */
+  /** The number of arguments including the name; if negative, the minimum. */
   public int arity() {
     return arity;
   }
@@ -129,8 +129,8 @@ public enum ScriptCommand {
   }
 
   /**
-   * Words that name no command count as the kind that needs most rights. A plain command needs
-   * none, since it covers only the keys that the script is allowed.
+   * Arguments that name no command count as the kind that needs most permissions. A plain command
+   * needs none, since it covers only the keys that the script is allowed.
    */
   public static Kind kindOf(Step.Script script) {
     return of(script.words())
@@ -169,14 +169,14 @@ public enum ScriptCommand {
         : Words.lower(words.get(at));
   }
 
-  /** Throws {@link CommandException} for a wrong number of words. */
+  /** Throws {@link CommandException} for a wrong number of arguments. */
   public void checkArity(List<Bytes> words) {
     if (arity >= 0 ? words.size() != arity : words.size() < -arity) {
       throw CommandException.arity(word);
     }
   }
 
-  /** Throws {@link CommandException} unless the words are those of a flush. */
+  /** Throws {@link CommandException} unless the arguments are those of a flush. */
   public void checkFlush(Words in) {
     if (this == FUNCTION_FLUSH && in.size() > 3) {
       throw CommandException.badSubcommand(in);
@@ -188,7 +188,7 @@ public enum ScriptCommand {
     }
   }
 
-  /** Throws {@link CommandException}. The coordinator checks the rest of the words. */
+  /** Throws {@link CommandException}. The coordinator checks the rest of the arguments. */
   public Step.Script step(List<Bytes> words, CommandContext context) {
     checkArity(words);
     int database = context.database();

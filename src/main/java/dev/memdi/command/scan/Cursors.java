@@ -32,7 +32,7 @@ public final class Cursors {
   public enum Cache {
     KEYS,
     ELEMENTS,
-    /** A client may repeat a request. */
+    /** A client may retry a request. */
     USED
   }
 

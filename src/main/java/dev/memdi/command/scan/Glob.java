@@ -27,7 +27,10 @@ public final class Glob {
     return Bytes.copyOf(pattern, 0, end);
   }
 
-  /** About the most comparisons that {@link #matches} needs. A star at the end repeats nothing. */
+  /**
+   * About the maximum number of comparisons that {@link #matches} needs. A star at the end repeats
+   * nothing.
+   */
   public long work(Bytes text) {
     int star = 0;
     while (star < pattern.length && pattern[star] != '*') {

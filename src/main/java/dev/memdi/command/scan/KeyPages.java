@@ -19,10 +19,10 @@ public interface KeyPages {
   /** The reply has a new cursor. It must wait until the other nodes know that. */
   void awaitCursor();
 
-  /** The most keys or elements of a page. */
+  /** The maximum number of keys or elements of a page. */
   int largestPage();
 
-  /** The most bytes of a list of keys. */
+  /** The maximum number of bytes of a list of keys. */
   long replyBytes();
 
   /** The first keys of a database whose names have a prefix, in order. */

@@ -24,7 +24,7 @@ import java.util.stream.IntStream;
 
 /** The scans and flushes. They run outside the shards, on a source of {@link KeyPages}. */
 public final class ScanCommands {
-  /** An action that needs {@link KeyPages}. Its words never go to a shard. */
+  /** An action that needs {@link KeyPages}. Its arguments never go to a shard. */
   public sealed interface Paged extends DataCommand.Action {
     @Override
     default ReplyValue run(Words in, Keys keys) {
@@ -34,7 +34,7 @@ public final class ScanCommands {
 
   /** A command on all keys. */
   public non-sealed interface OfKeys extends Paged {
-    /** Checks the words, and returns the work. That ends with {@link KeyPages#reply}. */
+    /** Checks the arguments, and returns the work. That ends with {@link KeyPages#reply}. */
     Runnable plan(Words in, KeyPages pages);
   }
 

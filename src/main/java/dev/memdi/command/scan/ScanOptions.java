@@ -31,8 +31,8 @@ public record ScanOptions(Glob match, long count, String type, boolean withValue
   private static final int SMALL = 128;
 
   /**
-   * Parses the words from {@code from} on. Only {@code SCAN} takes a type, and {@code HSCAN} {@code
-   * NOVALUES}.
+   * Parses the arguments from {@code from} on. Only {@code SCAN} takes a type, and {@code HSCAN}
+   * {@code NOVALUES}.
    */
   public static ScanOptions parse(Words in, int from) {
     Glob match = Glob.of(Bytes.utf8("*"));

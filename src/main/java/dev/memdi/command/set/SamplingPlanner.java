@@ -52,7 +52,7 @@ record SamplingPlanner(DataCommand usual) implements Planner {
     return plan.runOn(keys);
   }
 
-  /** The usual planner has checked the words. */
+  /** The usual planner has checked the arguments. */
   private static boolean isLarge(Words in) {
     return in.size() == 3 && Math.abs(in.integer(2)) > LARGE_COUNT;
   }

@@ -13,7 +13,7 @@ import java.util.List;
 
 /** The options of {@code ZADD} and {@code GEOADD}, and the writes that they allow. */
 public final class AddOptions {
-  /** With {@code INCR}, {@code ZADD} returns a score, so it needs the right to read too. */
+  /** With {@code INCR}, {@code ZADD} returns a score, so it needs the permission to read too. */
   static final KeySpec KEY = KeySpec.written(AddOptions::increments);
 
   private boolean onlyNew;
@@ -59,7 +59,7 @@ public final class AddOptions {
     return aboutScores || option.equals("NX") || option.equals("XX") || option.equals("CH");
   }
 
-  /** The position of the first word that is no option. */
+  /** The position of the first argument that is no option. */
   public int end() {
     return end;
   }

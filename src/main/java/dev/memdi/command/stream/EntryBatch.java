@@ -8,7 +8,7 @@ import java.util.List;
 
 /**
  * The entries of a reply, up to the client's count. Under the limits of memdi 0.2, it ends well
- * before the bounds on work and answers, and always has room for one entry.
+ * before the bounds on work and answers, and always has space for one entry.
  */
 final class EntryBatch {
   private static final int OLD_ENTRIES = 10_000;

@@ -21,7 +21,7 @@ record EntryId(long millis, long sequence) {
     return valid(parse(word, 0, word.length(), 0));
   }
 
-  /** Parses all words from that position on. */
+  /** Parses all arguments from that position on. */
   static List<EntryId> allOf(Words in, int from) {
     List<EntryId> ids = new ArrayList<>();
     for (int at = from; at < in.size(); at++) {
@@ -62,7 +62,7 @@ record EntryId(long millis, long sequence) {
     return new EntryId(id.sequence == 0 ? id.millis - 1 : id.millis, id.sequence - 1);
   }
 
-  /** Parses a part of a word; null if that is no ID. */
+  /** Parses a part of an argument; null if that is no ID. */
   static @Nullable EntryId parse(Bytes word, int from, int to, long missingSequence) {
     if (to - from > LONGEST) {
       return null;
@@ -85,7 +85,7 @@ record EntryId(long millis, long sequence) {
     return id;
   }
 
-  /** Whether the word is a symbol such as {@code $}. */
+  /** Whether the argument is a symbol such as {@code $}. */
   static boolean is(Bytes word, char symbol) {
     return word.length() == 1 && word.at(0) == symbol;
   }

@@ -76,7 +76,7 @@ final class StreamHeader {
     return out.rest(fields.getLast()).done();
   }
 
-  /** Finds a schema in the header, or adds it. Returns 0 if there is no room. */
+  /** Finds a schema in the header, or adds it. Returns 0 if there is no space. */
   private int numberOf(Bytes schema) {
     long bytes = schema.length();
     for (int i = 0; i < schemas.size(); i++) {

@@ -34,7 +34,7 @@ final class ConditionalCommands {
         .since(Feature.REDIS_8);
   }
 
-  /** A condition lets a client guess the value, so it needs the right to read. */
+  /** A condition lets a client guess the value, so it needs the permission to read. */
   static DataCommand delex() {
     String summary = "Deletes a key; IFEQ value, IFNE value, IFDEQ digest, IFDNE digest";
     return DataCommand.write("delex", -2, ConditionalCommands::delete, summary)

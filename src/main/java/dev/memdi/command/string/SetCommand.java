@@ -46,7 +46,7 @@ final class SetCommand {
     return set.plan();
   }
 
-  /** Parses the option at {@code at}; returns the position of its last word. */
+  /** Parses the option at {@code at}; returns the position of its last argument. */
   private int option(int at) {
     switch (in.option(at)) {
       case "NX" -> when(Condition.ABSENT);

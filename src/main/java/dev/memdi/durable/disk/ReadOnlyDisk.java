@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 
-/** Read-only access to a directory. It takes no lock, so a node may go on writing there. */
+/** Read-only access to a directory. It takes no lock, so a node may continue writing there. */
 public final class ReadOnlyDisk implements Disk {
   private final Path directory;
 

@@ -23,7 +23,7 @@ final class Frames {
   static final int ALIGNMENT = 8;
   static final int LONGEST_META = 0xFFFF;
 
-  /** The most that a record takes besides its body and the bytes of its persistence id. */
+  /** The maximum that a record takes besides its body and the bytes of its persistence id. */
   static final int OVERHEAD = FIXED + 5 * 10 + ALIGNMENT;
 
   private static final int HEAD_CRC = 12;

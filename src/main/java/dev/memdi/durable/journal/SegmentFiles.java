@@ -51,7 +51,7 @@ final class SegmentFiles {
   }
 
   /**
-   * Creates a segment with room for {@code bytes} bytes of records, and syncs its header and name.
+   * Creates a segment with space for {@code bytes} bytes of records, and syncs its header and name.
    * After a failure, the next attempt has the same name. The deletion of an unused file may not
    * last, and recovery takes such a file for damage unless it is the last.
    */

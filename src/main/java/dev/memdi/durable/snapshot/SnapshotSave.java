@@ -106,7 +106,7 @@ final class SnapshotSave implements SnapshotWork<SnapshotName> {
     long usable = disk.usableBytes();
     if (usable < settings.keepFree()) {
       throw new IOException(
-          "no room for the snapshot %s: %d bytes are left on %s, and %d have to stay free"
+          "no space for the snapshot %s: %d bytes are left on %s, and %d have to stay free"
               .formatted(name.file(), usable, disk.place(), settings.keepFree()));
     }
   }

@@ -272,7 +272,7 @@ public final class HttpEdge {
    * Overrides the settings of Pekko HTTP that the routes rely on; operators can change the others.
    */
   private static Config config(Config config, Limits limits) {
-    // room for two keys with every byte escaped, a resume token, and the names of parameters
+    // space for two keys with every byte escaped, a resume token, and the names of parameters
     int target = 2 * 3 * limits.key() + WatchPositions.LONGEST_TOKEN + 1024;
     Config relied =
         ConfigFactory.parseMap(

@@ -10,8 +10,8 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 
 /**
  * The channel and the options for a port of clients. By itself, Netty 4.2's epoll accepts one
- * connection in each turn of the loop. A busy turn takes milliseconds, so the last of 256 new
- * clients would wait for a second.
+ * connection in each iteration of the loop. A busy iteration takes milliseconds, so the last of 256
+ * new clients would wait for a second.
  */
 public final class Listeners {
   @SuppressWarnings("deprecation") // Netty 4.1 has only this name

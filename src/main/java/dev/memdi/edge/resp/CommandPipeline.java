@@ -115,7 +115,7 @@ final class CommandPipeline {
     return pops;
   }
 
-  /** The connection has closed. A batch that is under way returns the popped elements itself. */
+  /** The connection has closed. A batch that is in flight returns the popped elements itself. */
   void closed() {
     if (!busy) {
       inbox.executed();

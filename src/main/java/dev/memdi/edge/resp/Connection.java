@@ -82,7 +82,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         0);
   }
 
-  /** A connection that starts with the rights that {@code node} gives it, in this keyspace. */
+  /** A connection that starts with the permissions that {@code node} gives it, in this keyspace. */
   Connection(
       RespBackend backend, Function<Channel, GuardedNode> node, String keyspace, int database) {
     this.keyspace = keyspace;
@@ -189,7 +189,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
   }
 
-  /** Whether the next command needs a right that depends on users which the node has not read. */
+  /**
+   * Whether the next command needs a permission that depends on users which the node has not read.
+   */
   private boolean needsUsers() {
     return backend.access().isWaiting()
         && !hasWaitedForUsers

@@ -27,12 +27,12 @@ final class GracefulClose {
   private static final int CHECK_MILLIS = 10;
 
   /**
-   * How long to go on reading after the output is closed. Unread input would reset the connection,
-   * and the client might lose the last replies.
+   * How long to continue reading after the output is closed. Unread input would reset the
+   * connection, and the client might lose the last replies.
    */
   private static final int LINGER_MILLIS = 300;
 
-  /** An active client goes on sending until it has read all replies, and then closes its side. */
+  /** An active client continues sending until it has read all replies, and then closes its side. */
   private static final int ACTIVE_LINGER_MILLIS = 2000;
 
   /** How long a node without leaders waits for the end of a blocking command that it cancels. */
@@ -159,7 +159,7 @@ final class GracefulClose {
     return over;
   }
 
-  /** Closes the output after the pending replies, and goes on reading for a moment. */
+  /** Closes the output after the pending replies, and continues reading for a moment. */
   void closeOutput() {
     if (over) {
       return;

@@ -159,7 +159,7 @@ final class PopReplies {
     unsent.addAll(taken(replies));
   }
 
-  /** Returns the elements of replies that will never be sent. No pop may be under way. */
+  /** Returns the elements of replies that will never be sent. No pop may be in flight. */
   void fail(List<Supplier<Reply>> replies) {
     List<Taken> failed = new ArrayList<>();
     if (!context.channel().isActive()) {

@@ -115,7 +115,7 @@ public final class RespEdge {
   private static final WriteBufferWaterMark UNSENT =
       new WriteBufferWaterMark(64 * 1024, 128 * 1024);
 
-  /** The most seconds that Linux accepts before the first keepalive probe. */
+  /** The maximum number of seconds that Linux accepts before the first keepalive probe. */
   private static final int LONGEST_KEEPALIVE = 32_767;
 
   private static final int KEEPALIVE_PROBES = 3;
@@ -443,7 +443,7 @@ public final class RespEdge {
     long limit = backend.clients().limit();
     boolean many = backend.clients().open().size() >= limit;
     if (isFull() && !backend.clients().evictUnauthenticated()) {
-      if (!rejecting) { // log once, until there is room again
+      if (!rejecting) { // log once, until connections are accepted again
         LOG.warn(
             "rejecting new clients: {}",
             many

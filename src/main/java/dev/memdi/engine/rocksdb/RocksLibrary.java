@@ -15,7 +15,7 @@ import org.rocksdb.util.Environment;
 
 /**
  * Loads RocksDB's native library, once for each JVM. RocksDB's own loader would leave a copy in the
- * temporary directory after each kill, and need room for a new one at each start.
+ * temporary directory after each kill, and need space for a new one at each start.
  */
 final class RocksLibrary {
   /** RocksDB's own name for the directory of the library. */

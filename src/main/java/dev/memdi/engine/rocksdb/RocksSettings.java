@@ -38,11 +38,11 @@ final class RocksSettings implements AutoCloseable {
   private final Options options = new Options();
 
   RocksSettings(long memoryBytes) {
-    // Few shards, so that one has room for a large value. Data can't evict the indexes and filters
+    // Few shards, so that one has space for a large value. Data can't evict the indexes and filters
     // from their half.
     cache = new LRUCache(memoryBytes, 3, false, 0.5);
     // The cache shrinks by what the memtables take. RocksDB's own limit on them is too weak: writes
-    // go on while flushes queue up. With its stalls, they would wait for idle stores forever.
+    // continue while flushes queue up. With its stalls, they would wait for idle stores forever.
     memtables = new WriteBufferManager(memoryBytes, cache, false);
     mostPinned = memoryBytes / 2;
     options

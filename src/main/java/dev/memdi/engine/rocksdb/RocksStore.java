@@ -22,7 +22,7 @@ import org.rocksdb.SstFileManager;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
-/** One RocksDB. No lock is held while a visitor runs, so a scan never holds up {@link #close}. */
+/** One RocksDB. No lock is held while a visitor runs, so a scan never blocks {@link #close}. */
 final class RocksStore implements EngineStore {
   /** The memory is checked after this much. */
   private static final int BATCH_BYTES = 1 << 20;

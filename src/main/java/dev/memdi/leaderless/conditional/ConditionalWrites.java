@@ -66,7 +66,7 @@ public final class ConditionalWrites {
   private final Deque<ConditionalRequest> queue = new ArrayDeque<>();
   private final List<ConditionalRequest> round = new ArrayList<>();
   private Optional<DecisionLog.Known> known = Optional.empty();
-  private boolean awaitsSecret; // the round goes on when a quorum has it
+  private boolean awaitsSecret; // the round proceeds when a quorum has it
   private boolean deciding; // the sequencer may have accepted the writes of the round
 
   /**
@@ -338,7 +338,9 @@ public final class ConditionalWrites {
     next();
   }
 
-  /** Answers what has waited for too long, and goes on if enough replicas have the last writes. */
+  /**
+   * Answers what has waited for too long, and continues if enough replicas have the last writes.
+   */
   public void review(long now) {
     queue.forEach(request -> request.expire(now, false));
     round.forEach(request -> request.expire(now, deciding));

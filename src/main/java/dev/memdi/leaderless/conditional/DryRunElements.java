@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * others are copied only if a write looks at all.
  */
 final class DryRunElements {
-  /** The most elements of one collection that fit into the sequencer's value. */
+  /** The maximum number of elements of one collection that fit into the sequencer's value. */
   static final int MOST = 10_000;
 
   private final PartitionState state;

@@ -39,7 +39,7 @@ public final class PartitionState {
   private static final long LARGEST_MESSAGE = 33 << 20;
   private static final int ONE_BY_ONE = 100;
 
-  /** The most keys that a page may delete from a storage engine in one step. */
+  /** The maximum number of keys that a page may delete from a storage engine in one step. */
   private static final int DELETED_BY_PAGE = 2_000;
 
   private static final int METADATA_KEYS = 1_000;

@@ -130,7 +130,9 @@ final class RecentWrites {
     });
   }
 
-  /** Forgets writes that every replica has, and those for which there is no room any more. */
+  /**
+   * Forgets writes that every replica has, and those for which there is no free memory any more.
+   */
   void forget(DotSet dots) {
     remove(dots, _ -> {});
     shrink();

@@ -11,8 +11,8 @@ import java.util.function.ToIntFunction;
 
 /**
  * Spreads the replicas of a keyspace's partitions over nodes by rendezvous hashing: each partition
- * has an order of its own for all nodes, and takes the first ones that have room. So a node that
- * joins or leaves moves little else.
+ * has an order of its own for all nodes, and takes the first ones that have free capacity. So a
+ * node that joins or leaves moves little else.
  */
 public final class RendezvousHashing {
   private RendezvousHashing() {}

@@ -101,7 +101,7 @@ final class CollectionOperations {
     }
     Key key = TableKeys.of(alter.key());
     if (removed == 0) {
-      writes.foundDone(); // another removal may be under way
+      writes.foundDone(); // another removal may be in flight
     } else if (reader.shown(alter.key()).isEmpty()) {
       deleteElements(alter.key(), _ -> true); // those of another type, which were hidden
       writes.delete(key, Replaced.of(state.seen(key)));

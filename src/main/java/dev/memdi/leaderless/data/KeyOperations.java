@@ -280,7 +280,7 @@ public final class KeyOperations {
   private Result.Deleted delete(Key key) {
     Key row = TableKeys.of(key);
     if (table.get(row).stream().allMatch(Version::isCancelled) && reader.shown(key).isEmpty()) {
-      writes.foundDone(); // another deletion may be under way
+      writes.foundDone(); // another deletion may be in flight
       return new Result.Deleted(new Revision(writes.nextStamp(row)), false);
     }
     return delete(key, Replaced.of(state.seen(row)));

@@ -70,7 +70,7 @@ public final class PartitionHistory {
         isKept = true;
       }
       answer = answer(question);
-      trim(); // there may be less room than before
+      trim(); // there may be less free memory than before
       if (answer.isEmpty()) {
         waiting.add(question);
       }

@@ -18,8 +18,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys of a partition at one point in time, page by page, while writes go on: first all values,
- * then all collections. Not thread-safe.
+ * The keys of a partition at one point in time, page by page, while writes continue: first all
+ * values, then all collections. Not thread-safe.
  */
 public final class PartitionSnapshot {
   /**
@@ -125,7 +125,7 @@ public final class PartitionSnapshot {
     bytes += SizeEstimate.of(entry);
   }
 
-  /** Adds as many elements as there is room for. */
+  /** Adds as many elements as there is space for. */
   private void add(Key key, Version header, ElementReader reader, @Nullable Bytes last) {
     ElementQuery all = new ElementQuery.Page(Optional.ofNullable(last), Integer.MAX_VALUE);
     Result.Elements found =

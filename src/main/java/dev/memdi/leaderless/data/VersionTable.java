@@ -250,7 +250,7 @@ public sealed class VersionTable implements KeyTable permits WatchedTable {
     return due;
   }
 
-  /** A store stays on disk, since a snapshot may name it. No flush may be under way. */
+  /** A store stays on disk, since a snapshot may name it. No flush may be in progress. */
   @Override
   public void clear() {
     stores.ifPresent(present -> present.abandon(false));

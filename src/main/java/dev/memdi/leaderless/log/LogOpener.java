@@ -19,9 +19,9 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * Opens the log of a partition, and reopens it after a failure: a full disk may have room by then.
- * A damaged log is quarantined and replaced by an empty one, and the other nodes send the data. If
- * they may have lacked some, the quarantined log stays until an operator deletes it.
+ * Opens the log of a partition, and reopens it after a failure: a full disk may have free space by
+ * then. A damaged log is quarantined and replaced by an empty one, and the other nodes send the
+ * data. If they may have lacked some, the quarantined log stays until an operator deletes it.
  */
 public final class LogOpener extends AbstractBehavior<Object> {
   private static final Duration PAUSE = Duration.ofSeconds(1);

@@ -83,7 +83,7 @@ public final class PartitionFlusher {
     return flushing;
   }
 
-  /** While the disk is full, each change is flushed, so that deletions make room. */
+  /** While the disk is full, each change is flushed, so that deletions free up space. */
   boolean isDue(long logBytes) {
     long limit = engine.isDiskFull().getAsBoolean() ? 0 : engine.deltaBytes().getAsLong();
     return owed || (!rows().isBlank() && Math.max(logBytes, rows().deltaBytes()) > limit);

@@ -33,7 +33,9 @@ public final class PartitionLog {
    */
   private record Saving(Batch with, long replaces) {}
 
-  /** The most pages of a full sync that wait for the log of a partition in an engine. */
+  /**
+   * The maximum number of pages of a full sync that wait for the log of a partition in an engine.
+   */
   private static final int MOST_UNSAVED = 64;
 
   private final PartitionStorage storage;
@@ -107,7 +109,7 @@ public final class PartitionLog {
     return next;
   }
 
-  /** Whether the log can be written, and nothing is under way. */
+  /** Whether the log can be written, and nothing is in flight. */
   boolean isIdle() {
     return log.isPresent() && writing.isEmpty() && saving.isEmpty() && !isFlushing();
   }

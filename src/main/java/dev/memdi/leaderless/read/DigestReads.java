@@ -142,7 +142,7 @@ public final class DigestReads extends AbstractBehavior<DigestReads.Command> {
         return Behaviors.stopped();
       }
       case Drop drop -> {
-        dropped = true; // the partitions refuse what is still under way
+        dropped = true; // the partitions refuse what is still in flight
         timers.startSingleTimer(Drop.class, drop, KNOWN_FOR);
       }
     }

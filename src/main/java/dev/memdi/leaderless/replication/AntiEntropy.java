@@ -24,7 +24,7 @@ import java.util.function.Predicate;
  *
  * <p>If the key of a missing write is forgotten, a <i>full sync</i> sends all keys, one page at a
  * time. The receiver gets a digest of the page first, and requests the keys that differ. A page is
- * repeated until it is acknowledged.
+ * resent until it is acknowledged.
  */
 public final class AntiEntropy {
   /**
@@ -171,7 +171,7 @@ public final class AntiEntropy {
     }
   }
 
-  /** Does nothing if the digest is unknown: the sender then repeats it. */
+  /** Does nothing if the digest is unknown: the sender then resends it. */
   private void mergeRest(String from, Page rest) {
     Receiving known = receiving.remove(from);
     if (known != null) {

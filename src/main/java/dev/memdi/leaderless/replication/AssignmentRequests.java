@@ -6,7 +6,7 @@ import dev.memdi.leaderless.core.replication.PartitionAssignment;
 public interface AssignmentRequests {
 
   /**
-   * Changes the assignment, if it is still {@code now}. The caller repeats a request that is lost.
+   * Changes the assignment, if it is still {@code now}. The caller retries a request that is lost.
    */
   void move(PartitionAssignment now, PartitionAssignment next);
 }

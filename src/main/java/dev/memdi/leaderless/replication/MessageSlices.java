@@ -25,7 +25,7 @@ final class MessageSlices {
   private static final class Outgoing {
     private final long number;
     private final byte[] message;
-    private int next; // where the slice begins that is under way
+    private int next; // where the slice begins that is in flight
     private final ResendBackoff backoff = new ResendBackoff();
 
     private Outgoing(long number, byte[] message) {

@@ -29,7 +29,7 @@ public final class PartitionNodes {
   private static final long SLOW_NANOS = 20_000_000L;
   private static final long PROBE_NANOS = 3_000_000_000L;
 
-  /** Messages have room for so much more than the largest answer to a client. */
+  /** Messages have space for so much more than the largest answer to a client. */
   private static final long BESIDE_ANSWER = 1 << 20;
 
   private final String self;

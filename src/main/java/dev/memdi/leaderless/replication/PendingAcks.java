@@ -31,7 +31,7 @@ public final class PendingAcks {
     return !onceStored.isEmpty();
   }
 
-  /** More is on disk than before. While writes go on, that is never all. */
+  /** More is on disk than before. While writes continue, that is never all. */
   public void stored() {
     now.addAll(onceStored);
   }

@@ -155,7 +155,7 @@ public final class QuorumReads {
         });
   }
 
-  /** The rest of a hash or a set is on its way. */
+  /** The rest of a hash or a set is in flight. */
   private void getElements(
       List<Key> rows, long deadline, Runnable whenHere, Consumer<Optional<Refusal>> whenLate) {
     boolean isCollection =

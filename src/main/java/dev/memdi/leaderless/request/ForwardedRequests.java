@@ -39,7 +39,9 @@ final class ForwardedRequests {
     this.rules = rules;
   }
 
-  /** Whether to execute a request of another node. A duplicate must not repeat an increment. */
+  /**
+   * Whether to execute a request of another node. A duplicate must not apply an increment twice.
+   */
   boolean accept(String from, long number) {
     boolean isNew = received.add(new Received(from, number));
     if (received.size() > REMEMBERED) {
@@ -57,7 +59,7 @@ final class ForwardedRequests {
     return number;
   }
 
-  /** Whether the sender of the request with this number has no room for large values. */
+  /** Whether the sender of the request with this number has no free memory for large values. */
   static boolean isUnreserved(long number) {
     return (number & MARK_BITS) == UNRESERVED;
   }
@@ -82,7 +84,8 @@ final class ForwardedRequests {
   /** Fails the requests that have timed out. */
   void expire(long now) {
     take(sent -> now - sent.request().deadline() >= 0)
-        .forEach(late -> fail(late, "the node that was asked has not answered"));
+        .forEach(
+            late -> fail(late, "the node that received the forwarded request has not answered"));
   }
 
   /** Returns the reads that were sent to nodes that are unreachable now, and fails the writes. */
@@ -92,7 +95,7 @@ final class ForwardedRequests {
       if (rules.mayAskAnother(lost.isRead())) {
         again.add(lost);
       } else {
-        fail(lost, "the node that was asked can't be reached any more");
+        fail(lost, "the node that received the forwarded request can't be reached any more");
       }
     }
     return again;

@@ -113,7 +113,7 @@ public final class RemoteRequests {
     return forwarded.isEmpty() && queued.isEmpty() && polls.isEmpty();
   }
 
-  /** Answers what has timed out, and sends again what may be repeated. */
+  /** Answers what has timed out, and sends again what may be retried. */
   public void review() {
     review(clock.nanos(), NO_REPLICA);
   }

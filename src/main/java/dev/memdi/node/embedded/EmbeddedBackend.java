@@ -63,7 +63,7 @@ public record EmbeddedBackend(
       boolean reads,
       Function<Operation, Request> options,
       Consumer<Outcome> whenDone) {
-    if (router.keyspace().isLeaderless()) { // as for a remote client, which sends the words
+    if (router.keyspace().isLeaderless()) { // as for a remote client, which sends the arguments
       whenDone.accept(new Outcome.Refused(FeatureCheck.CANNOT_MERGE));
       return () -> {};
     }

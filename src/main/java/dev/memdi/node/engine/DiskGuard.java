@@ -11,7 +11,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 
 /**
  * Measures the free space of the engines' disk, from the node's first replica in an engine on. It
- * has its own thread, since a disk under load may hold up all threads that wait for it.
+ * has its own thread, since a disk under load may block all threads that wait for it.
  */
 public final class DiskGuard {
   /** The next measurement comes before a writer of this speed could reach the reserve. */

@@ -25,7 +25,7 @@ final class StorageMeters {
         meters);
     count(
         "memdi.engine.stall.seconds",
-        "Time for which writes to stores were held up; a flush counts after 2 s",
+        "Time for which writes to stores were stalled; a flush counts after 2 s",
         engine -> engine.stallMicros() / 1e6,
         meters);
     count(

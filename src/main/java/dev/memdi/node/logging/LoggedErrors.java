@@ -12,8 +12,8 @@ import org.slf4j.Marker;
 
 /**
  * Finds each {@link OutOfMemoryError} that is passed to a logger, whatever its level. Netty and
- * gRPC catch all errors, log them and go on. Other errors don't count: libraries log a LinkageError
- * when they probe for a class, and a client's input may overflow a stack.
+ * gRPC catch all errors, log them and continue. Other errors don't count: libraries log a
+ * LinkageError when they probe for a class, and a client's input may overflow a stack.
  */
 public final class LoggedErrors extends TurboFilter {
   /** Causes may form a cycle. */

@@ -170,7 +170,7 @@ final class PartitionsReport implements LeaderlessReport {
       findings.add(noQuorum(now, "keyspace %s has no quorum"));
     } else if (needsAll
         && parts.stream().anyMatch(part -> part.usable(answers) < part.quorum.replicaCount())) {
-      findings.add(noQuorum(now, "keyspace %s lacks a copy, but its ack or read is all"));
+      findings.add(noQuorum(now, "keyspace %s lacks a replica, but its ack or read is all"));
     }
     return findings;
   }

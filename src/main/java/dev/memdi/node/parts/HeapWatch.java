@@ -109,7 +109,7 @@ public final class HeapWatch implements NotificationListener {
     return usage == null ? 0 : usage.getUsed();
   }
 
-  /** The pauses of a marking do not empty the eden. */
+  /** The pauses of a concurrent GC cycle do not empty the eden. */
   private Stream<MemoryPoolMXBean> outsideEden() {
     return pools.stream().filter(pool -> !pool.getName().contains("Eden"));
   }
@@ -127,7 +127,10 @@ public final class HeapWatch implements NotificationListener {
     return fits;
   }
 
-  /** G1 frees scattered garbage in the collections after a marking. A new one cancels these. */
+  /**
+   * G1 frees scattered garbage in the collections after a concurrent GC cycle. A new one cancels
+   * these.
+   */
   private void collectUnlessRecent() {
     if (collections.get() >= MIXED_COLLECTIONS || clock.nanos() - restsUntil > MAX_REST.toNanos()) {
       collectSoon();

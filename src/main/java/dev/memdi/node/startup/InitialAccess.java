@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Creates the first user of a new node, if {@code memdi.access.create-admin} is on. A node that has
- * served without users goes on without them: its clients have no secret.
+ * served without users continues without them: its clients have no secret.
  */
 public final class InitialAccess {
   /** The environment variable with the secret of the first user. */
@@ -40,7 +40,7 @@ public final class InitialAccess {
    * it still names the file, so that the node refuses to start: without users it would let everyone
    * in.
    *
-   * @throws CannotStartException if no client could sign in with the secret in the environment
+   * @throws CannotStartException if no client could authenticate with the secret in the environment
    */
   public static Config prepare(Config config, Map<String, String> environment) {
     Settings settings = Settings.from(config);

@@ -20,7 +20,10 @@ import org.apache.pekko.dispatch.ExecutionContexts;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Opens a node's access control, reloads its users, and checks for ports that need no sign-in. */
+/**
+ * Opens a node's access control, reloads its users, and checks for ports that need no
+ * authentication.
+ */
 public final class NodeAccess {
   private static final Logger LOG = LoggerFactory.getLogger(NodeAccess.class);
   private static final Duration TICK = Duration.ofSeconds(1);

@@ -7,8 +7,8 @@ import java.util.function.Predicate;
 
 /**
  * Stops a node whose {@code memdi.keyspaces} has the name of a keyspace that was created at run
- * time. It can't have the shards of the created one. If it went on, a rolling restart would end the
- * nodes that have them.
+ * time. It can't have the shards of the created one. If it continued, a rolling restart would end
+ * the nodes that have them.
  */
 public final class KeyspaceConflict {
   private final Predicate<String> isConfigured;

@@ -87,7 +87,7 @@ final class UnusedData implements StoredData.Source {
     write(next);
   }
 
-  /** Goes on with the deletions that the end of an earlier process has interrupted. */
+  /** Resumes the deletions that the end of an earlier process has interrupted. */
   void resumeDrops() {
     noted.forEach((name, state) -> {
       if (state == State.DROPPED) {

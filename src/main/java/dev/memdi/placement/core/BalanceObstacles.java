@@ -76,7 +76,10 @@ final class BalanceObstacles {
         .anyMatch(node -> node.isOpen() && !shard.assigned().contains(node.name()));
   }
 
-  /** One obstacle for each shard whose replicas share a zone because no other zone has room. */
+  /**
+   * One obstacle for each shard whose replicas share a zone because no other zone has free
+   * capacity.
+   */
   static List<Obstacle> ofZones(Situation situation) {
     List<Obstacle> obstacles = new ArrayList<>();
     if (situation.nodes.values().stream().map(node -> node.node.zone()).distinct().count() < 2) {
@@ -94,7 +97,7 @@ final class BalanceObstacles {
     return obstacles;
   }
 
-  /** Whether nodes in better zones could take the replica if one of them had room. */
+  /** Whether nodes in better zones could take the replica if one of them had free capacity. */
   private static boolean isHeldUp(Situation situation, PlacedShard shard, PlacedNode giver) {
     int besideGiver = situation.inZone(giver.node.zone(), shard.assigned()) - 1;
     if (besideGiver == 0) {

@@ -15,10 +15,12 @@ public record Obstacle(int shard, String node, Cause cause) {
   public enum Cause {
     /** Every node that is alive and not leaving has a replica already. */
     NO_OTHER_NODE("every other node that could take it has a replica already or is away"),
-    NO_ROOM("no other node has enough room"),
+    NO_ROOM("no other node has enough capacity"),
     /** Replicas are together in one zone, and could be in several. */
-    ZONES_FULL("no other zone has enough room"),
-    /** There is room only in a zone that holds nearly all replicas of the shard already. */
+    ZONES_FULL("no other zone has enough capacity"),
+    /**
+     * There is free capacity only in a zone that holds nearly all replicas of the shard already.
+     */
     ZONE_MAJORITY("one zone would get the majority of a shard's replicas"),
     STALLED("the node that could take it made no progress in receiving it"),
     NO_LEADER("the shard has no leader that reports"),

@@ -116,7 +116,7 @@ final class PlacedNode {
     return rules.maySend(sending);
   }
 
-  /** The part of its capacity that its assigned shards take: moves under way count as done. */
+  /** The part of its capacity that its assigned shards take: moves in progress count as done. */
   double fill() {
     return assignedSpace.fillOf(node.capacity());
   }

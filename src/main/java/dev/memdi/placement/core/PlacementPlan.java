@@ -11,7 +11,7 @@ import java.util.Optional;
 /**
  * Plans the next change of a replica assignment, one at a time. The priorities are: restore missing
  * replicas, empty draining nodes, spread replicas over zones, relieve nearly full nodes, balance
- * space, balance leaders. While moves for one of these are under way, the later ones wait.
+ * space, balance leaders. While moves for one of these are in progress, the later ones wait.
  *
  * <p>Safety does not depend on the plan. A shard's own leader executes it, and removes no replica
  * that the shard needs.

@@ -11,7 +11,8 @@ public interface PlacementRules {
   PlacementRules SOUND = new PlacementRules() {};
 
   /**
-   * Moves under way count as done: a node is charged for its assigned shards, not for its replicas.
+   * Moves in progress count as done: a node is charged for its assigned shards, not for its
+   * replicas.
    */
   default List<String> holders(ShardAssignment assignment, List<String> voters) {
     return assignment.nodes();

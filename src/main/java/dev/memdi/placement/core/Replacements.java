@@ -200,7 +200,7 @@ final class Replacements {
       waiting = true;
     }
     if (!hasReplica) {
-      node.assign(need.shard.size()); // the next replica has to find room beside this one
+      node.assign(need.shard.size()); // the next replica has to find free capacity beside this one
     }
   }
 

@@ -24,7 +24,7 @@ public record ShardAssignment(
     ZONES,
     /** The node was nearly full. */
     FULL,
-    /** Another node had more room. */
+    /** Another node had more free capacity. */
     SPACE,
     /** Another node had less to do as a leader. */
     LEADERS,

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** The input of one plan: catalog and reports combined, with moves under way counted as done. */
+/** The input of one plan: catalog and reports combined, with moves in progress counted as done. */
 final class Situation {
   final PlacementRules rules;
   final PlacementSettings settings;

@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 public final class ZoneLoss {
   private static final int MOST_NAMED = 10;
 
-  /** The fewest replicas, and the fewest zones, of which a majority outlasts one. */
+  /** The minimum number of replicas, and the fewest zones, of which a majority outlasts one. */
   private static final int ENOUGH = 3;
 
   /**

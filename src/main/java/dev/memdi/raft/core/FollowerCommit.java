@@ -7,11 +7,11 @@ import dev.memdi.api.NodeId;
  * three voters, that follower and the leader are a majority.
  *
  * <pre>
- *   asked node                              leader
+ *   requesting node                         leader
  *     ── write ───────────────────────────►   appends and stores it
  *     ◄─ entry, with an offer ─────────────   reads of its keys wait from here
  *   stores, commits, answers its client
- *     ── acknowledgement ─────────────────►   commits; the reads go on
+ *     ── acknowledgement ─────────────────►   commits; the reads proceed
  * </pre>
  *
  * <p>An entry is committed when a majority has stored it in its own term, whether or not the leader

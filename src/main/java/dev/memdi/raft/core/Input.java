@@ -48,10 +48,10 @@ public sealed interface Input {
   /** A timer: a leader sends heartbeats, and every replica checks its timeouts. */
   record Heartbeat() implements Input {}
 
-  /** A large message is still on its way to {@code peer}, so nothing that it lacks is lost yet. */
+  /** A large message is still in flight to {@code peer}, so nothing that it lacks is lost yet. */
   record InTransit(NodeId peer) implements Input {}
 
-  /** Sends the commit index to all followers, also to those whose acknowledgement is under way. */
+  /** Sends the commit index to all followers, also to those whose acknowledgement is in flight. */
   record AnnounceCommit() implements Input {}
 
   /**

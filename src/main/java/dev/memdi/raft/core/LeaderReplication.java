@@ -84,8 +84,8 @@ final class LeaderReplication {
   }
 
   /**
-   * Sends a heartbeat to every member, and repeats messages that may be lost. The heartbeat itself
-   * repeats an unanswered probe, so a silent member is not sent the same entries again and again.
+   * Sends a heartbeat to every member, and resends messages that may be lost. The heartbeat itself
+   * resends an unanswered probe, so a silent member is not sent the same entries again and again.
    */
   static void heartbeat(StepBuilder s) {
     if (!s.leads()) {
@@ -167,7 +167,7 @@ final class LeaderReplication {
 
   /**
    * The previous index of a heartbeat is the end of the entries that were sent, so that the
-   * follower notices if they were lost. While they may still be on their way, it is the last index
+   * follower notices if they were lost. While they may still be in flight, it is the last index
    * that has certainly arrived.
    */
   private static long previousOfHeartbeat(StepBuilder s, Progress progress) {

@@ -5,16 +5,16 @@ package dev.memdi.raft.core;
  *
  * @param leaseNanos how long a follower refuses its vote after it answered its leader. So a leader
  *     may trust a majority's answer for this long, less the drift
- * @param drift the most by which one node's monotonic clock runs faster than another's, as a
+ * @param drift the maximum by which one node's monotonic clock runs faster than another's, as a
  *     fraction
  * @param leaseReads whether a valid lease allows reads without a round of heartbeats
  * @param quorumNanos a leader steps down if it has not heard from a majority for this long
  * @param transferNanos the timeout of a leadership transfer
- * @param batchBytes the most bytes of entries in one append message, unless a single entry is
- *     larger
- * @param windowBytes the most bytes that are sent to a follower ahead of its answers
- * @param snapshotWindow the most chunks of a snapshot that are sent to a follower ahead of its
- *     answers
+ * @param batchBytes the maximum number of bytes of entries in one append message, unless a single
+ *     entry is larger
+ * @param windowBytes the maximum number of bytes that are sent to a follower ahead of its answers
+ * @param snapshotWindow the maximum number of chunks of a snapshot that are sent to a follower
+ *     ahead of its answers
  * @param caughtUpIndices a learner that lacks no more indices than this may be promoted
  * @param acceptLoss whether the shard continues from the longest remaining log when a majority has
  *     suspect logs, rather than wait

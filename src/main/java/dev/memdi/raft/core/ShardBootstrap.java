@@ -28,7 +28,7 @@ import java.util.TreeSet;
  *            ── Declare(ballot, voters) ──► each voter: created, unless it promised a later ballot
  * </pre>
  *
- * <p>After a veto, the proposer repeats the proposal with the initial voters of the existing shard,
+ * <p>After a veto, the proposer retries the proposal with the initial voters of the existing shard,
  * for those of them that never received their declaration. In that case it need not wait for every
  * node, but it declares the set only to nodes whose promise it has.
  *
@@ -148,7 +148,7 @@ public record ShardBootstrap(
   public record Send(Peer to, Message message) {}
 
   /**
-   * Starts or repeats a proposal if this node sees at least {@code expect} nodes, can reach all of
+   * Starts or retries a proposal if this node sees at least {@code expect} nodes, can reach all of
    * them, and is the first of them by name. A node that has promised a set before may also do so,
    * because those initial voters may have created the shard without it. Called periodically until
    * the shard is created.
@@ -163,7 +163,7 @@ public record ShardBootstrap(
     }
     List<Peer> seen = view.nodes().stream().map(n -> new Peer(n.id(), n.address())).toList();
     InitialVoters initialVoters = new InitialVoters(seen.subList(0, expect));
-    // A new ballot would void the promises on their way. On a slow machine, none would ever count.
+    // A new ballot would void the promises in flight. On a slow machine, none would ever count.
     return current(promised)
         .filter(open -> !open.exist() && !open.promisedByEveryone())
         .filter(open -> open.initialVoters().equals(initialVoters) && open.asked().equals(seen))

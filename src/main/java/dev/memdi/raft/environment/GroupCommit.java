@@ -19,7 +19,7 @@ import java.util.List;
  * messages of the coordinators, which would otherwise wait for a whole group at each step.
  */
 public final class GroupCommit {
-  /** With fewer writes under way, a write that lingers saves less time than it waits. */
+  /** With fewer writes in flight, a write that lingers saves less time than it waits. */
   static final int BUSY_WRITES = 8;
 
   /** Runs tasks later. */

@@ -7,11 +7,11 @@ import java.util.function.LongSupplier;
 /**
  * Bounds what a node sends for moves of replicas, so that clients are served as before. It counts
  * the bytes of all shards together. A chunk that comes too early is dropped, as if it were lost on
- * the way: the leader repeats it. Thread-safe.
+ * the way: the leader resends it. Thread-safe.
  */
 public final class MovePace {
   /**
-   * The bytes of this much time may be sent at once. A leader repeats lost chunks about as often.
+   * The bytes of this much time may be sent at once. A leader resends lost chunks about as often.
    */
   private static final long AT_ONCE_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
 

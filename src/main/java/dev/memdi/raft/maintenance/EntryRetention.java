@@ -25,13 +25,13 @@ public interface EntryRetention {
   /** Call it before the core gets a message. */
   default void received(Input.Received received) {}
 
-  /** Call it before each heartbeat: whether a large message is on its way to that member. */
+  /** Call it before each heartbeat: whether a large message is in flight to that member. */
   default void noteTransfer(NodeId member, boolean inTransit) {}
 
   /** The bytes of writes that may be appended now, apart from those that have waited too long. */
   long room();
 
-  /** Writes that have waited this many nanoseconds are appended without room. */
+  /** Writes that have waited this many nanoseconds are appended without free memory. */
   long longestHold(RaftCore core);
 
   /** Whether that member gets no chunks now. */

@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
  * The retention of a leader whose table is in the heap, where the entries after a snapshot stay
  * too. Three quarters of the budget open with the chunks of a snapshot, and the rest while the
  * member stores it. Then the member must catch up, so writes get half of what it acknowledges. A
- * member that makes no progress holds up no writes, and loses its entries instead.
+ * member that makes no progress blocks no writes, and loses its entries instead.
  *
- * <p>Snapshots take turns once one holds up writes. If n of them were sent at once, each would have
+ * <p>Snapshots take turns once one blocks writes. If n of them were sent at once, each would have
  * an nth of the budget for n times as long.
  */
 public final class LogRetention implements EntryRetention {
@@ -35,7 +35,7 @@ public final class LogRetention implements EntryRetention {
   private static final class Allowance {
     double bytes;
     long position; // the chunk or the index that was reached
-    long progressAt; // or when writes last had room
+    long progressAt; // or when writes last had free memory
     boolean stuck;
 
     void progressed(long to, double opened, long now) {
@@ -155,7 +155,8 @@ public final class LogRetention implements EntryRetention {
     if (kept >= transfer.bytes && !transfer.stuck) {
       var _ = caches.takeTurn(shard);
     }
-    // also if it has room: a client that waits for the other shard sends no writes to this one
+    // also if it has free memory: a client that waits for the other shard sends no writes to this
+    // one
     if (mayWait && caches.isTurnOfAnother(shard) && transfer.position < ready.chunks() / 2) {
       waits = true;
       waitsSince = now;

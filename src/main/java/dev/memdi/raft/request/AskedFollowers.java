@@ -52,7 +52,7 @@ public final class AskedFollowers {
         : 0;
   }
 
-  /** The leader answers a repeated burst, since the follower's store may have stalled. */
+  /** The leader answers a retried burst, since the follower's store may have stalled. */
   private boolean isNew(long edge, Burst burst) {
     long first = new BurstDecoder(burst).firstSequence();
     if (first <= latest.getOrDefault(edge, 0L)) {

@@ -66,7 +66,7 @@ public final class Flusher {
     return Math.min(MOST_BYTES, limits.logBytes());
   }
 
-  /** Whether no snapshot should begin now: its delta would repeat one that is under way. */
+  /** Whether no snapshot should begin now: its delta would repeat one that is in progress. */
   boolean isBusy(long now) {
     return flushing > 0 || (failed && now - failedAt < RETRY_NANOS);
   }

@@ -168,7 +168,7 @@ public final class LogWriter {
     return flusher.isPresent() && capturing;
   }
 
-  /** Whether a snapshot is under way that a storage engine or the stop waits for. */
+  /** Whether a snapshot is in progress that a storage engine or the stop waits for. */
   private boolean isSaving() {
     return (flusher.isPresent() || savesAtStop) && (capturing || onDisk.isSaving());
   }
@@ -310,7 +310,7 @@ public final class LogWriter {
   }
 
   /**
-   * Sends the next batch to the log, if there is one and none is on its way.
+   * Sends the next batch to the log, if there is one and none is in flight.
    *
    * @return that batch, if it changes nothing and so is durable already
    */

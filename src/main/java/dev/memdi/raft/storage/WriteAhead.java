@@ -16,12 +16,12 @@ import java.util.Optional;
 
 /**
  * Decides the order in which a replica's changes become durable, and which effects wait for them.
- * One batch is on its way to the log at a time; later changes form the next one. An effect waits
- * for all changes of its step and of every earlier step. Where the disk may lag behind, it waits
- * only for those that must be fsynced, and these are few.
+ * One batch is in flight to the log at a time; later changes form the next one. An effect waits for
+ * all changes of its step and of every earlier step. Where the disk may lag behind, it waits only
+ * for those that must be fsynced, and these are few.
  */
 public final class WriteAhead {
-  /** The most bytes of changes in one batch, unless a single step has more. */
+  /** The maximum number of bytes of changes in one batch, unless a single step has more. */
   private static final long BATCH_BYTES = 4 << 20;
 
   /**
@@ -229,7 +229,7 @@ public final class WriteAhead {
     return !underWay && (bytesSinceSnapshot > bytes || entriesSinceSnapshot > entries);
   }
 
-  /** Returns the next batch to write, if no other is on its way. It then counts as on its way. */
+  /** Returns the next batch to write, if no other is in flight. It then counts as in flight. */
   Optional<Batch> next(long now) {
     if (inFlight.isPresent() || waiting.isEmpty()) {
       return Optional.empty();

@@ -20,12 +20,12 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks how much heap the data on a node takes, and which shards have room for more. A partition
- * of a leaderless keyspace counts as a shard. Thread-safe.
+ * Tracks how much heap the data on a node takes, and which shards have free memory for more. A
+ * partition of a leaderless keyspace counts as a shard. Thread-safe.
  *
  * <p>A shard is full if a node with a replica of it is full. What another node holds is the data
  * that it shares with this one, and what it reports of its other shards. So no message is needed
- * where all nodes hold all data, and a deletion makes room at once.
+ * where all nodes hold all data, and a deletion frees memory at once.
  *
  * <p>A replica in a storage engine counts with its delta. The node's disk limits it, and the heap
  * does not. Each node has its own engines, so its reports say which limit applies to a shard.
@@ -56,7 +56,7 @@ public final class DataMemory {
       }
     }
 
-    /** Names the test whether the shard's keyspace can make room by eviction. */
+    /** Names the test whether the shard's keyspace can free memory by eviction. */
     public void relievedBy(BooleanSupplier eviction) {
       evicts = eviction;
     }
@@ -267,7 +267,7 @@ public final class DataMemory {
     return lacks(Room.FULL, shard) ? Room.FULL : Room.FREE;
   }
 
-  /** The shard's room without eviction, as a mark that all nodes can read in its log. */
+  /** The shard's free capacity without eviction, as a mark that all nodes can read in its log. */
   public Room roomInLog(int shard) {
     Room room = roomWithoutEviction(shard);
     if (room != Room.DISK_FULL || allKnowFullDisks) {

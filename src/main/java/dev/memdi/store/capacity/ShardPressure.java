@@ -44,7 +44,7 @@ public final class ShardPressure implements Evictor.Demand {
     /** They are accepted, however full the heap and the quota are. */
     ACCEPT,
     WAIT,
-    /** Eviction makes no room, so the limits apply. */
+    /** Eviction frees no memory, so the limits apply. */
     CHECK_ROOM
   }
 
@@ -139,7 +139,9 @@ public final class ShardPressure implements Evictor.Demand {
             : own.among(all, use.fillByKeys() >= fill() ? KeySample::keys : KeySample::bytes));
   }
 
-  /** The keyspace's other shards that can make room. One on other nodes than the full one can't. */
+  /**
+   * The keyspace's other shards that can free memory. One on other nodes than the full one can't.
+   */
   private Set<Integer> rivals(double fill) {
     double least = Math.min(fill, 1) * 0.99;
     Set<Integer> rivals = memory.onFullNodesWith(shard, least * OF_MEMORY);

@@ -1,4 +1,4 @@
-/** Counts what nodes and keyspaces hold, and tells whether there is room for more. */
+/** Counts what nodes and keyspaces hold, and tells whether there is capacity for more. */
 @NullMarked
 package dev.memdi.store.capacity;
 

@@ -7,7 +7,7 @@ import java.util.concurrent.atomic.AtomicLongArray;
  * cache line. At its largest size, a new entry replaces the least worthy of a few. Thread-safe.
  *
  * <p>Only {@link #update} takes no lock. An entry that moves is taken out atomically first, so a
- * concurrent update fails, and its caller repeats it by {@link #touch}.
+ * concurrent update fails, and its caller retries it by {@link #touch}.
  */
 final class AccessTable {
   private static final int FEWEST_PLACES = 32;

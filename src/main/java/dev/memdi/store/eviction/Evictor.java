@@ -101,7 +101,7 @@ public final class Evictor {
     accesses.stop();
   }
 
-  /** Has a leader record the accesses that its policy needs. */
+  /** Makes a leader record the accesses that its policy needs. */
   public void followPolicy() {
     Demand wanted = leading ? demand.get() : null;
     if (wanted != null) {

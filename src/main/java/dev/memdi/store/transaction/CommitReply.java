@@ -31,7 +31,7 @@ public sealed interface CommitReply {
    */
   record Rejected(List<BatchAnswer> settled) implements CommitReply {}
 
-  /** A release has removed a page of flushed keys. The shard stays locked until it is repeated. */
+  /** A release has removed a page of flushed keys. The shard stays locked until it is retried. */
   record Unfinished() implements CommitReply {}
 
   /** Another coordinator has begun, with at least that epoch. */

@@ -38,12 +38,15 @@ public interface CommitRules {
     return true;
   }
 
-  /** A commit keeps the outcomes of its requests, so a repeated request does not run again. */
+  /** A commit keeps the outcomes of its requests, so a retried request does not run again. */
   default boolean keepsAnswers() {
     return true;
   }
 
-  /** Effects are applied once: while their batch holds the lock, and even if there is no room. */
+  /**
+   * Effects are applied once: while their batch holds the lock, and even if there is no free
+   * memory.
+   */
   default boolean appliesRelease(boolean holdsLock, WriteBounds.Room room) {
     return holdsLock;
   }

@@ -20,7 +20,9 @@ import java.util.zip.Inflater;
 final class ElementPacker {
   private static final int BLOCK_BYTES = 64 << 10;
 
-  /** The most that a block can have: one change that is not large is added to a nearly full one. */
+  /**
+   * The maximum that a block can have: one change that is not large is added to a nearly full one.
+   */
   static final int MOST_BLOCK_BYTES = 4 * BLOCK_BYTES;
 
   private final boolean packs;

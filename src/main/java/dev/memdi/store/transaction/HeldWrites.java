@@ -15,7 +15,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 /**
  * The writes that met a lock, at a shard's leader. They were not applied, and have no outcome. The
  * leader proposes them again before it reports the end of the lock, so the next lock can't starve
- * them. Their edges repeat them too, so any of them may be dropped.
+ * them. Their edges retry them too, so any of them may be dropped.
  */
 public final class HeldWrites {
   private static final long MOST_BYTES = 64 << 20;

@@ -142,7 +142,7 @@ final class MergedElements extends Elements implements OrderedCells {
         () -> {
           removed.undo().run();
           all.removeLast(); // the later changes were undone before
-          // Their elements may be in no copy now, and the effects would take them for removed.
+          // Their elements may be in no snapshot now, and the effects would take them for removed.
           while (notedAfterRange.size() > noted) {
             created.remove(notedAfterRange.removeLast());
           }

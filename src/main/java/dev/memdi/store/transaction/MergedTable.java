@@ -39,11 +39,13 @@ public final class MergedTable implements WritableTable {
 
   private static final int PAGE = 1000;
 
-  /** Copies of the shards of a keyspace. */
+  /** Snapshots of the shards of a keyspace. */
   public interface Shards {
     int count();
 
-    /** The same copy each time; null if the run can't use the shard. It then counts as empty. */
+    /**
+     * The same snapshot each time; null if the run can't use the shard. It then counts as empty.
+     */
     @Nullable Table copy(int shard);
 
     /** The same time for the whole run. */

@@ -221,7 +221,7 @@ public final class TransactionCodec {
     return Stream.of(WriteBounds.Room.values())
         .filter(room -> room.name().equals(name))
         .findFirst()
-        .orElseThrow(() -> new MalformedBytesException("unknown room " + name));
+        .orElseThrow(() -> new MalformedBytesException("unknown capacity state " + name));
   }
 
   private static List<Key> takeKeys(ByteReader in) {

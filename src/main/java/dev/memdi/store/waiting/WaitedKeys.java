@@ -40,7 +40,7 @@ public final class WaitedKeys {
 
   private static final long FORGOTTEN_AFTER = Duration.ofSeconds(30).toNanos();
 
-  /** Beyond this, polls are not kept. They find their change in the history when repeated. */
+  /** Beyond this, polls are not kept. They find their change in the history when retried. */
   private static final long MOST_BYTES = 64 << 20;
 
   private static final int POLL_BYTES = 256;

@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  * makes its result worthless.
  *
  * <p>The elements of a collection are never older than its key. So they are right if the key's
- * revision is still the same afterwards. That also holds after all rows were dropped for room.
+ * revision is still the same afterwards. That also holds after all rows were dropped to free
+ * memory.
  */
 public final class FetchedRows implements EngineReader {
   private static final int FEWEST_ROWS = 64;
@@ -39,7 +40,9 @@ public final class FetchedRows implements EngineReader {
 
   /** Decides whether a read waits. */
   public interface Waiter {
-    /** Returns true once the missed rows were added, or false if the read goes on without them. */
+    /**
+     * Returns true once the missed rows were added, or false if the read continues without them.
+     */
     boolean awaitRows(boolean inScan);
   }
 
@@ -94,7 +97,7 @@ public final class FetchedRows implements EngineReader {
     ByteWriter out = new ByteWriter();
     var _ = misses.stream().allMatch(miss -> ask(miss, out));
     if (ahead > 0 && hasMisses()) {
-      // Without room for all, only reads that have used their neighbours get many of them.
+      // Without free memory for all, only reads that have used their neighbours get many of them.
       int more = overflowed ? Math.clamp(4 * hits, 1, ahead) : ahead;
       readAhead(misses.getFirst().from, more, out);
     }
@@ -102,7 +105,7 @@ public final class FetchedRows implements EngineReader {
     return out.toBytes();
   }
 
-  /** Returns whether the query has room for more. */
+  /** Returns whether the query can take more. */
   private static boolean ask(Miss miss, ByteWriter out) {
     out.putBytes(miss.from);
     out.putBytes(miss.to);
@@ -153,7 +156,7 @@ public final class FetchedRows implements EngineReader {
     return RowCodec.decode(new ByteReader(row.array(), 1, row.length() - 1), new ByteReader(value));
   }
 
-  /** Whether rows were dropped for room, or are about to be. */
+  /** Whether rows were dropped to free memory, or are about to be. */
   public boolean hasOverflowed() {
     return overflowed;
   }
@@ -163,7 +166,7 @@ public final class FetchedRows implements EngineReader {
     return valueBytes;
   }
 
-  /** Misses that it does not answer stay, unless there is no room for their rows. */
+  /** Misses that it does not answer stay, unless there is no free memory for their rows. */
   public void add(Bytes answer) {
     bytes += answer.length();
     ByteReader in = new ByteReader(answer);

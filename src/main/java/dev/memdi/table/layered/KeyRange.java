@@ -35,7 +35,7 @@ record KeyRange(byte[] from, byte[] to) {
         isBelow(from, other.from) ? from : other.from, isBelow(to, other.to) ? other.to : to);
   }
 
-  /** Returns whether the visitor would go on. */
+  /** Returns whether the visitor would continue. */
   boolean scan(OrderedCells cells, boolean backward, BPlusTree.Visitor visitor) {
     boolean[] goesOn = {true};
     BPlusTree.Visitor noting = stored -> goesOn[0] = visitor.visit(stored);
@@ -48,7 +48,7 @@ record KeyRange(byte[] from, byte[] to) {
   }
 
   /**
-   * Visits the pieces of this range between its holes. Returns whether the visitor would go on.
+   * Visits the pieces of this range between its holes. Returns whether the visitor would continue.
    *
    * @param holes finds the first hole in a range, in the direction of the visit
    */

@@ -98,7 +98,7 @@ record Overlay(
       this.visitor = visitor;
     }
 
-    /** Merges a range of the store's rows. Returns whether to go on. */
+    /** Merges a range of the store's rows. Returns whether to continue. */
     boolean read(byte[] first, byte[] end) {
       if (KeyRange.isBelow(first, end)) {
         EngineReader.Visitor each = (row, value) -> visit(decode(row, value));
@@ -123,7 +123,7 @@ record Overlay(
       return null;
     }
 
-    /** Passes the cells of the delta that come before a range. Returns whether to go on. */
+    /** Passes the cells of the delta that come before a range. Returns whether to continue. */
     boolean passBefore(KeyRange range) {
       for (StoredValue recent = peek(); goesOn && recent != null; recent = peek()) {
         byte[] key = recent.key().array();

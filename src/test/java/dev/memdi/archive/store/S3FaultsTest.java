@@ -148,7 +148,7 @@ class S3FaultsTest {
     ArchiveStore store = serve(exchange -> refuse(exchange, 403, "QuotaExceeded"));
 
     assertThatThrownBy(() -> store.create("a", Bytes.EMPTY))
-        .isNotInstanceOf(DeniedException.class) // it may have room later
+        .isNotInstanceOf(DeniedException.class) // it may have free space later
         .hasMessageContainingAll(TARGET + "/a", "full");
   }
 

@@ -264,7 +264,7 @@ class NodeRemovalsTest {
     join("a", "b", "c", "d");
     remove();
     assertThat(repeats.take("remove-node", "a")).isTrue();
-    String full = "shard 0 keeps its replica on a: no other node has enough room";
+    String full = "shard 0 keeps its replica on a: no other node has enough capacity";
     TreeMap<Key, CatalogEntry> entries = new TreeMap<>();
     entries.put(
         ClusterCatalog.BALANCER,

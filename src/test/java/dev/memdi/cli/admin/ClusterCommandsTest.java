@@ -48,7 +48,7 @@ class ClusterCommandsTest {
         () -> Await.unless(hasWholeCatalog(first) && hasWholeCatalog(last), "one is missing"));
   }
 
-  /** Whether a node's copy of the catalog has all nodes. */
+  /** Whether a node's cached catalog has all nodes. */
   private static boolean hasWholeCatalog(String url) {
     return run(Ended.with(ALICE, new MembershipCommands.Nodes()), url)
             .out()
@@ -304,7 +304,7 @@ class ClusterCommandsTest {
     Map<String, String> bob = Map.of("MEMDI_USER", "bob", "MEMDI_SECRET", "b0b");
     assertThat(run(Ended.with(bob, new ShardCommands.Moves()), first).code()).isZero();
     assertThat(run(Ended.with(bob, new MembershipCommands.Remove()), first, "node-1").err())
-        .contains("bob does not have the right 'operate'", "sign in as another user");
+        .contains("bob does not have the permission 'operate'", "authenticate as another user");
     Ended nobody = run(new ShardCommands.Moves(), first);
     assertThat(nobody.code()).isEqualTo(1);
     assertThat(nobody.err()).contains("set MEMDI_USER and MEMDI_SECRET");

@@ -63,7 +63,7 @@ class OperatorTablesTest {
         ShardCommands.Shards.table(ClusterCommand.parse(PLACEMENT, PlacementJson.class));
 
     assertThat(column(table, 4)).containsExactly("MOVING TO", "-", "a,b");
-    assertThat(column(table, 7)).containsExactly("LAST CHANGE", "-", "more room elsewhere");
+    assertThat(column(table, 7)).containsExactly("LAST CHANGE", "-", "more capacity elsewhere");
   }
 
   @Test

@@ -22,7 +22,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A user has rights on one leaderless keyspace, which operators create, copy, drop and restore. */
+/**
+ * A user has permissions on one leaderless keyspace, which operators create, copy, drop and
+ * restore.
+ */
 @Timeout(120)
 @Tag("cluster")
 @Tag("long")

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a restore writes, what it leaves alone, and how it goes on after a key fails. */
+/** What a restore writes, what it leaves alone, and how it continues after a key fails. */
 @Tag("cluster")
 @Tag("long")
 @SharesClusters

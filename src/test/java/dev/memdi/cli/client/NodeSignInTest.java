@@ -84,7 +84,7 @@ class NodeSignInTest {
     assertThat(backup(urlOf("machine"), Map.of("MEMDI_SECRET", "mdi_1")).code()).isZero();
     assertThat(backup(urlOf("Gret%C3%A4:gr%C3%BCn:%2F%40%20+%25"), Map.of()).code()).isZero();
     assertThat(backup(urlOf("shop:s3cret"), GRETA).err())
-        .contains("shop does not have the right 'operate'");
+        .contains("shop does not have the permission 'operate'");
   }
 
   @Test
@@ -98,8 +98,8 @@ class NodeSignInTest {
     Ended mayNot = backup(url, Map.of("MEMDI_SECRET", "s3cret"));
     assertThat(mayNot.code()).isEqualTo(1);
     assertThat(mayNot.err())
-        .contains("shop does not have the right 'operate'")
-        .contains("sign in as another user");
+        .contains("shop does not have the permission 'operate'")
+        .contains("authenticate as another user");
   }
 
   @Test

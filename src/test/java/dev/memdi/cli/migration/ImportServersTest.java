@@ -83,7 +83,7 @@ class ImportServersTest {
     return replace(url, () -> {}, options);
   }
 
-  /** Holds the import up when it has caught up, and runs {@code meanwhile}. */
+  /** Blocks the import when it has caught up, and runs {@code meanwhile}. */
   private static Ended replace(String url, Runnable meanwhile, String... options) {
     return replace(url, "memdi has caught up", meanwhile, options);
   }

@@ -36,7 +36,7 @@ class ExampleConfigsTest {
     }
   }
 
-  /** A cluster is well if it starts alone, or with a node for each copy. */
+  /** A cluster is well if it starts alone, or with a node for each replica. */
   private static void assertStartsWell(Path file) {
     assertThat(read(file).cluster().expect()).isIn(1, read(file).cluster().replicas());
   }

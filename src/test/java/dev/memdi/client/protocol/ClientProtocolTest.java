@@ -180,7 +180,7 @@ class ClientProtocolTest {
     assertThat(answers).allSatisfy(one -> assertThat(NodeAnswer.of(one.toBytes())).isEqualTo(one));
   }
 
-  /** A node of an earlier version says nothing of its level. */
+  /** A node of an earlier version says nothing of its protocol level. */
   @Test
   void earlierNodeHasNoLevel() {
     ClusterMap map =

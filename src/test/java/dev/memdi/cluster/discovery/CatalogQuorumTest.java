@@ -44,12 +44,12 @@ class CatalogQuorumTest {
     return CatalogLog.without(content, new NodeId(node, 2), 0);
   }
 
-  /** That of nodes with copies of the first catalog. */
+  /** That of nodes with replicas of the first catalog. */
   private static Optional<String> obstacle(CatalogLog... logs) {
     return new CatalogQuorum(List.of(logs), 0).obstacle();
   }
 
-  /** That of nodes without any copy. */
+  /** That of nodes without any replica. */
   private static Optional<String> obstacleWithoutCopies(CatalogLog... logs) {
     return new CatalogQuorum(List.of(logs), -1).obstacle();
   }
@@ -156,7 +156,7 @@ class CatalogQuorumTest {
         .hasValueSatisfying(why -> assertThat(why).endsWith("; it can't be read at: b"));
   }
 
-  /** Power failed while an operator had the catalog rebuilt. The command can be repeated. */
+  /** Power failed while an operator had the catalog rebuilt. The command can be retried. */
   @Test
   void interruptedRebuildKeepsNoClusterFromStarting() {
     CatalogLog old = log("d", 0, 7, 99, "a", "d", "x");

@@ -22,7 +22,7 @@ public final class StartAfterOutage {
         .findFirst();
   }
 
-  /** A node may have written its copy of the catalog, or not yet. */
+  /** A node may have written its replica of the catalog, or not yet. */
   private static boolean mayStart(List<CatalogLog> group) {
     return IntStream.of(-1, 0)
         .anyMatch(copied -> new CatalogQuorum(group, copied).obstacle().isEmpty());

@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 
-/** Nodes in virtual time, on a network that delays, reorders, repeats and loses messages. */
+/** Nodes in virtual time, on a network that delays, reorders, duplicates and loses messages. */
 public final class SimulatedPeers {
   /** Two losses in a row would make a node lag, and nobody would wait for it. */
   private static final int MILLIS_BETWEEN_LOSSES = 700;

@@ -112,7 +112,9 @@ public class GeoComparisonTest extends RandomComparison {
     return any(random, " km", " KM", " km", " m", " mi", " ft");
   }
 
-  /** Redis promises an order only with ASC, DESC, or COUNT without ANY. A word may be removed. */
+  /**
+   * Redis promises an order only with ASC, DESC, or COUNT without ANY. An argument may be removed.
+   */
   @Override
   protected WireReply comparable(List<String> words, WireReply answer) {
     boolean isOrdered =

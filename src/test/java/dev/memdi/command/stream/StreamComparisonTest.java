@@ -34,7 +34,9 @@ public class StreamComparisonTest extends RandomComparison {
     return words;
   }
 
-  /** Drops, repeats or replaces a word behind the name. No number becomes a short idle time. */
+  /**
+   * Drops, repeats or replaces an argument behind the name. No number becomes a short idle time.
+   */
   private void spoil(List<String> words) {
     boolean hasTimes = words.getFirst().contains("CLAIM") || words.contains("IDLE");
     int at = 1 + random.nextInt(words.size() - 1);

@@ -101,7 +101,7 @@ public final class FragileDisk implements Disk {
     return content.current;
   }
 
-  /** Lets all fsyncs that are under way complete. */
+  /** Lets all fsyncs that are in progress complete. */
   void complete() {
     List<CompletableFuture<Void>> now = List.copyOf(pending);
     pending.clear();

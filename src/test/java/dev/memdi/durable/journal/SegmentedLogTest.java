@@ -200,7 +200,7 @@ class SegmentedLogTest {
     log.pack();
     assertThat(disk.list()).hasSize(5).filteredOn(SegmentName::isPacked).hasSize(4);
     assertThat(log.read("a")).hasSize(50);
-    // One that began before goes on with the original.
+    // One that began before continues with the original.
     assertThat(new ReplayCursor(planned, new ReplayCursor.SharedWindow()).next()).isNotNull();
     var again = new LogDriver(disk.restart(), SEGMENT);
     assertThat(again.read("a")).hasSize(50);

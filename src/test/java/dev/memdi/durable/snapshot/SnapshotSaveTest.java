@@ -145,7 +145,7 @@ class SnapshotSaveTest {
     for (int room : List.of(999, 1500)) {
       place.troubles().capacity(used + room);
       assertThatThrownBy(() -> SnapshotRun.finish(NEWER.save(disk, keeping, new Heard())))
-          .hasMessageContaining("no room for the snapshot")
+          .hasMessageContaining("no space for the snapshot")
           .hasMessageContaining("and 1000 have to stay free");
       assertThat(place.used()).isEqualTo(used);
     }

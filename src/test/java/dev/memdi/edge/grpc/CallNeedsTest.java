@@ -28,7 +28,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Makes each call anonymously, with a wrong secret, and as users without and with the right. */
+/**
+ * Makes each call anonymously, with a wrong secret, and as users without and with the permission.
+ */
 class CallNeedsTest extends GrpcEdgeFixture {
   private static final byte[] EMPTY = {};
   private static final String GET = "memdi.v1.KeyValue/Get";
@@ -132,9 +134,10 @@ class CallNeedsTest extends GrpcEdgeFixture {
     assertThat(new RawCall(channelAs("user", "secret"), GET, KEY).status().isOk()).isTrue();
     assertThat(new RawCall(channelAs("user", "secret"), GET, KEY).status().isOk()).isTrue();
     assertThat(access.signIns()).isEqualTo(1);
-    new RawCall(channel(), GET, KEY).isRefused(Code.UNAUTHENTICATED, "sign in");
+    new RawCall(channel(), GET, KEY).isRefused(Code.UNAUTHENTICATED, "authenticate");
     access.remove("user");
-    new RawCall(channelAs("user", "secret"), GET, KEY).isRefused(Code.UNAUTHENTICATED, "sign in");
+    new RawCall(channelAs("user", "secret"), GET, KEY)
+        .isRefused(Code.UNAUTHENTICATED, "authenticate");
   }
 
   @Test

@@ -239,7 +239,7 @@ class GrpcServerTest extends GrpcEdgeFixture {
     RawCall watch = new RawCall(client, WATCH, EMPTY);
     Await.that("the stream has begun", () -> pieces.get() > 0);
     for (int i = 0; i < 120; i++) {
-      roundTrip(); // each lets the server's loop go on with the stream
+      roundTrip(); // each lets the server's loop continue with the stream
     }
     int unread = pieces.get();
     assertThat(unread).as("pieces in the client's window").isLessThan(110);

@@ -14,7 +14,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Clients must show a certificate, and are signed in by it. */
+/** Clients must show a certificate, and are authenticated by it. */
 @Timeout(120)
 class ClientCertificateSignInTest extends HttpEdgeFixture {
   private static final TestCertificates CERTIFICATES = withUser();
@@ -62,7 +62,7 @@ class ClientCertificateSignInTest extends HttpEdgeFixture {
   @Test
   void secretCountsMoreThanTheCertificate() {
     put("/kv/orders:2", "x", "Authorization", HttpSignInTest.basic("ada", "s2"))
-        .isProblem(403, "denied", "refused", "ada does not have the right 'write'");
+        .isProblem(403, "denied", "refused", "ada does not have the permission 'write'");
     put("/kv/orders:2", "x").is(201);
   }
 

@@ -336,7 +336,8 @@ public final class FakeAdministration implements Administration {
     return done(
         new Verdict.Accepted(
             "1 of 1 shards still have " + node,
-            List.of("shard 0 keeps its replica on " + node + ": no other node has enough room")));
+            List.of(
+                "shard 0 keeps its replica on " + node + ": no other node has enough capacity")));
   }
 
   @Override

@@ -56,7 +56,8 @@ public class HttpSignInTest extends HttpEdgeFixture {
   void anAnonymousClientLearnsHowToSignIn() {
     Answer answer =
         put("/kv/orders:1", "x")
-            .isProblem(401, "unauthenticated", "refused", "sign in with a user and its secret");
+            .isProblem(
+                401, "unauthenticated", "refused", "authenticate with a user and its secret");
     assertThat(answer.response().headers().allValues("WWW-Authenticate"))
         .containsExactly("Basic realm=\"memdi\", charset=\"UTF-8\"", "Bearer realm=\"memdi\"");
     assertThat(access.records()).isEmpty();
@@ -81,7 +82,7 @@ public class HttpSignInTest extends HttpEdgeFixture {
                 "shop may not write default/carts:7; it may write default/orders:");
     assertThat(answer.header("WWW-Authenticate")).isEmpty();
     get("/status", "Authorization", SHOP)
-        .isProblem(403, "denied", "refused", "shop does not have the right 'status'");
+        .isProblem(403, "denied", "refused", "shop does not have the permission 'status'");
     assertThat(router.requests).isEmpty();
     assertThat(access.records())
         .allMatch(

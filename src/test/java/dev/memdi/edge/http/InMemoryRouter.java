@@ -195,7 +195,7 @@ public final class InMemoryRouter implements Router {
     noCopies = Optional.of(refusal);
   }
 
-  /** Copies are lost after so many pages. */
+  /** Snapshots are lost after so many pages. */
   public synchronized void loseCopiesAfter(int pages) {
     pagesOfCopies = pages;
   }

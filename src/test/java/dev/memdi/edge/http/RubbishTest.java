@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Requests that make no sense get an answer that says so, and the server goes on. */
+/** Requests that make no sense get an answer that says so, and the server continues. */
 class RubbishTest extends HttpEdgeFixture {
 
   @ParameterizedTest

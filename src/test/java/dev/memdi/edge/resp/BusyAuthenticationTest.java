@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A client that has pipelined commands behind a busy {@code AUTH}, and then repeats only that. */
+/** A client that has pipelined commands behind a busy {@code AUTH}, and then retries only that. */
 @Tag("cluster")
 @SharesClusters
 class BusyAuthenticationTest {

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/** Clients sign in with certificates, but need not. */
+/** Clients authenticate with certificates, but need not. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("cluster")
 class ClientCertificateTest {

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What several writes at once come to that there is no room for: nothing, as in Redis. */
+/** What several writes at once come to that there is no free memory for: nothing, as in Redis. */
 @Tag("cluster")
 @Tag("long")
 class FullMemoryCommandsTest {

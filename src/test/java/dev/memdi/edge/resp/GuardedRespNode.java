@@ -31,7 +31,7 @@ public final class GuardedRespNode {
     return port;
   }
 
-  /** A client that has not signed in. */
+  /** A client that has not authenticated. */
   public RawRespClient stranger() {
     return new RawRespClient(port);
   }

@@ -145,7 +145,7 @@ class MemdiCommandsTest {
     }
   }
 
-  /** Claims that its last word is its only key, and that it arrived in 1970. */
+  /** Claims that its last argument is its only key, and that it arrived in 1970. */
   private static CommandCall call(String... words) {
     return new CommandCall(
         Stream.of(words).map(Bytes::utf8).toList(), List.of(words.length - 1), 0, 0, 0, 0);

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What writes that go on together wait for, where the connection has said what they are to. */
+/** What writes that are sent together wait for, where the connection has said what they are to. */
 @Tag("cluster")
 @Tag("long")
 class PipelinedAckTest {

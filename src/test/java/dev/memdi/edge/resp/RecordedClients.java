@@ -38,7 +38,7 @@ final class RecordedClients implements AutoCloseable {
   private static final int KEYS = 3;
   private static final int MOST_AT_ONCE = 5;
 
-  /** After so many rounds all go on to other keys: what is judged at once stays small. */
+  /** After so many rounds all move on to other keys: what is judged at once stays small. */
   private static final int ROUNDS_PER_TAG = 40;
 
   private final HistoryRecorder recorder = HistoryRecorder.shared(System::nanoTime);

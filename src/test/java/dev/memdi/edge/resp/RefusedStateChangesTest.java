@@ -200,7 +200,7 @@ class RefusedStateChangesTest {
   }
 
   private static String blockedBy(String command) {
-    return "-ERR not executed, because %s has failed on this connection: repeat it, or send RESET"
+    return "-ERR not executed, because %s has failed on this connection: retry it, or send RESET"
         .formatted(command);
   }
 

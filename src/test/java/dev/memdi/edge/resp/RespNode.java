@@ -164,7 +164,7 @@ public final class RespNode implements AutoCloseable {
     return start(nodes, "");
   }
 
-  /** Those that tell clients which of them leads what, and go on leading it. All know it. */
+  /** Those that tell clients which of them leads what, and continue leading it. All know it. */
   public static RespNode startRedirecting(int nodes) {
     RespNode started =
         startAtPorts(nodes, _ -> SharedClusters.STEADY + "memdi.node.resp.redirect = on");

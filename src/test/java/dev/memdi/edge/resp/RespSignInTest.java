@@ -217,7 +217,7 @@ class RespSignInTest {
     assertThat(client.call("HELLO", "3")).contains("proto, :3");
     assertThat(client.call("SET", "a:1", "x"))
         .isEqualTo(
-            "-NOPERM access denied: a client that has not signed in may not use SET, which needs"
+            "-NOPERM access denied: an unauthenticated client may not use SET, which needs"
                 + " 'write'; it may read");
   }
 

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What a client of a user with limited rights can do. */
+/** What a client of a user with limited permissions can do. */
 @Tag("cluster")
 @SharesClusters
 class RightsTest {

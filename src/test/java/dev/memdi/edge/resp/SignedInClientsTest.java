@@ -22,7 +22,10 @@ import redis.clients.jedis.RedisProtocol;
 import redis.clients.jedis.UnifiedJedis;
 import redis.clients.jedis.exceptions.JedisAccessControlException;
 
-/** Client libraries need no rights but those on their keys, whatever they ask when they connect. */
+/**
+ * Client libraries need no permissions but those on their keys, whatever they ask when they
+ * connect.
+ */
 @Tag("cluster")
 @SharesClusters
 class SignedInClientsTest {

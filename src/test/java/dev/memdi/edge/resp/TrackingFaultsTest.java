@@ -281,7 +281,7 @@ class TrackingFaultsTest {
     return !cache.values.containsKey(key);
   }
 
-  /** The change is reported while the older answer is under way. Other keys do not wait for it. */
+  /** The change is reported while the older answer is in flight. Other keys do not wait for it. */
   @ParameterizedTest
   @CsvSource({"false, slow", "true, slower"})
   @Order(1)

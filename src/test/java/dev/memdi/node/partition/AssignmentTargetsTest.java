@@ -26,7 +26,9 @@ class AssignmentTargetsTest {
   private static final int LEVEL = Feature.PARTITION_ZONES.level();
   private static final int SEEDS = 50;
 
-  /** Node i is named ni, and is in the zone {@code zones[i]}. One node has the given level. */
+  /**
+   * Node i is named ni, and is in the zone {@code zones[i]}. One node has the given feature level.
+   */
   private static List<List<String>> targets(int level, int copies, String... zones) {
     Map<Key, CatalogEntry> entries = new TreeMap<>();
     for (int i = 0; i < zones.length; i++) {
@@ -53,7 +55,7 @@ class AssignmentTargetsTest {
         level);
   }
 
-  /** Three or four zones of any sizes. Five copies need two nodes in each. */
+  /** Three or four zones of any sizes. Five replicas need two nodes in each. */
   private static void checkRandomZones(long seed, boolean hashIgnoresZones) {
     Random random = new Random(seed);
     int count = 3 + random.nextInt(2);

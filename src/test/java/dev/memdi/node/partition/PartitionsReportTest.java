@@ -84,7 +84,7 @@ class PartitionsReportTest {
     ack = Ack.ALL;
 
     assertThat(problemsWithout()).isEmpty();
-    assertThat(problemsWithout("c")).singleElement().asString().contains("lacks a copy");
+    assertThat(problemsWithout("c")).singleElement().asString().contains("lacks a replica");
   }
 
   @Test

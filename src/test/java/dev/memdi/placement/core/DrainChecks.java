@@ -25,7 +25,7 @@ final class DrainChecks {
     }
   }
 
-  /** Whether a node has been there for long, has much room, and no replica yet. */
+  /** Whether a node has been there for long, has much free capacity, and no replica yet. */
   private static boolean canTake(PlacementSimulation world, ModelShard shard, ModelNode node) {
     return node.alive
         && !node.takesNothing

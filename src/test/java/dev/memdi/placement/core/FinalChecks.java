@@ -54,7 +54,10 @@ final class FinalChecks {
         && world.assigned(shard.number).stream().allMatch(assignee -> isIn(world, assignee));
   }
 
-  /** No zone has a majority of a shard's replicas while a node that has room could change that. */
+  /**
+   * No zone has a majority of a shard's replicas while a node that has free capacity could change
+   * that.
+   */
   private static void isSpread(
       PlacementSimulation world, ModelShard shard, List<ModelNode> emptiest, Hold hold) {
     List<String> assigned = world.assigned(shard.number);

@@ -51,7 +51,7 @@ final class ModelBalancer {
     lateAt = simulation.now + 1_000L * delaySeconds;
   }
 
-  /** A deposed balancer got no answer to its last change, and repeats it. Its next one is late. */
+  /** A deposed balancer got no answer to its last change, and retries it. Its next one is late. */
   void actAfterwards() {
     lastChange.ifPresent(simulation::write);
     if (simulation.now >= lateAt) {

@@ -6,7 +6,7 @@ import dev.memdi.placement.core.ShardAssignment.Reason;
 import java.util.List;
 import java.util.Optional;
 
-/** An operator's command to move a replica, also while another move of its shard is under way. */
+/** An operator's command to move a replica, also while another move of its shard is in progress. */
 final class OperatorMove {
   private final PlacementSimulation world;
 

@@ -10,7 +10,7 @@ import java.util.Random;
 /**
  * What happens to a simulated cluster in an hour or so: nodes join, die, restart and drain, zones
  * fail, nodes lie, loads change, and operators give commands. In every run the balancer changes
- * while moves are under way. A majority of a shard never dies for good, because no balancer could
+ * while moves are in progress. A majority of a shard never dies for good, because no balancer could
  * help then.
  */
 final class PlacementFaults {
@@ -20,7 +20,7 @@ final class PlacementFaults {
   private final Random random;
   private final int zones;
 
-  /** How often the balancer has changed while moves were under way. */
+  /** How often the balancer has changed while moves were in progress. */
   private int successions;
 
   PlacementFaults(PlacementSimulation world, int zones) {
@@ -65,7 +65,9 @@ final class PlacementFaults {
         world.decisions.size() == changes, "%s, %d before", world.decisions, changes);
   }
 
-  /** Lets time pass. In one of {@code oneIn} seconds with moves under way, the balancer changes. */
+  /**
+   * Lets time pass. In one of {@code oneIn} seconds with moves in progress, the balancer changes.
+   */
   private void pass(int seconds, int oneIn) {
     for (int i = 0; i < seconds; i++) {
       world.second();

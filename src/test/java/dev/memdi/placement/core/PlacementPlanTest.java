@@ -75,7 +75,7 @@ class PlacementPlanTest extends PlannedCluster {
     assertObstacle("every other node that could take it has a replica already or is away");
 
     nodes.put("d", new CatalogNode("d", "", new Space(SIZE, 0), State.IN, 0, 0));
-    assertObstacle("no other node has enough room");
+    assertObstacle("no other node has enough capacity");
   }
 
   @Test
@@ -86,7 +86,7 @@ class PlacementPlanTest extends PlannedCluster {
       shard(i, true, "a", "b", "c");
     }
     nodes.put("d", new CatalogNode("d", "", new Space(100 * SIZE, SIZE), State.IN, 0, 0));
-    assertObstacle("no other node has enough room");
+    assertObstacle("no other node has enough capacity");
 
     nodes.put("e", new CatalogNode("e", "", new Space(1, 10 * SIZE), State.IN, 0, 0));
     assertThat(((Reassign) next()).after().nodes()).contains("e").doesNotContain("d");

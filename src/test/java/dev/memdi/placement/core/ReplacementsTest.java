@@ -195,7 +195,7 @@ class ReplacementsTest extends PlannedCluster {
             new Obstacle(8, "a", Obstacle.Cause.NO_ROOM),
             new Obstacle(9, "a", Obstacle.Cause.NO_ROOM));
     assertThat(obstacles.getFirst())
-        .hasToString("shard 7 keeps its replica on a: no other node has enough room");
+        .hasToString("shard 7 keeps its replica on a: no other node has enough capacity");
     assertMove(next(), 0, Reason.DRAIN, "b", "c", "d");
   }
 

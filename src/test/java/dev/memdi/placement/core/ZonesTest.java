@@ -71,7 +71,7 @@ class ZonesTest extends PlannedCluster {
 
     assertHolds(decision, Cause.BLOCKED);
     assertThat(((Hold) decision).obstacles())
-        .hasToString("[shard 0 keeps its replica on a: no other zone has enough room]")
+        .hasToString("[shard 0 keeps its replica on a: no other zone has enough capacity]")
         .isEqualTo(obstacles());
   }
 }

@@ -17,7 +17,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * A group of replicas in a seeded world: a network that loses, repeats, delays and cuts, clocks
+ * A group of replicas in a seeded world: a network that loses, duplicates, delays and cuts, clocks
  * that drift, hosts that pause and crash, members that come and go. Every invariant is checked at
  * every step; when the faults stop, the group must recover.
  */
@@ -45,7 +45,7 @@ final class CoreSimulation implements Host.World {
   final Random random;
   final SafetyRules rules;
 
-  /** Whether any number may crash at once, and the group goes on from the longest log. */
+  /** Whether any number may crash at once, and the group continues from the longest log. */
   final boolean acceptLoss;
 
   /** The part of a replica's state that survives a crash. */
@@ -114,7 +114,7 @@ final class CoreSimulation implements Host.World {
     return acceptLoss ? Given.acceptingLoss(PARAMETERS) : PARAMETERS;
   }
 
-  /** How often the group went on without what may have been committed. */
+  /** How often the group continued without what may have been committed. */
   int losses() {
     return losses;
   }
@@ -167,8 +167,8 @@ final class CoreSimulation implements Host.World {
   }
 
   /**
-   * Returns whether the group can go on after this removal. In memory, a dead voter never returns,
-   * and for one lease its leader can't know that it is dead.
+   * Returns whether the group can continue after this removal. In memory, a dead voter never
+   * returns, and for one lease its leader can't know that it is dead.
    */
   boolean survives(Host leader, MembershipChange.Remove removal) {
     return isOnDisk()

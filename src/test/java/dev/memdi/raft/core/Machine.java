@@ -57,7 +57,7 @@ final class Machine {
     arriving.add(chunk.bytes().utf8());
   }
 
-  /** Goes on from the snapshot whose chunks have been kept; each of them must be of that one. */
+  /** Continues from the snapshot whose chunks have been kept; each of them must be of that one. */
   void install(Log.Base base) {
     for (String chunk : arriving) {
       String[] parts = chunk.split(" ");
@@ -69,7 +69,7 @@ final class Machine {
     arriving.clear();
   }
 
-  /** Goes on from what is known elsewhere of the state at the beginning of a recovered log. */
+  /** Continues from what is known elsewhere of the state at the beginning of a recovered log. */
   void recover(State known) {
     state = known;
   }

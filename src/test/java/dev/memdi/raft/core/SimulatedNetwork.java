@@ -5,7 +5,9 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 
-/** Loses, repeats, delays and reorders packets, and drops those between hosts that are cut off. */
+/**
+ * Loses, duplicates, delays and reorders packets, and drops those between hosts that are cut off.
+ */
 final class SimulatedNetwork {
   private record Link(String from, String to) {}
 

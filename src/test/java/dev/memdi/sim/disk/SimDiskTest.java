@@ -223,7 +223,7 @@ class SimDiskTest {
     assertThat(disk.list()).containsExactly("f");
     assertThatThrownBy(() -> write(file, 1, 600, 500)).hasMessageContaining("no space left");
     assertThat(file.size()).isLessThanOrEqualTo(1000);
-    write(file, 1, 0, 600); // has its room
+    write(file, 1, 0, 600); // has its space
 
     place.troubles().capacity(5000);
     write(file, 1, 600, 500);

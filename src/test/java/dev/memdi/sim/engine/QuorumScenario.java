@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A whole run of {@link Register}: three replicas and two clients, with a network that loses,
- * repeats and mixes up messages, and, if wanted, a nemesis.
+ * duplicates and mixes up messages, and, if wanted, a nemesis.
  */
 final class QuorumScenario {
   static final int MAJORITY = 2;

@@ -155,7 +155,7 @@ public final class World implements AutoCloseable {
     }
   }
 
-  /** Ends the run: the step under way, or the next one, throws. May be called from any thread. */
+  /** Ends the run: the step in progress, or the next one, throws. May be called from any thread. */
   public void fail(Throwable cause) {
     home.fail(cause);
   }

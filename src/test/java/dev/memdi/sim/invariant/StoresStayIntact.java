@@ -33,7 +33,7 @@ public final class StoresStayIntact implements Invariant {
     return EngineException.damage(PLANTED + store, null);
   }
 
-  /** Whether the store was found damaged, and its data may have too few other copies. */
+  /** Whether the store was found damaged, and its data may have too few other replicas. */
   public boolean needs(String store) {
     return needed.containsKey(store);
   }

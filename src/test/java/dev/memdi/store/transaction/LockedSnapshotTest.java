@@ -24,7 +24,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** A replica that starts from a snapshot goes on with two-phase commit where the shard was. */
+/** A replica that starts from a snapshot continues with two-phase commit where the shard was. */
 class LockedSnapshotTest {
   private static final Key KEY = Key.utf8("k");
   private static final BatchId OF_SHARD_0 = new BatchId(0, 5, 2);

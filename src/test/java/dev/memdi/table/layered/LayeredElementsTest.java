@@ -160,7 +160,7 @@ class LayeredElementsTest {
     assertThat(scan(cells(), START, END, false, 2 * MANY)).hasSize(MANY);
   }
 
-  /** Deltas are captured before earlier ones are dropped, and reads go on during a flush. */
+  /** Deltas are captured before earlier ones are dropped, and reads continue during a flush. */
   @ParameterizedTest
   @ValueSource(ints = {900, 1 << 20})
   void randomChangesAgreeWithATableInMemory(int rankBytes) {

@@ -29,7 +29,7 @@ import java.util.concurrent.CompletionStage;
 
 /** The service {@code memdi.v1.Replication}. */
 public final class ReplicationService {
-  /** A replica that is down must not hold up the answers of the others until the deadline. */
+  /** A replica that is down must not delay the answers of the others until the deadline. */
   private static final Duration WAIT_FOR_REPLICAS = Duration.ofSeconds(2);
 
   private ReplicationService() {}

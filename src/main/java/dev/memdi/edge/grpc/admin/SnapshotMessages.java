@@ -16,7 +16,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Converts a page of a snapshot to responses that every client accepts. They share its bytes. */
 final class SnapshotMessages {
-  /** The most bytes of name and value in an item. A response is full at this size, too. */
+  /**
+   * The maximum number of bytes of name and value in an item. A response is full at this size, too.
+   */
   static final int PIECE = 256 * 1024;
 
   private final long revision;

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Ends a call with a status. This is the one table from memdi's outcomes to gRPC's codes. A call
- * that may have been done ends with UNKNOWN, because clients and proxies repeat UNAVAILABLE.
+ * that may have been done ends with UNKNOWN, because clients and proxies retry UNAVAILABLE.
  */
 public final class CallFailure extends RuntimeException {
   /** The trailer that is {@code refused} or {@code unknown}. */

@@ -25,10 +25,11 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the handler of a call gets. Its routers and its administration check the caller's rights.
+ * What the handler of a call gets. Its routers and its administration check the caller's
+ * permissions.
  *
  * @param loop the event loop of the call's connection
- * @param executor for work that would hold up an event loop, such as converting a large answer
+ * @param executor for work that would block an event loop, such as converting a large answer
  */
 public record GrpcCall(
     Caller caller,

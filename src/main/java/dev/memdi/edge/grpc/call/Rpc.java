@@ -7,8 +7,9 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
- * A method of a service, with the right that its caller needs and its handler. Handlers run on an
- * event loop and must not block. They throw a {@link CallFailure}, or fail their result with one.
+ * A method of a service, with the permission that its caller needs and its handler. Handlers run on
+ * an event loop and must not block. They throw a {@link CallFailure}, or fail their result with
+ * one.
  */
 public record Rpc<Q, R>(MethodDescriptor<Q, R> method, Need needs, Handler<Q, R> handler) {
   /** Answers the requests of a call. */

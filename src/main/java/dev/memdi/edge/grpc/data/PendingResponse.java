@@ -57,7 +57,7 @@ final class PendingResponse<R> extends CompletableFuture<R>
     }
   }
 
-  /** A missing replica is not UNAVAILABLE, since repeating the call at this node does not help. */
+  /** A missing replica is not UNAVAILABLE, since retrying the call at this node does not help. */
   private static CallFailure failure(Refusal refusal) {
     return refusal.equals(Refusal.Unavailable.NO_REPLICA)
         ? CallFailure.refused(

@@ -29,8 +29,8 @@ import java.util.Optional;
 /** Turns the results of operations into response messages. They share the bytes of the values. */
 public final class ResultMessages {
   /**
-   * The most bytes of entries or events in one response. Clients accept 4 MiB by default, and the
-   * rest is for other fields, such as a resume token.
+   * The maximum number of bytes of entries or events in one response. Clients accept 4 MiB by
+   * default, and the rest is for other fields, such as a resume token.
    */
   static final int PAGE_BYTES = (4 << 20) - (64 << 10);
 

@@ -128,7 +128,8 @@ final class WatchResponses implements ResponseSource<WatchResponse> {
         .orElseGet(() ->
             CallFailure.refused(
                 Status.Code.ABORTED,
-                "the rights of the user have changed: watch again with the last resume_token"));
+                "the permissions of the user have changed: watch again with the last"
+                    + " resume_token"));
   }
 
   private void add(ChangeFeed.Item item) {

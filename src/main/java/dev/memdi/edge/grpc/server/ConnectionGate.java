@@ -99,7 +99,7 @@ final class ConnectionGate implements InternalProtocolNegotiator.ProtocolNegotia
 
   private void accept(Channel channel, GrpcHttp2ConnectionHandler grpc) {
     if (isFull()) {
-      if (!rejecting) { // log once, until there is room again
+      if (!rejecting) { // log once, until connections are accepted again
         LOG.warn("rejecting new gRPC clients: raise memdi.node.grpc.max-clients or ulimit -n");
       }
       rejecting = true;

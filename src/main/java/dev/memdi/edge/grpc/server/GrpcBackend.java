@@ -11,7 +11,9 @@ import dev.memdi.routing.guard.GuardedRouter;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.concurrent.Executor;
 
-/** The node's services without checks of rights. Handlers get only the {@link Guarded} ones. */
+/**
+ * The node's services without checks of permissions. Handlers get only the {@link Guarded} ones.
+ */
 public record GrpcBackend(
     LiveSettings settings,
     Routers routers,
@@ -20,7 +22,7 @@ public record GrpcBackend(
     MeterRegistry meters,
     ClientMemory memory,
     Executor executor) {
-  /** Room in a message for the longest key and for small fields. */
+  /** Space in a message for the longest key and for small fields. */
   private static final int BESIDE_VALUES = 128 * 1024;
 
   /** The node as one caller may use it. */
@@ -33,7 +35,10 @@ public record GrpcBackend(
         new GuardedAdministration(administration, routers::keyspaces, caller, access.audit()));
   }
 
-  /** The most bytes that a client may send in one call, and leave unread on one connection. */
+  /**
+   * The maximum number of bytes that a client may send in one call, and leave unread on one
+   * connection.
+   */
   long largestMessage() {
     return settings.get().limits().message() + BESIDE_VALUES;
   }

@@ -49,8 +49,8 @@ final class GrpcConnection {
     return CallFailure.refused(
         Status.Code.UNAUTHENTICATED,
         why
-            + ": sign in with the header 'authorization: Basic' and USER:SECRET in base64, or with"
-            + " 'authorization: Bearer SECRET' for a generated secret");
+            + ": authenticate with the header 'authorization: Basic' and USER:SECRET in base64, or"
+            + " with 'authorization: Bearer SECRET' for a generated secret");
   }
 
   EventLoop loop() {

@@ -106,8 +106,8 @@ public final class GrpcServer {
   }
 
   /**
-   * Stops listening, sends GOAWAY and ends streams. Other accepted calls go on. Completes when all
-   * connections are closed, or after {@code within}.
+   * Stops listening, sends GOAWAY and ends streams. Other accepted calls continue. Completes when
+   * all connections are closed, or after {@code within}.
    */
   public CompletionStage<Done> drain(Duration within) {
     // shutdown waits for an event loop, without a limit

@@ -27,7 +27,7 @@ final class HealthCalls {
   private final Administration node;
   private final List<Rpc<?, ?>> served;
 
-  /** {@code node} checks no rights, since probes need no user. */
+  /** {@code node} checks no permissions, since probes need no user. */
   HealthCalls(Administration node, List<Rpc<?, ?>> served) {
     this.node = node;
     this.served = served;

@@ -24,8 +24,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The standard reflection service. gRPC's own implementation would bypass the sign-in and the
- * limits of {@link ServedCall}.
+ * The standard reflection service. gRPC's own implementation would bypass the authentication and
+ * the limits of {@link ServedCall}.
  */
 final class ReflectionCalls {
   private static final MethodDescriptor<ServerReflectionRequest, ServerReflectionResponse> INFO =

@@ -18,8 +18,9 @@ final class RequestBytes extends ServerStreamTracer {
   static final Context.Key<RequestBytes> KEY = Context.key("memdi-request-bytes");
 
   /**
-   * Bytes go on arriving until the status of a refused call is sent. This many are tolerated. They
-   * are counted apart, so that callers without a right can't take the memory of the others.
+   * Bytes continue arriving until the status of a refused call is sent. This many are tolerated.
+   * They are counted apart, so that callers without a permission can't take the memory of the
+   * others.
    */
   private static final long OVERDRAFT = 16 << 20;
 

@@ -29,8 +29,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The life of one call: sign-in, the check of its right, its request, its handler and its status.
- * All of it runs on the event loop of the connection.
+ * The life of one call: authentication, the check of its permission, its request, its handler and
+ * its status. All of it runs on the event loop of the connection.
  */
 final class ServedCall<Q, R> extends ServerCall.Listener<byte[]> {
   private static final Logger LOG = LoggerFactory.getLogger(ServedCall.class);
@@ -153,7 +153,7 @@ final class ServedCall<Q, R> extends ServerCall.Listener<byte[]> {
     }
     requireRight(Objects.requireNonNull(node).caller()); // again: a request may come much later
     if (connection.size() > 2L * backend.settings().get().node().grpc().maxCalls()) {
-      throw CallFailure.of(new Refusal.Busy("the room for cancelled calls that still run"));
+      throw CallFailure.of(new Refusal.Busy("the queue of cancelled calls that still run"));
     }
     if (rpc.needs() == Need.READ_OR_WRITE) {
       requireRoom(); // the response of a write is never refused, and may be large
@@ -257,7 +257,7 @@ final class ServedCall<Q, R> extends ServerCall.Listener<byte[]> {
     }
   }
 
-  /** Ends a stream that may not go on, and a call whose request does not arrive. */
+  /** Ends a stream that may not continue, and a call whose request does not arrive. */
   void check() {
     if (connection.isDraining()) {
       waiting.stopWaiting();

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
-/** The route that lists a client's rights, so that a program can hide what is not allowed. */
+/** The route that lists a client's permissions, so that a program can hide what is not allowed. */
 public final class AccessRoute {
   private AccessRoute() {}
 

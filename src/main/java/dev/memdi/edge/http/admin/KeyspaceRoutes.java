@@ -137,7 +137,7 @@ public final class KeyspaceRoutes {
             .toList());
   }
 
-  /** Each of the two steps may be repeated, so a client that repeats the request completes it. */
+  /** Each of the two steps may be retried, so a client that retries the request completes it. */
   private static CompletionStage<HttpResponse> createAndSet(RequestContext context) {
     Optional<AdminCommand> setting =
         context

@@ -45,7 +45,7 @@ public final class ProbeRoutes {
   private final Administration node;
   private final PrometheusMeterRegistry meters;
 
-  /** {@code node} checks no rights, since probes need no user. */
+  /** {@code node} checks no permissions, since probes need no user. */
   public ProbeRoutes(Administration node, PrometheusMeterRegistry meters) {
     this.node = node;
     this.meters = meters;

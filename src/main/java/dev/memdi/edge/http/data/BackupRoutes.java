@@ -165,7 +165,7 @@ public final class BackupRoutes {
     if (above > Revision.floorAt(millis + DAY_MILLIS).index()) {
       context.node().admitTo(RAISE, Need.OPERATE); // keyspaces that are created later inherit it
     }
-    // The old cluster may have gone on after the backup, until now.
+    // The old cluster may have continued after the backup, until now.
     long now = Revision.floorAt(millis).index();
     Revision floor = new Revision(Math.max(above, now));
     Duration timeout = context.sending().patience();

@@ -38,7 +38,9 @@ public final class BatchRoutes {
         Route.write(HttpMethods.POST, "/mset", answer(BatchRoutes::setMany)));
   }
 
-  /** {@code parse} gets the body, and the most entries that each of its lists may have. */
+  /**
+   * {@code parse} gets the body, and the maximum number of entries that each of its lists may have.
+   */
   private static Route.Answer answer(BiFunction<JsonFields, Integer, Operation> parse) {
     return context -> {
       context.refuseHeaders("If-Match", "If-None-Match");

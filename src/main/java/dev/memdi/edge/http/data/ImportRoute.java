@@ -92,7 +92,7 @@ public final class ImportRoute {
     return writes;
   }
 
-  /** A client may not choose the keys, the time, the seed or the level of a command. */
+  /** A client may not choose the keys, the time, the seed or the feature level of a command. */
   private static Step rebuilt(Step step, long now) {
     long seed = ThreadLocalRandom.current().nextLong();
     return switch (step) {

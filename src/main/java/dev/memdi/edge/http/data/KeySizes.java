@@ -22,9 +22,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Measures the keys of one page with Redis commands, so the user needs the rights to these. {@code
- * ?sizes=true} counts the elements of collections. {@code ?largest=N} keeps the keys with the most
- * memory. It counts no elements, since eviction takes that for a use of the key.
+ * Measures the keys of one page with Redis commands, so the user needs the permissions to these.
+ * {@code ?sizes=true} counts the elements of collections. {@code ?largest=N} keeps the keys with
+ * the most memory. It counts no elements, since eviction takes that for a use of the key.
  */
 final class KeySizes {
   /** The reads that are in flight, so that other requests get their turn. */

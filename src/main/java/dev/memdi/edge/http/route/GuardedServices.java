@@ -17,7 +17,7 @@ public record GuardedServices(
     admitTo(route, caller.user().isWaiting() ? route.needsAtStart() : route.needs());
   }
 
-  /** Rejects the caller unless it has a right that this request needs beyond its route's. */
+  /** Rejects the caller unless it has a permission that this request needs beyond its route's. */
   public void admitTo(Route route, Need needs) {
     User user = caller.user();
     if (!user.grants().isUnlimited() && !needs.isMetBy(user)) {
@@ -26,7 +26,7 @@ public record GuardedServices(
     }
   }
 
-  /** The problem for a refusal. A denied anonymous caller is asked to sign in. */
+  /** The problem for a refusal. A denied anonymous caller is asked to authenticate. */
   public Problem problem(Refusal refusal) {
     Problem problem = Problem.of(refusal);
     return problem.type() == ProblemType.DENIED && caller.user().isAnonymous()

@@ -61,13 +61,13 @@ public record Problem(
     return of(new Refusal.Busy("the memory for request bodies"));
   }
 
-  /** Asks the client to sign in. Browsers then ask their user for a name and a secret. */
+  /** Asks the client to authenticate. Browsers then ask their user for a name and a secret. */
   public static Problem unauthenticated(String detail) {
     return of(
             ProblemType.UNAUTHENTICATED,
             detail
-                + ": sign in with a user and its secret (curl -u USER:SECRET), or with a generated"
-                + " secret (Authorization: Bearer SECRET)")
+                + ": authenticate with a user and its secret (curl -u USER:SECRET), or with a"
+                + " generated secret (Authorization: Bearer SECRET)")
         .with(SCHEMES);
   }
 

@@ -63,7 +63,7 @@ public final class RequestBody {
   }
 
   private Bytes unpacked(Bytes packed, String what, long limit) {
-    giveBack(); // frees room for the decompressed body: the budget may hold only one
+    giveBack(); // frees memory for the decompressed body: the budget may hold only one
     return Gzip.unpack(packed, what, limit, this::take);
   }
 
@@ -193,7 +193,7 @@ public final class RequestBody {
     Gathered add(ByteString chunk) {
       if (problem.isEmpty()) {
         problem = whyNot(chunk);
-        if (problem.isPresent()) { // other uploads need the room while the rest is dropped
+        if (problem.isPresent()) { // other uploads need the memory while the rest is dropped
           bytes = new ByteArrayOutputStream(0);
           giveBack();
         }

@@ -116,7 +116,10 @@ public final class RequestContext {
     return Database.key(database(), bytes);
   }
 
-  /** The database in {@code ?database=1}. It has the conditions and the right of {@code SELECT}. */
+  /**
+   * The database in {@code ?database=1}. It has the conditions and the permission of {@code
+   * SELECT}.
+   */
   public int database() {
     long database = integer("database").orElse(0L);
     if (database < 0 || database >= Database.COUNT) {

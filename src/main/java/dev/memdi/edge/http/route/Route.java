@@ -44,8 +44,8 @@ public record Route(
   }
 
   /**
-   * The right that it needs while the node waits for the cluster's users. Nodes may find each other
-   * through its registry, and only then can they read the users.
+   * The permission that it needs while the node waits for the cluster's users. Nodes may find each
+   * other through its registry, and only then can they read the users.
    */
   public Need needsAtStart() {
     return template.equals("/registry") ? Need.STATUS : needs;

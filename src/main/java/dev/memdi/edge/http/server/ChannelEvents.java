@@ -96,7 +96,7 @@ final class ChannelEvents extends ChannelDuplexHandler {
   }
 
   /**
-   * Closes the output, and goes on reading and dropping input. Unread input would reset the
+   * Closes the output, and continues reading and dropping input. Unread input would reset the
    * connection, and the client might lose the last response.
    */
   void closeOutput() {

@@ -30,7 +30,7 @@ final class ConnectionLimit extends ChannelInboundHandlerAdapter {
     Channel listening = context.channel();
     if (!OpenFiles.OF_PROCESS.haveRoomForClient()) {
       ((Channel) connection).unsafe().closeForcibly();
-      if (!outOfFiles) { // log once, until there is room again
+      if (!outOfFiles) { // log once, until connections are accepted again
         LOG.warn("closing new connections: too few file descriptors are left (raise ulimit -n)");
       }
       outOfFiles = true;

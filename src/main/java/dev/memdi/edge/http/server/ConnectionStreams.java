@@ -33,7 +33,7 @@ import org.apache.pekko.util.ByteString;
  * Runs a stream for each connection: Pekko HTTP between the channel and the request pipeline. The
  * streams run on the threads of the data path. If these threads also wait for the network, a
  * request is read, executed and answered without a context switch, and the requests of all
- * connections that one turn of a thread reads are sent together.
+ * connections that one iteration of a thread reads are sent together.
  */
 public final class ConnectionStreams {
   /** Longer than a node runs; Pekko's timers take no more than 248 days. */

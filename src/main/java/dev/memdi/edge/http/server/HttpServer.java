@@ -118,9 +118,9 @@ public final class HttpServer {
   }
 
   /**
-   * Stops listening, and runs {@code then} in the same turn of the event loop. Clients that {@code
-   * then} sends away are refused when they reconnect. Otherwise they could wait in the backlog of a
-   * closing socket.
+   * Stops listening, and runs {@code then} in the same iteration of the event loop. Clients that
+   * {@code then} sends away are refused when they reconnect. Otherwise they could wait in the
+   * backlog of a closing socket.
    */
   public CompletionStage<Done> unbind(Runnable then) {
     CompletableFuture<Done> unbound = new CompletableFuture<>();

@@ -183,7 +183,7 @@ public final class RequestPipeline extends GraphStage<FlowShape<HttpRequest, Htt
       } else if (open.isEmpty() && settled && !last) {
         last = true;
         unasked = kept;
-        complete(out); // after the responses that are on their way
+        complete(out); // after the responses that are in flight
       } else if (!last && open.size() < (isClosing() ? 1 : most) && !hasBeenPulled(in)) {
         tryPull(in);
       }

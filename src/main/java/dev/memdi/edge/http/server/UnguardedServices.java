@@ -17,11 +17,11 @@ import io.netty.channel.Channel;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 
-/** The node's services without checks of rights. Routes get only {@link GuardedServices}. */
+/** The node's services without checks of permissions. Routes get only {@link GuardedServices}. */
 public record UnguardedServices(
     Routers routers, Administration administration, Access access, LiveSettings settings) {
 
-  /** Identifies the callers of one connection. A failed sign-in is a {@link Rejection}. */
+  /** Identifies the callers of one connection. A failed authentication is a {@link Rejection}. */
   public HeaderSignIn<GuardedServices> callersOf(Channel channel, Executor executor) {
     return callersOf(
         Origin.of("http", channel.remoteAddress()), ClientTls.userOf(channel), executor);

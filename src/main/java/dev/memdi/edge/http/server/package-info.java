@@ -1,4 +1,4 @@
-/** The HTTP server: sockets, connections, sign-in and the dispatch of requests to routes. */
+/** The HTTP server: sockets, connections, authentication and the dispatch of requests to routes. */
 @NullMarked
 package dev.memdi.edge.http.server;
 

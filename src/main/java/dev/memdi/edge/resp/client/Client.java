@@ -49,7 +49,7 @@ public final class Client {
   private volatile Optional<Transaction> transaction = Optional.empty();
 
   /**
-   * @param anonymous the node as the client may use it until it signs in
+   * @param anonymous the node as the client may use it until it authenticates
    * @param home the keyspace that it starts in
    */
   public Client(

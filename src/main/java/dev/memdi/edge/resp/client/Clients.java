@@ -107,10 +107,10 @@ public final class Clients {
   }
 
   /**
-   * Disconnects the oldest client that has not signed in. Otherwise unauthenticated clients could
-   * keep all others out.
+   * Disconnects the oldest client that has not authenticated. Otherwise unauthenticated clients
+   * could keep all others out.
    *
-   * @return false if all have signed in, or need not
+   * @return false if all have authenticated, or need not
    */
   public boolean evictUnauthenticated() {
     Optional<Client> anonymous =

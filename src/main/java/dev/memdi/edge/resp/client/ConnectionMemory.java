@@ -27,7 +27,8 @@ public final class ConnectionMemory {
   }
 
   /**
-   * Charges a request before its command runs. Throws {@link CommandException} if there is no room.
+   * Charges a request before its command runs. Throws {@link CommandException} if there is no free
+   * memory.
    *
    * @param isMeasured whether a measurement replaces the charge. If not, it lasts until the close.
    * @param limit the most state of one connection

@@ -49,11 +49,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client's access to this node: each method and router checks the rights of its user.
+ * A client's access to this node: each method and router checks the permissions of its user.
  * Thread-safe.
  */
 public final class GuardedNode {
-  /** Clients send {@code INFO} when they connect, so a shard that is down must not hold it up. */
+  /** Clients send {@code INFO} when they connect, so a shard that is down must not delay it. */
   private static final Duration REMOTE_COUNT = Duration.ofMillis(500);
 
   private final UnguardedNode node;
@@ -63,14 +63,15 @@ public final class GuardedNode {
   private final Supplier<List<GuardedRouter>> leaderless;
   private final Administration administration;
   private volatile Rights last;
-  private volatile boolean hasPublished; // a large message, since the channels last had room
+  // a large message, since the channels last had buffer space
+  private volatile boolean hasPublished;
   private volatile @Nullable Known known;
 
   /** The last session that was verified for the user. */
   private record Known(User user, SessionTicket ticket) {}
 
   /**
-   * The rights of a user that concern no keys.
+   * The permissions of a user that concern no keys.
    *
    * @param met a bit for each {@link Need}: each command asks, so a set would take too long
    */
@@ -139,7 +140,7 @@ public final class GuardedNode {
         node, node.access().callerOf(origin, certifiedUser), node.access().audit());
   }
 
-  /** Creates the access of a client that has signed in at another edge. */
+  /** Creates the access of a client that has authenticated at another edge. */
   public static GuardedNode signedIn(UnguardedNode node, Caller caller) {
     return new GuardedNode(node, caller, node.access().audit());
   }
@@ -161,7 +162,7 @@ public final class GuardedNode {
     return new GuardedNode(node, new Caller(caller.origin(), () -> user), denials);
   }
 
-  /** The present rights. The list of users may change at any time. */
+  /** The present permissions. The list of users may change at any time. */
   @SuppressWarnings("ReferenceEquality") // fast, and a needless change does no harm
   private Rights rights() {
     Rights known = last;
@@ -228,7 +229,7 @@ public final class GuardedNode {
 
   /**
    * The number of keys in each database of a keyspace with leaders, as any replicas have it. The
-   * caller has checked {@link Need#STATUS}, which needs no right to the keys.
+   * caller has checked {@link Need#STATUS}, which needs no permission to the keys.
    */
   public CompletableFuture<long[]> databaseSizes(
       Keyspace keyspace, List<Status.Replica> replicas, Duration timeout) {
@@ -303,7 +304,7 @@ public final class GuardedNode {
     }
   }
 
-  /** The first argument of an operator's command. The words after it may be secret. */
+  /** The first argument of an operator's command. The arguments after it may be secret. */
   private static String target(String command, List<Bytes> words) {
     int first = command.contains("|") ? 2 : 1; // after the name of a subcommand
     return words.size() > first ? WireRequest.shortened(words.get(first)) : "";
@@ -328,7 +329,7 @@ public final class GuardedNode {
         Refusal.Invalid.denied(
             "%s may not use %s, which needs '%s'; it may %s"
                 .formatted(
-                    user.isAnonymous() ? "a client that has not signed in" : user.name(),
+                    user.isAnonymous() ? "an unauthenticated client" : user.name(),
                     name,
                     need.name().toLowerCase(Locale.ROOT),
                     grants.isEmpty() ? "do nothing" : grants)));

@@ -17,12 +17,12 @@ public final class PacedRequests {
     this.answers = answers;
   }
 
-  /** Whether requests wait for room. The connection must then execute no further ones. */
+  /** Whether requests wait for free memory. The connection must then execute no further ones. */
   public boolean isPausing() {
     return !waiting.isEmpty();
   }
 
-  /** Starts a request as soon as there is room for its answer. */
+  /** Starts a request as soon as there is free memory for its answer. */
   public void add(Runnable start) {
     waiting.add(start);
     resume();

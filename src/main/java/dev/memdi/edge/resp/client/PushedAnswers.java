@@ -93,7 +93,7 @@ public final class PushedAnswers {
     owed.decrementAndGet();
   }
 
-  /** Whether there is room for an answer that may be large and has no reservation. */
+  /** Whether there is free memory for an answer that may be large and has no reservation. */
   public boolean hasRoom() {
     return held.get() <= limit;
   }

@@ -31,7 +31,7 @@ public final class StateChanges {
     /** Changes which replies and messages arrive. The client may send no further command. */
     OTHER("");
 
-    /** The command that the client must repeat. */
+    /** The command that the client must retry. */
     private final String command;
 
     Change(String command) {
@@ -45,7 +45,7 @@ public final class StateChanges {
     TRANSIENT
   }
 
-  /** These use no data, and a client needs them to repeat a failed change. */
+  /** These use no data, and a client needs them to retry a failed change. */
   private static final Set<String> ALWAYS_ALLOWED =
       Set.of(
           ("auth hello select multi exec discard unwatch reset quit"
@@ -86,7 +86,7 @@ public final class StateChanges {
     return word.length() == text.length() && word.utf8().equalsIgnoreCase(text);
   }
 
-  /** Whether commands are refused until the client repeats a failed change. */
+  /** Whether commands are refused until the client retries a failed change. */
   public boolean haveFailed() {
     return !failed.isEmpty();
   }
@@ -100,7 +100,7 @@ public final class StateChanges {
       failed.remove(Change.TRANSACTION);
     } else if (!ALWAYS_ALLOWED.contains(command)) {
       throw CommandException.own(
-          "not executed, because %s has failed on this connection: repeat it, or send RESET"
+          "not executed, because %s has failed on this connection: retry it, or send RESET"
               .formatted(failed.iterator().next().command));
     }
   }

@@ -62,7 +62,7 @@ public final class Tracking {
     return Math.max(1, tables.size());
   }
 
-  /** The most keys in the table of a keyspace; 0 leaves only the limit in bytes. */
+  /** The maximum number of keys in the table of a keyspace; 0 leaves only the limit in bytes. */
   public long maxKeys() {
     return maxKeys;
   }

@@ -7,7 +7,10 @@ import dev.memdi.routing.Administration;
 import dev.memdi.routing.Routers;
 import java.util.function.Supplier;
 
-/** The services of this node, without checks of rights. Commands only get a {@link GuardedNode}. */
+/**
+ * The services of this node, without checks of permissions. Commands only get a {@link
+ * GuardedNode}.
+ */
 public record UnguardedNode(
     Routers routers,
     Administration administration,

@@ -44,7 +44,7 @@ public record Sentinels(
     return ownPort.isPresent();
   }
 
-  /** Whether clients may ask without signing in. */
+  /** Whether clients may ask without authenticating. */
   public boolean isOpen() {
     return isOwnPort() && !settings.signIn();
   }

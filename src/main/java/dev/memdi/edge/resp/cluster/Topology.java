@@ -19,8 +19,8 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * The leaders and replicas of the shards. Every signed-in client may read them, since clients of
- * Redis Cluster ask for them when they connect.
+ * The leaders and replicas of the shards. Every authenticated client may read them, since clients
+ * of Redis Cluster ask for them when they connect.
  */
 public final class Topology {
   private final Administration administration;

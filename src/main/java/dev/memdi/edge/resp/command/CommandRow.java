@@ -115,7 +115,7 @@ public final class CommandRow {
     return flags(Flag.ADMIN, Flag.NOSCRIPT).needs(need);
   }
 
-  /** A client may send the command before it has signed in. */
+  /** A client may send the command before it has authenticated. */
   public CommandRow noAuth() {
     return flags(Flag.NOSCRIPT, Flag.NO_AUTH, Flag.ALLOW_BUSY).needs(Need.NOTHING);
   }

@@ -49,7 +49,7 @@ public final class BatchRecord {
   /** A batch keeps the commands of its scripts until it ends, also when its replies are sent. */
   private static final int MAX_TRACE_BYTES = 1 << 20;
 
-  /** The commands that the script with these words has run. */
+  /** The commands that the script with these arguments has run. */
   private record Trace(List<Bytes> words, List<ScriptReport.Command> commands) {}
 
   private final RespBackend backend;

@@ -35,7 +35,7 @@ public enum Category {
     all.addAll(named);
     flags.forEach(flag -> all.addAll(impliedBy(flag)));
     if (all.contains(SCRIPTING)) {
-      all.remove(READ); // as in Redis, where the right to read allows no scripts
+      all.remove(READ); // as in Redis, where the permission to read allows no scripts
     }
     if (!all.contains(FAST)) {
       all.add(SLOW);

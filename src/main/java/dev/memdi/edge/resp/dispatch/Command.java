@@ -12,7 +12,7 @@ import java.util.Set;
  * A row of the {@link CommandTable}.
  *
  * @param name in lower case; a subcommand has its parent's name in front, as in {@code client|id}
- * @param arity the number of words including the name; if negative, the minimum
+ * @param arity the number of arguments including the name; if negative, the minimum
  * @param flags the flags that Redis' {@code COMMAND} shows
  * @param needs what a user needs to use it; its keys and channels are checked as well
  * @param keys the positions of the keys
@@ -100,7 +100,7 @@ public record Command(
     return has(Flag.NOSCRIPT) || group.equals("memdi");
   }
 
-  /** This row for a port where it needs another right, or does something else. */
+  /** This row for a port where it needs another permission, or does something else. */
   public Command with(Need need, Action other) {
     return new Command(name, arity, flags, need, keys, group, categories, summary, mode, other);
   }

@@ -14,7 +14,7 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Checks a request's command, arity and rights, and returns its {@link Plan} or an error. */
+/** Checks a request's command, arity and permissions, and returns its {@link Plan} or an error. */
 public final class CommandDispatcher {
   private static final Logger LOG = LoggerFactory.getLogger(CommandDispatcher.class);
 

@@ -89,7 +89,7 @@ public final class CommandStatistics implements NodeStatistics.ScriptCounts {
     return requestsPerSecond;
   }
 
-  /** The most memory in all samples, and in this one. */
+  /** The maximum memory in all samples, and in this one. */
   public long peakMemory(long used) {
     return peakMemory.accumulateAndGet(used, Math::max);
   }

@@ -83,8 +83,8 @@ public final class CommandTable {
   }
 
   /**
-   * The error for a request for which {@link #find} returns no command. It repeats the arguments,
-   * as Redis does, unless one of them may be a secret: clients log such errors.
+   * The error for a request for which {@link #find} returns no command. It echoes the arguments, as
+   * Redis does, unless one of them may be a secret: clients log such errors.
    */
   CommandException unknown(WireRequest request, boolean maySecretsBeIn) {
     if (request.error() != null) {

@@ -45,7 +45,9 @@ final class Retention {
 
   private Retention() {}
 
-  /** Throws {@code CommandException} if the connection has no room for what the call retains. */
+  /**
+   * Throws {@code CommandException} if the connection has no free memory for what the call retains.
+   */
   static void charge(Call call, WireRequest request) {
     Command command = call.command();
     if (call.size() > FEW_ARGUMENTS) {

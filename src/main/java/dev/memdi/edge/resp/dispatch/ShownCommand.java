@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
  * A command as {@code SLOWLOG} and {@code MONITOR} show it. It has no secrets, and only a user that
  * may read its keys gets its arguments.
  *
- * @param keys the positions of the keys among the words
+ * @param keys the positions of the keys among the arguments
  */
 public record ShownCommand(
     Command command,

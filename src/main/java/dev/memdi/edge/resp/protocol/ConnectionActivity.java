@@ -43,7 +43,7 @@ public record ConnectionActivity(Channel channel, RequestQueue inbox, PacedOutpu
     /** The client's machine has them, or the kernel does not tell. */
     COMPLETE,
     UNDER_WAY,
-    /** That machine does not answer, or has no room for them. */
+    /** That machine does not answer, or has no buffer space for them. */
     STALLED
   }
 

@@ -5,7 +5,10 @@ import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Splits an inline request, as typed in telnet, into words; quoted words may contain spaces. */
+/**
+ * Splits an inline request, as typed in telnet, into arguments; quoted arguments may contain
+ * spaces.
+ */
 final class InlineWords {
   private final byte[] line;
   private int at;
@@ -49,7 +52,7 @@ final class InlineWords {
       byte next = line[at++];
       if (next == quote) {
         if (at < line.length && !isSpace(line[at])) {
-          break; // a word may continue after its closing quote
+          break; // an argument may continue after its closing quote
         }
         return;
       }

@@ -36,7 +36,7 @@ public final class ReplyWriter {
   /** A message that has to wait shares values of this size with the other subscribers. */
   private static final int SHARED_VALUE = 512;
 
-  /** No more is encoded in one go, since that holds up the thread and takes memory. */
+  /** No more is encoded in one go, since that blocks the thread and takes memory. */
   private static final int MOST_AT_ONCE = 4 << 20;
 
   private static final int FEW_ITEMS = 8;
@@ -89,7 +89,7 @@ public final class ReplyWriter {
     this(version, 0);
   }
 
-  /** Creates a writer with room for {@code bytes}; it grows if necessary. */
+  /** Creates a writer with space for {@code bytes}; it grows if necessary. */
   public ReplyWriter(int version, int bytes) {
     this.version = version;
     this.array = new byte[Math.clamp(bytes, SMALL, PIECE)];

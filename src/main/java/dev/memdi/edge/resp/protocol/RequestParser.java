@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Incremental parser for requests: arrays of bulk strings, or inline requests, as typed in telnet.
  * It allocates memory only for bytes that have arrived, not for announced lengths. It skips a
- * request that is over a limit, so that the client gets an error and can go on.
+ * request that is over a limit, so that the client gets an error and can continue.
  *
  * <pre>
  *   *3\r\n $3\r\n SET\r\n $1\r\n k\r\n $1\r\n v\r\n          array of bulk strings
@@ -23,10 +23,10 @@ import org.jspecify.annotations.Nullable;
 final class RequestParser {
   private static final int LONGEST_LINE = 64 * 1024;
 
-  /** A longer word is gathered in an array of its own, which saves copies of it. */
+  /** A longer argument is gathered in an array of its own, which saves copies of it. */
   private static final int LARGE_WORD = 1 << 20;
 
-  /** The memory of a word beside its bytes, as the size of an operation counts it. */
+  /** The memory of an argument beside its bytes, as the size of an operation counts it. */
   private static final int WORD_BYTES = 48;
 
   private static final int FEW_WORDS = 1024;
@@ -37,7 +37,10 @@ final class RequestParser {
   private static final int NONE = -1;
   private static final int MAX_SHARED_NAME = 64;
 
-  /** The most words of a request, and the longest one, before the client has signed in. */
+  /**
+   * The maximum number of arguments of a request, and the longest one, before the client has
+   * authenticated.
+   */
   private static final int UNAUTHENTICATED_WORDS = 10;
 
   private static final int UNAUTHENTICATED_BULK = 16 * 1024;
@@ -54,18 +57,18 @@ final class RequestParser {
 
   private Bytes lastName = Bytes.EMPTY;
   private List<Bytes> words = List.of();
-  private int missing; // words that the current array still needs
-  private int bulk = NONE; // length of the current word
-  private byte[] large = NO_BYTES; // the start of that word, if it is large
-  private int gathered; // of that word
+  private int missing; // arguments that the current array still needs
+  private int bulk = NONE; // length of the current argument
+  private byte[] large = NO_BYTES; // the start of that argument, if it is large
+  private int gathered; // of that argument
   private long weight;
   private @Nullable String error; // why the current request is skipped
   private int searched; // bytes already searched for the end of a line
 
   /**
-   * @param longestBulk the longest word, in bytes
-   * @param longestRequest the most bytes that all words of a request may have
-   * @param isUnauthenticated whether the client still has to sign in
+   * @param longestBulk the longest argument, in bytes
+   * @param longestRequest the maximum number of bytes that all arguments of a request may have
+   * @param isUnauthenticated whether the client still has to authenticate
    */
   RequestParser(IntSupplier longestBulk, long longestRequest, BooleanSupplier isUnauthenticated) {
     this.longestBulk = longestBulk;
@@ -80,8 +83,8 @@ final class RequestParser {
   }
 
   /**
-   * Takes a request in one pass if it is complete, has few and short words, and is valid even
-   * before the client has signed in. Otherwise it takes nothing and returns null.
+   * Takes a request in one pass if it is complete, has few and short arguments, and is valid even
+   * before the client has authenticated. Otherwise it takes nothing and returns null.
    */
   private @Nullable WireRequest takeWhole(InputBuffer in) {
     byte[] array = in.array;
@@ -173,18 +176,18 @@ final class RequestParser {
     }
   }
 
-  /** The memory of the words of an incomplete request. */
+  /** The memory of the arguments of an incomplete request. */
   long parsed() {
     long arrived = bulk == NONE ? weight : weight - bulk + gathered;
     return error != null ? 0 : arrived + overhead();
   }
 
-  /** Like {@link #parsed}, with the whole announced length of the current word. */
+  /** Like {@link #parsed}, with the whole announced length of the current argument. */
   long announced() {
     return error != null ? 0 : weight + overhead();
   }
 
-  /** That of a few words is left out, so that {@code CLIENT LIST} shows what Redis shows. */
+  /** That of a few arguments is left out, so that {@code CLIENT LIST} shows what Redis shows. */
   private long overhead() {
     return (long) WORD_BYTES * Math.max(0, words.size() - USUAL_WORDS);
   }
@@ -305,7 +308,9 @@ final class RequestParser {
     return true;
   }
 
-  /** The array is at most twice as large as what has arrived, and has the word's length at last. */
+  /**
+   * The array is at most twice as large as what has arrived, and has the argument's length at last.
+   */
   private void gather(InputBuffer in) {
     int more = Math.min(bulk - gathered, in.length());
     if (gathered + more > large.length) {
@@ -365,8 +370,8 @@ final class RequestParser {
   }
 
   /**
-   * Whether these are the words of an HTTP request line or of a {@code Host} header. Any web page
-   * can make its reader's browser send a request to this port, with commands in its body.
+   * Whether these are the arguments of an HTTP request line or of a {@code Host} header. Any web
+   * page can make its reader's browser send a request to this port, with commands in its body.
    */
   private static boolean isHttp(List<Bytes> words) {
     if (words.isEmpty()) {

@@ -36,7 +36,7 @@ public final class RequestQueue {
   private final long maxUnparsedOfAll;
   private final InputBudget.Part budget;
 
-  /** A request that waits for its shard keeps its words, so it counts until it is answered. */
+  /** A request that waits for its shard keeps its arguments, so it counts until it is answered. */
   private final InputBudget.Part budgetOfTaken;
 
   private final InputBudget.Part budgetOfAnonymous;
@@ -48,7 +48,7 @@ public final class RequestQueue {
 
   // sizes in bytes; written by the connection's thread, read by any
   private final AtomicLong waiting = new AtomicLong(); // parsed requests
-  private final AtomicLong begun = new AtomicLong(); // words of an incomplete request
+  private final AtomicLong begun = new AtomicLong(); // arguments of an incomplete request
   private final AtomicLong unparsed = new AtomicLong();
 
   private final BooleanSupplier isUnauthenticated;
@@ -63,8 +63,8 @@ public final class RequestQueue {
 
   /**
    * @param unparsedOfAll the unparsed bytes of all connections of the node
-   * @param isUnauthenticated whether the client still has to sign in. It then gets little memory:
-   *     its requests are short, and each is executed before the next is parsed.
+   * @param isUnauthenticated whether the client still has to authenticate. It then gets little
+   *     memory: its requests are short, and each is executed before the next is parsed.
    */
   public RequestQueue(
       Settings settings,
@@ -212,7 +212,7 @@ public final class RequestQueue {
     waiting.setOpaque(waiting.getPlain() + bytes);
   }
 
-  /** The approximate memory of parsed requests, including the words of an incomplete one. */
+  /** The approximate memory of parsed requests, including the arguments of an incomplete one. */
   public long parsed() {
     return waiting.getOpaque() + begun.getOpaque();
   }

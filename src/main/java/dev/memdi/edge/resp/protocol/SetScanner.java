@@ -29,7 +29,7 @@ public final class SetScanner {
   private final byte[] array;
   private final int end;
   private int at;
-  private int length; // of the word before that position
+  private int length; // of the argument before that position
 
   private SetScanner(byte[] array, int at, int end) {
     this.array = array;
@@ -66,7 +66,7 @@ public final class SetScanner {
     return sets.count() == 0 ? null : sets;
   }
 
-  /** Skips a word and returns its position; -1 if it is incomplete, malformed or very long. */
+  /** Skips an argument and returns its position; -1 if it is incomplete, malformed or very long. */
   private int word() {
     if (at == end || array[at] != '$') {
       return -1;

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param error the reply to a request that was skipped because it is over a limit
  */
 public record WireRequest(List<Bytes> words, long weight, @Nullable String error) {
-  /** The most characters of a client's input that an error repeats. */
+  /** The maximum number of characters of a client's input that an error echoes. */
   public static final int SHOWN = 128;
 
   private static final int OVERHEAD = 64;
@@ -22,7 +22,7 @@ public record WireRequest(List<Bytes> words, long weight, @Nullable String error
     this(words, weight(words, bytes(words)), null);
   }
 
-  /** Creates a request whose words have {@code bytes} in total. */
+  /** Creates a request whose arguments have {@code bytes} in total. */
   static WireRequest of(List<Bytes> words, long bytes) {
     return new WireRequest(words, weight(words, bytes), null);
   }
@@ -49,7 +49,7 @@ public record WireRequest(List<Bytes> words, long weight, @Nullable String error
     return bytes;
   }
 
-  /** A word, shortened for an error message. */
+  /** An argument, shortened for an error message. */
   public static String shortened(Bytes word) {
     String text = Words.latin1(word);
     return text.length() > SHOWN ? text.substring(0, SHOWN) : text;

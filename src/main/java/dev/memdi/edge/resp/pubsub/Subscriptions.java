@@ -119,7 +119,7 @@ public final class Subscriptions implements Channels.Listener {
 
   /**
    * Whether a subscriber may receive a channel's messages. If its user is gone, it is disconnected:
-   * it would wait for messages in vain, and this way its program signs in again.
+   * it would wait for messages in vain, and this way its program authenticates again.
    */
   private static boolean mayReceive(Client client, Bytes channel) {
     if (client.node().mayNotSubscribe()) {

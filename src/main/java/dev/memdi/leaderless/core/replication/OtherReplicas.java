@@ -350,7 +350,7 @@ public final class OtherReplicas {
         && !stored.mayComeFrom(other, state.versionVector());
   }
 
-  /** Whether every replica that can be reached is level with this one. */
+  /** Whether every replica that can be reached has the same writes as this one. */
   public boolean areInSync() {
     return nodes.stream().filter(reachable::contains).allMatch(this::isInSync);
   }

@@ -8,9 +8,9 @@ import java.util.HashSet;
 /** Finds in committed entries which of the removed writes are safe and which are lost. */
 final class CommittedWrites {
   /**
-   * In milliseconds of shard time. A request takes at most a minute, and its edge never repeats a
+   * In milliseconds of shard time. A request takes at most a minute, and its edge never retries a
    * write after that. The time comes from the log's timestamps and not from a clock, because a
-   * replica that is cut off does not see repeated writes.
+   * replica that is cut off does not see retried writes.
    */
   static final long REPEATED_WITHIN = 120_000;
 

@@ -31,10 +31,10 @@ import org.jspecify.annotations.Nullable;
  * and their size are limited. The oldest are dropped first, and counted.
  */
 public final class RemovedWrites {
-  /** The most writes that one replica tracks. */
+  /** The maximum number of writes that one replica tracks. */
   public static final int MOST = 256;
 
-  /** The most bytes of their keys. */
+  /** The maximum number of bytes of their keys. */
   public static final int MOST_KEY_BYTES = 64 << 10;
 
   /** The result of earlier writes, from the applied state. */

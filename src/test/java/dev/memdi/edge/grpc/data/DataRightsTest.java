@@ -151,7 +151,8 @@ class DataRightsTest extends GrpcEdgeFixture {
       users();
       router.set("orders:2", "must not follow silently");
 
-      assertThatThrownBy(read::run).hasMessageContaining("the rights of the user have changed");
+      assertThatThrownBy(read::run)
+          .hasMessageContaining("the permissions of the user have changed");
     } finally {
       loop.shutdownNow();
     }

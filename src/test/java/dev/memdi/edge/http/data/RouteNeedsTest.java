@@ -37,7 +37,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Requests each route anonymously, with a wrong secret, and as users without and with the right.
+ * Requests each route anonymously, with a wrong secret, and as users without and with the
+ * permission.
  */
 class RouteNeedsTest extends HttpEdgeFixture {
   private final FixedAccess access = new FixedAccess();
@@ -158,7 +159,7 @@ class RouteNeedsTest extends HttpEdgeFixture {
           Map.entry("POST /set/{key}", new Example("/set/a", "value=1")),
           Map.entry("GET /get/{key}", new Example("/get/a")));
 
-  /** {@code reads} if the answer tells a value, which takes the right to read it too. */
+  /** {@code reads} if the answer tells a value, which takes the permission to read it too. */
   private record Example(String target, String body, boolean reads) {
     Example(String target, String body) {
       this(target, body, false);

@@ -27,11 +27,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Tries every command without a user, without the right that it needs, and with it. */
+/** Tries every command without a user, without the permission that it needs, and with it. */
 @Tag("cluster")
 @SharesClusters
 class CommandNeedsTest {
-  /** The words of a request for every command that is not in {@link DataCommands}. */
+  /** The arguments of a request for every command that is not in {@link DataCommands}. */
   private static final String REQUESTS =
       """
       ACL CAT
@@ -242,7 +242,9 @@ class CommandNeedsTest {
     return SampleRequests.groups().stream().flatMap(group -> group.commands().stream());
   }
 
-  /** The rights that a row declares are enough, also for its steps, and none may be missing. */
+  /**
+   * The permissions that a row declares are enough, also for its steps, and none may be missing.
+   */
   @Test
   void eachKeyOfEachDataCommandNeedsItsRight() {
     try (RawRespClient stranger = node.stranger();

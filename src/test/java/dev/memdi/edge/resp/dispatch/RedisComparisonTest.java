@@ -50,7 +50,7 @@ class RedisComparisonTest {
     assertThat(engine.returned()).hasSizeGreaterThan(10);
   }
 
-  /** A key that a row does not find would be used without a check of rights, or not at all. */
+  /** A key that a row does not find would be used without a check of permissions, or not at all. */
   @Test
   void rowsFindTheKeysThatRedisFindsAndNeedItsRightToWrite() throws Exception {
     assumeTrue(RedisServer.isRecent(), "there is no redis-server 7.4 here");

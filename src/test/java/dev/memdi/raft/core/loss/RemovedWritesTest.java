@@ -79,7 +79,7 @@ class RemovedWritesTest {
     apply(a.core.commit());
   }
 
-  /** As a store does it: before it goes on, it is asked. */
+  /** As a store does it: before it continues, it is asked. */
   private void apply(long commit) {
     if (state.appliedIndex() < commit && ledger.asks()) {
       ledger = ledger.after(state.appliedIndex(), state::isSettled);

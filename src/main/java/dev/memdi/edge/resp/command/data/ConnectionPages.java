@@ -120,7 +120,7 @@ final class ConnectionPages implements KeyPages {
     return prefixes;
   }
 
-  /** The coordinator finds the prefixes by the rights that the router puts into it. */
+  /** The coordinator finds the prefixes by the permissions that the router puts into it. */
   Step flushStep() {
     return new Step.Script(
         List.of(call.word(0)), List.of(), call.database(), call.epochMillis(), 0);

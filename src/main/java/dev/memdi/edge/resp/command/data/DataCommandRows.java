@@ -98,7 +98,7 @@ public final class DataCommandRows {
 
   private static Plan walk(ScanCommands.OfKeys action, Call call) {
     ConnectionPages pages = new ConnectionPages(call);
-    Runnable work = action.plan(call.in(), pages); // checks the words and the rights
+    Runnable work = action.plan(call.in(), pages); // checks the arguments and the permissions
     if (!call.joinsTransaction()) {
       return pages.later(work);
     } else if (!call.isAtomicFlush()) {

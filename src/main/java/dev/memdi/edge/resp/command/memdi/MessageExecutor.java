@@ -199,8 +199,8 @@ record MessageExecutor(Client client, RespBackend backend, long messageBytes, Re
   }
 
   /**
-   * The refusal of a request never waits for room: at its timeout, the client could not tell that
-   * nothing was done.
+   * The refusal of a request never waits for free memory: at its timeout, the client could not tell
+   * that nothing was done.
    */
   private void refuse(ClientMessage message, Refusal refusal) {
     NodeAnswer answer = new ClientAnswer(message.sequence(), false, new Outcome.Refused(refusal));

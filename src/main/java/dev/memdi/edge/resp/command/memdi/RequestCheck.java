@@ -26,8 +26,8 @@ import java.util.concurrent.ThreadLocalRandom;
  */
 record RequestCheck(Limits limits) {
   /**
-   * Makes each command anew from its words, since the client may not choose its keys, its time, its
-   * seed or its level. Throws {@link CommandException}.
+   * Makes each command anew from its arguments, since the client may not choose its keys, its time,
+   * its seed or its feature level. Throws {@link CommandException}.
    */
   static Operation rebuilt(Operation operation, long epochMillis) {
     return switch (operation) {

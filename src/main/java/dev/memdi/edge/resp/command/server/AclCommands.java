@@ -277,7 +277,9 @@ public final class AclCommands {
     return Plan.now(CommandCommands.names(call, command -> command.isIn(wanted)));
   }
 
-  /** {@code ACL LOG}: the last denials and failed attempts to sign in, with the fields of Redis. */
+  /**
+   * {@code ACL LOG}: the last denials and failed authentication attempts, with the fields of Redis.
+   */
   private static Plan log(Call call) {
     call.checkAtMostOneArgument();
     if (call.size() == 3 && call.option(2).equals("RESET")) {
@@ -357,7 +359,9 @@ public final class AclCommands {
     }
   }
 
-  /** Notes what a dry run was denied, to explain it in Redis' words to a user with Redis' rules. */
+  /**
+   * Notes what a dry run was denied, to explain it in Redis' wording to a user with Redis' rules.
+   */
   private static final class LastDenial implements AuditLog {
     private String action = "";
     private String target = "";

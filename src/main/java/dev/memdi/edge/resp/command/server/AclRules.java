@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 
 /**
  * The grants of a user in the notation of Redis. Redis has one keyspace, so only the keys of one
- * are shown. It also has one right for both publishing and subscribing.
+ * are shown. It also has one permission for both publishing and subscribing.
  *
  * @param given the rules of a user of the cluster
  */

@@ -74,7 +74,7 @@ final class ClientList {
 
   /**
    * The lines of this node's clients for a valid command. If they reach the {@link #limit}, they
-   * end, and the asked node refuses.
+   * end, and the requesting node refuses the command.
    */
   static Bytes lines(List<Bytes> words, long asked, RespBackend backend) {
     Predicate<Client> shown = filter(words);

@@ -40,7 +40,7 @@ record ClusterChange(Call call, Feature feature, AdminCommand command) {
       }
     } else if (feature.isIn(call.router().level())) {
       Verdict unknown =
-          new Verdict.Impossible("the cluster has not confirmed it: check it, or repeat it");
+          new Verdict.Impossible("the cluster has not confirmed it: check it, or retry it");
       var _ =
           call.client()
               .node()

@@ -22,9 +22,10 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Runs a command on the clients of all nodes. Each node gets its words, and answers for its own
- * clients. The asked node has checked the words and the rights. A node that does not answer in time
- * is left out. With redirects only this node answers, since clients of Redis Cluster ask each.
+ * Runs a command on the clients of all nodes. Each node gets its arguments, and answers for its own
+ * clients. The requesting node has checked the arguments and the permissions. A node that does not
+ * answer in time is left out. With redirects only this node answers, since clients of Redis Cluster
+ * ask each.
  */
 public final class ClusterClients {
   /** The positions are sent, so new ones go at the end. */
@@ -33,7 +34,7 @@ public final class ClusterClients {
     KILL,
     UNBLOCK,
     CENSUS,
-    /** Its only word is the keyspace that has applied a pause. */
+    /** Its only argument is the keyspace that has applied a pause. */
     PAUSED
   }
 
@@ -92,7 +93,7 @@ public final class ClusterClients {
     return sums;
   }
 
-  /** Has all nodes hold the messages of their clients, also with redirects. */
+  /** Makes all nodes hold the messages of their clients, also with redirects. */
   static void announcePause(Call call, Runnable whenDone) {
     Bytes keyspace = Bytes.utf8(call.router().keyspace().name());
     ask(call, Question.PAUSED, List.of(keyspace), _ -> whenDone.run());
@@ -131,7 +132,7 @@ public final class ClusterClients {
     }
   }
 
-  /** {@code asker} is the ID of the client that has sent the words; 0 at the other nodes. */
+  /** {@code asker} is the ID of the client that has sent the arguments; 0 at the other nodes. */
   private static Bytes answer(
       Question question, List<Bytes> words, long asker, long limit, RespBackend backend) {
     ByteWriter out = new ByteWriter();

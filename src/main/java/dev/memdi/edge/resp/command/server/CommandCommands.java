@@ -177,7 +177,7 @@ public final class CommandCommands {
     return Plan.now(Reply.array(found));
   }
 
-  /** The flags tell the rights that a key needs, and not the kind of its change. */
+  /** The flags tell the permissions that a key needs, and not the kind of its change. */
   private static Reply flags(Command command, KeySpec.Use use) {
     List<String> flags =
         switch (command.has(Command.Flag.WRITE) ? use.access() : KeySpec.Access.READ) {

@@ -152,7 +152,10 @@ public final class ConfigCommands {
     });
   }
 
-  /** The password of {@code default} gives all rights, so only a user who manages users sets it. */
+  /**
+   * The password of {@code default} gives all permissions, so only a user who manages users sets
+   * it.
+   */
   private static Plan requirePassword(Call call) {
     call.client().node().check("acl|setuser", Need.MANAGE, List.of());
     List<String> rules =

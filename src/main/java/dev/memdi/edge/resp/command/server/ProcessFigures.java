@@ -50,7 +50,7 @@ final class ProcessFigures {
     return bytes("/proc/self/status", "VmRSS:").orElseGet(Runtime.getRuntime()::totalMemory);
   }
 
-  /** JMX comes second, since loading it would hold up the thread's other clients. */
+  /** JMX comes second, since loading it would block the thread's other clients. */
   static long machineBytes() {
     return bytes("/proc/meminfo", "MemTotal:")
         .orElseGet(() ->

@@ -24,7 +24,7 @@ import java.util.Set;
 
 /**
  * The commands of the port that is only a Sentinel. It has no keys, and no messages but the events
- * of a Sentinel. So a subscription needs no right to a channel.
+ * of a Sentinel. So a subscription needs no permission to a channel.
  */
 public final class SentinelPort {
   private static final Set<String> AS_ON_THE_REDIS_PORT =
@@ -55,8 +55,8 @@ public final class SentinelPort {
           call -> subscribe(call, ChannelKind.PATTERN));
 
   /**
-   * The replies that send clients to the next Sentinel at once. Lettuce goes on only if its
-   * handshake fails, and Ruby's gem only after nil. After {@code LOADING}, Redisson repeats its
+   * The replies that send clients to the next Sentinel at once. Lettuce continues only if its
+   * handshake fails, and Ruby's gem only after nil. After {@code LOADING}, Redisson retries its
    * {@code PING}, and redis-py its question.
    */
   private static final Map<String, Reply> WITHOUT_PRIMARY =
@@ -70,14 +70,18 @@ public final class SentinelPort {
           "sentinel|masters",
           Reply.array());
 
-  /** Clients need not sign in, so each gets little memory. Redis' Sentinel has about 40 events. */
+  /**
+   * Clients need not authenticate, so each gets little memory. Redis' Sentinel has about 40 events.
+   */
   private static final int MOST_SUBSCRIPTIONS = 64;
 
   private static final int LONGEST_CHANNEL = 256;
 
   private SentinelPort() {}
 
-  /** Takes its rows from the table of the Redis port. Operators' commands keep their rights. */
+  /**
+   * Takes its rows from the table of the Redis port. Operators' commands keep their permissions.
+   */
   public static CommandTable table(CommandTable standard, boolean needsSignIn) {
     List<Command> rows = new ArrayList<>();
     for (Command row : standard.all()) {

@@ -43,7 +43,7 @@ public final class SignInCommands {
     return signIn(call, user, call.word(call.size() - 1), new Plan.Now(() -> Reply.OK));
   }
 
-  /** Signs in before it creates the reply. */
+  /** Authenticates before it creates the reply. */
   private static Plan signIn(Call call, String user, Bytes secret, Plan.Now then) {
     Access access = call.backend().access();
     Client client = call.client();
@@ -139,7 +139,7 @@ public final class SignInCommands {
         name = at + 1;
         at += 2;
       } else {
-        // a word after AUTH may be a part of a secret with a space in it
+        // an argument after AUTH may be a part of a secret with a space in it
         throw new CommandException(
             "ERR Syntax error in HELLO option '%s'"
                 .formatted(secret == 0 ? call.text(at) : "AUTH"));

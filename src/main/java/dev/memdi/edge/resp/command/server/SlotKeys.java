@@ -100,7 +100,7 @@ record SlotKeys(
     });
   }
 
-  /** Returns whether to go on. */
+  /** Returns whether to continue. */
   private boolean search(List<Result.Entry> entries) {
     for (Result.Entry entry : entries) {
       if (HashSlot.of(entry.key()) == slot
