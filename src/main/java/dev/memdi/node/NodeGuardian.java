@@ -32,6 +32,7 @@ import dev.memdi.pubsub.Channels;
 import dev.memdi.pubsub.NodeChannels;
 import dev.memdi.raft.DirectReads;
 import dev.memdi.raft.ShardReplica;
+import dev.memdi.routing.BlockedClients;
 import dev.memdi.routing.LeaderDirectory;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.Routers;
@@ -311,7 +312,7 @@ public final class NodeGuardian extends AbstractBehavior<NodeGuardian.Command> {
         tellReplicas(new ShardReplica.StepAside());
       }
       case SettlePops(Runnable then) ->
-          ShardSession.drain(ofKeyspaces().map(ShardSpawner.ShardActors::session).toList(), then);
+          BlockedClients.drain(ofKeyspaces().map(ShardSpawner.ShardActors::session).toList(), then);
       case Settle settle ->
           getContext()
               .spawnAnonymous(

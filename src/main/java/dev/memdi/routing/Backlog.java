@@ -46,12 +46,16 @@ final class Backlog {
       return OVERHEAD_BYTES + (long) OperationSize.of(request.operation());
     }
 
+    boolean passesPausedWrites() {
+      return core.pauses().bytesPassedBy(request.operation()) > 0;
+    }
+
     Optional<Refusal> sendWithinWindow() {
-      return pending.clientBytes() < WINDOW_BYTES ? send() : Optional.of(pending.queueIsFull());
+      return core.window().used() < WINDOW_BYTES ? send() : Optional.of(core.window().full());
     }
 
     Optional<Refusal> send() {
-      return pending.add(submission.onOutcome(this), clock.nanos());
+      return core.add(submission.onOutcome(this), clock.nanos());
     }
 
     boolean waitsAfter(Refusal refusal) {
@@ -60,14 +64,14 @@ final class Backlog {
       return refusal instanceof Refusal.Busy busy
           && !busy.isLackOfRoom()
           && !busy.equals(Refusal.Busy.RATE)
-          && (now - arrivedAt < timeout || pending.hasMovedWithin(timeout, now));
+          && (now - arrivedAt < timeout || core.progress().anyWithin(timeout, now));
     }
 
     void refused(Refusal refusal) {
       if (waitsAfter(refusal)) {
         enqueue(this);
       } else {
-        submission.complete(new Outcome.Refused(refusal));
+        submission.refuse(refusal);
       }
     }
 
@@ -84,14 +88,14 @@ final class Backlog {
     }
   }
 
-  private final PendingRequests pending;
+  private final SessionCore core;
   private final ClientMemory memory;
   private final Clock clock;
   private final Deque<Entry> waiting = new ArrayDeque<>();
   private long pausedUntil;
 
-  Backlog(PendingRequests pending, ClientMemory memory, Clock clock) {
-    this.pending = pending;
+  Backlog(SessionCore core, ClientMemory memory, Clock clock) {
+    this.core = core;
     this.memory = memory;
     this.clock = clock;
     this.pausedUntil = clock.nanos();
@@ -107,7 +111,7 @@ final class Backlog {
    */
   void add(Submission submission) {
     Entry entry = new Entry(submission);
-    if (pending.passesPausedWrites(entry.request)) {
+    if (entry.passesPausedWrites()) {
       entry.send().ifPresent(entry::refused);
     } else if (waiting.isEmpty()) {
       entry.sendWithinWindow().ifPresent(entry::refused);
@@ -120,7 +124,7 @@ final class Backlog {
     if (memory.addToBacklog(entry.bytes())) {
       waiting.add(entry);
     } else if (entry.send().isPresent()) {
-      entry.submission.complete(new Outcome.Refused(ClientMemory.FULL));
+      entry.submission.refuse(ClientMemory.FULL);
     }
   }
 
@@ -139,7 +143,7 @@ final class Backlog {
         break;
       }
       Entry left = dequeue();
-      refusal.ifPresent(why -> left.submission.complete(new Outcome.Refused(why)));
+      refusal.ifPresent(why -> left.submission.refuse(why));
       any |= refusal.isEmpty();
     }
     return any;
@@ -147,11 +151,11 @@ final class Backlog {
 
   /** During a pause, drops the requests whose clients have left, and passes the reads on. */
   void reviewPaused() {
-    for (int left = pending.hasMetPause() ? waiting.size() : 0; left > 0; left--) {
+    for (int left = core.pauses().isEmpty() ? 0 : waiting.size(); left > 0; left--) {
       Entry entry = waiting.removeFirst();
       if (entry.submission.givesUp().getAsBoolean()) {
-        entry.submission.complete(new Outcome.Refused(Freeze.PAUSED));
-      } else if (!pending.passesPausedWrites(entry.request) || entry.send().isPresent()) {
+        entry.submission.refuse(Freeze.PAUSED);
+      } else if (!entry.passesPausedWrites() || entry.send().isPresent()) {
         waiting.add(entry);
         continue;
       }
@@ -161,7 +165,7 @@ final class Backlog {
 
   void refuseAll(Refusal refusal) {
     while (!waiting.isEmpty()) {
-      dequeue().submission.complete(new Outcome.Refused(refusal));
+      dequeue().submission.refuse(refusal);
     }
   }
 }

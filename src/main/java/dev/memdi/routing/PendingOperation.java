@@ -8,74 +8,83 @@ import dev.memdi.api.Step;
 import dev.memdi.api.codec.Allowance;
 import dev.memdi.command.Popped;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** An unanswered operation, and the state of its retries. */
+/** An unanswered operation of a session. {@code docs/internals/requests.md} shows its states. */
 final class PendingOperation {
   /** The session of writes that the node itself has numbered. */
   static final long OWN = 0;
 
-  final List<Step> steps; // also after it is withdrawn
-  Request request;
-  long sequence;
-  final long arrivedAt;
-  long deadline;
+  static final Operation NO_STEPS = new Operation.Steps(List.of(), List.of());
+
+  enum State {
+    /** It goes into the next burst, unless it has a {@link Hold}. */
+    READY,
+    IN_FLIGHT
+  }
+
+  /** What its burst must express. The cluster's feature level limits the choice. */
+  enum Encoding {
+    PLAIN,
+    /** Version 2, in which a write is applied as a whole or not at all. */
+    WHOLE,
+    /** Like {@link #WHOLE}, and with an {@link Allowance}. */
+    PACED
+  }
+
+  private final List<Step> steps; // also after it is withdrawn
   private final long session;
-  private final Submission submission;
-  private List<Consumer<Outcome>> others = List.of();
-  int bytes;
-  boolean waiting = true; // for the next burst
-  boolean needsView; // it is not sent until the node knows its cluster
-  boolean whole; // its burst needs version 2
-  boolean paced; // it has an allowance
-  boolean oversized; // it is larger than the queue of its session
-  boolean large; // few writes of its size may be in flight at once
-  int budgeted; // its part of the node's WriteBudget
-  int attempts;
-  int unresolved; // attempts that a leader may have accepted
-  long burst;
-  long sentAt;
-  ClientMemory.@Nullable Reservation room; // for the answer, if that has proved large
-  @Nullable Refusal withdrawn; // the reason, if it is repeated without its steps
-  boolean needsRoom; // the reservation is not granted yet
-  boolean paused; // it waits for the end of a pause, which is checked at resumesAt
-  long resumesAt;
-  boolean metPause; // a shard has refused it for a pause, or a write that it follows
-  int pausedBytes; // its part of those of the session
-  boolean holdsOrder; // it has met a pause, and later writes must not overtake it
+  private final long arrivedAt;
+  private final SessionWindow.Size size;
+  private final Set<Hold> holds = EnumSet.noneOf(Hold.class);
+  private Submission submission;
+  private List<Submission> joined = List.of();
+  private State state = State.READY;
+  private Encoding encoding = Encoding.PLAIN;
+  private long sequence;
+  private long deadline;
+  private int bytes;
+  private int budgeted; // its part of the node's WriteBudget
+  private int attempts;
+  private int unresolved;
+  private long burst;
+  private long sentAt;
+  private ClientMemory.@Nullable Reservation reservation;
+  private @Nullable Refusal withdrawal;
 
-  PendingOperation(Submission submission, long deadline, int bytes) {
-    this.request = submission.request();
-    this.steps = Popped.stepsOf(request.operation());
+  PendingOperation(Submission submission, int bytes, SessionWindow.Size size, long now) {
+    Request request = submission.request();
     this.submission = submission;
-    this.deadline = deadline;
-    this.arrivedAt = deadline - request.timeout().toNanos();
+    this.steps = Popped.stepsOf(request.operation());
     this.session = request.number().isPresent() ? request.number().get().session() : OWN;
+    this.arrivedAt = now;
+    this.deadline = now + request.timeout().toNanos();
     this.bytes = bytes;
+    this.size = size;
   }
 
-  void sent(long inBurst, long now) {
-    waiting = false;
-    attempts++;
-    unresolved++;
-    burst = inBurst;
-    sentAt = now;
+  Submission submission() {
+    return submission;
   }
 
-  /** Whether it may have taken elements that only this node can deliver. */
-  boolean mayHavePopped() {
-    Operation operation = request.operation();
-    Operation inner = operation instanceof Operation.Exec exec ? exec.steps() : operation;
-    return session == OWN
-        && unresolved > 0
-        && inner instanceof Operation.Steps all
-        && steps.stream().anyMatch(all.isTransaction() ? Popped::hasTicket : Popped::isPop);
+  Request request() {
+    return submission.request();
   }
 
-  boolean isDue() {
-    return waiting && !needsView && !needsRoom && !paused;
+  Operation operation() {
+    return submission.operation();
+  }
+
+  boolean isWrite() {
+    return operation() instanceof Operation.Write;
+  }
+
+  List<Step> steps() {
+    return steps;
   }
 
   /** The session of the client that numbered it, or {@link #OWN}. */
@@ -83,21 +92,92 @@ final class PendingOperation {
     return session;
   }
 
-  /** Adds a retry that the client has sent over another connection. Both get the outcome. */
-  void join(PendingOperation again) {
-    if (others.isEmpty()) {
-      others = new ArrayList<>();
-    }
-    others.add(again.submission.whenDone());
-    bytes += again.bytes;
+  long sequence() {
+    return sequence;
   }
 
-  /**
-   * Whether it may wait for room. That lets later writes overtake it, which the Java API avoids. A
-   * coordinator keeps no order anyway.
-   */
+  int bytes() {
+    return bytes;
+  }
+
+  SessionWindow.Size size() {
+    return size;
+  }
+
+  long arrivedAt() {
+    return arrivedAt;
+  }
+
+  long sentAt() {
+    return sentAt;
+  }
+
+  boolean wasSent() {
+    return attempts > 0;
+  }
+
+  boolean wasLastSentIn(long number) {
+    return burst == number;
+  }
+
+  /** The number of attempts that a leader may have accepted. */
+  int unresolved() {
+    return unresolved;
+  }
+
+  boolean isInFlight() {
+    return state == State.IN_FLIGHT;
+  }
+
+  boolean isDue() {
+    return state == State.READY && holds.isEmpty();
+  }
+
+  boolean has(Hold hold) {
+    return holds.contains(hold);
+  }
+
+  Stream<Hold> holds() {
+    return holds.stream();
+  }
+
+  boolean isPastDeadline(long now) {
+    return now - deadline >= 0;
+  }
+
+  boolean needsWholeBurst() {
+    return encoding != Encoding.PLAIN;
+  }
+
+  /** Why it is retried without its steps; null if it is not withdrawn. */
+  @Nullable Refusal withdrawal() {
+    return withdrawal;
+  }
+
+  /** The size of its last reservation, whether granted or not; 0 if it has needed none. */
+  long reservedBytes() {
+    return reservation == null ? 0 : reservation.bytes();
+  }
+
+  /** Its allowance, if operations without a reservation get {@code usual} bytes. */
+  long allowance(long usual) {
+    return encoding != Encoding.PACED
+        ? Allowance.ANY
+        : reservation == null ? usual : 2 * reservation.bytes();
+  }
+
+  /** Whether it may have popped elements that only this node can deliver. */
+  boolean mayHavePopped() {
+    Operation inner = operation() instanceof Operation.Exec exec ? exec.steps() : operation();
+    return session == OWN
+        && unresolved > 0
+        && inner instanceof Operation.Steps all
+        && steps.stream().anyMatch(all.isTransaction() ? Popped::hasTicket : Popped::isPop);
+  }
+
+  /** Whether it may wait for a reservation for its answer. A coordinator keeps no order anyway. */
   boolean mayWait() {
-    return switch (request.operation()) {
+    return switch (operation()) {
       case Operation.Fetch _ -> false;
       case Operation.Read _ -> submission.pacing() != Pacing.EXEMPT;
       case Operation.Exec _ -> true;
@@ -106,63 +186,98 @@ final class PendingOperation {
     };
   }
 
-  /** Whether it is a write whose sender may rely on its order, as in the Java API. */
-  boolean isOrdered() {
-    return !request.patient()
-        && !mayWait()
-        && request.operation() instanceof Operation.Write
-        && !(request.operation() instanceof Operation.Coordination);
+  /** Whether it reserves its own size first, so that few large writes are in the heap at once. */
+  boolean reservesOwnSize() {
+    return size.isLarge() && session == OWN && isWrite() && submission.pacing().delaysWrites();
   }
 
-  /** Whether it reserves its own size first, so that few such writes are in the heap at once. */
-  boolean takesTurn() {
-    return large
-        && session == OWN
-        && request.operation() instanceof Operation.Write
-        && submission.pacing().delaysWrites();
+  void encodeAs(Encoding chosen) {
+    encoding = chosen;
   }
 
-  /** Whether the other operations of its session have the session's whole limit beside it. */
-  boolean isOutsideLimit() {
-    return oversized || takesTurn();
+  void restartTimeout(long from) {
+    deadline = from + request().timeout().toNanos();
   }
 
-  /** Whether a pause holds it, it has had no effect, and its client has left. */
-  boolean isAbandoned() {
-    return paused && session == OWN && submission.givesUp().getAsBoolean();
+  /** Sets its part of the node's budget for large writes, and returns the previous part. */
+  int exchangeBudget(int part) {
+    int previous = budgeted;
+    budgeted = part;
+    return previous;
   }
 
-  /** Whether it puts popped elements back. A blocking command has no timeout either. */
-  boolean returnsElements() {
-    return submission.purpose() == Submission.Purpose.REDELIVERY;
+  void reserved(ClientMemory.Reservation next) {
+    reservation = next;
   }
 
-  boolean isRestoring() {
-    return submission.purpose() == Submission.Purpose.RESTORE;
-  }
-
-  boolean isDivisible() {
-    return submission.pacing() == Pacing.SPLIT;
-  }
-
-  /** Its allowance, if it has not reserved room and its neighbours get {@code usual} bytes. */
-  long allowance(long usual) {
-    return !paced ? Allowance.ANY : room == null ? usual : 2 * room.bytes();
-  }
-
-  void shardIsBusy() {
-    submission.whenBusy().run();
-  }
-
-  void releaseRoom() {
-    if (room != null) {
-      room.release();
+  void releaseReservation() {
+    if (reservation != null) {
+      reservation.release();
     }
+  }
+
+  /** Adds a retry that the client has sent over another connection. Both get the outcome. */
+  void join(PendingOperation retry) {
+    if (joined.isEmpty()) {
+      joined = new ArrayList<>();
+    }
+    joined.add(retry.submission);
+    bytes += retry.bytes;
+  }
+
+  // The transitions. Only PendingRequests and its WriteBursts call them.
+
+  void numbered(long number) {
+    sequence = number;
+  }
+
+  /** Continues the attempts of a write that has timed out. */
+  void inheritAttempts(PendingOperation predecessor) {
+    attempts = predecessor.attempts;
+    unresolved = predecessor.unresolved;
+  }
+
+  void sent(long inBurst, long now) {
+    state = State.IN_FLIGHT;
+    attempts++;
+    unresolved++;
+    burst = inBurst;
+    sentAt = now;
+  }
+
+  void retry() {
+    state = State.READY;
+  }
+
+  /** No leader has accepted the last attempt. */
+  void rejected() {
+    state = State.READY;
+    unresolved--;
+  }
+
+  /** The shard has stored a refusal for its number, so no attempt can have an effect. */
+  void resolved() {
+    unresolved = 0;
+  }
+
+  void hold(Hold hold) {
+    state = State.READY;
+    holds.add(hold);
+  }
+
+  void release(Hold hold) {
+    holds.remove(hold);
+  }
+
+  void withdraw(Refusal reason) {
+    submission = submission.with(NO_STEPS);
+    withdrawal = reason;
+    state = State.READY; // the original may still wait for a coordinator or a lock
   }
 
   void end(Outcome outcome) {
     submission.complete(outcome);
-    others.forEach(other -> other.accept(outcome));
-    releaseRoom();
+    joined.forEach(retry -> retry.complete(outcome));
+    releaseReservation();
   }
 }

@@ -207,13 +207,13 @@ public final class ShardRouter implements NodeRouter {
     if (request.ack() == Ack.DISK) {
       call.observe(whenDone -> outcome -> whenDone.accept(onDisk(outcome)));
     }
-    call.whenEnding(() -> session.tell(new ShardSession.EndWait(call)));
-    session.tell(new ShardSession.Block(call));
+    call.whenEnding(() -> session.tell(new BlockedClients.EndWait(call)));
+    session.tell(new BlockedClients.Block(call));
   }
 
   @Override
   public void report(List<Popped> pops, Delivery delivery) {
-    ShardSession.report(sessions, pops, delivery);
+    BlockedClients.report(sessions, pops, delivery);
   }
 
   @Override

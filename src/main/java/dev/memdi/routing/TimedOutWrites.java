@@ -8,7 +8,7 @@ import java.util.function.Predicate;
 
 /**
  * Keeps large writes in the {@link WriteBudget} after their timeout, until their shard answers. The
- * log and the store still work on them, so a short timeout must not make room for further ones.
+ * log and the store still work on them, so a short timeout must not admit further ones.
  */
 final class TimedOutWrites {
   /** After this time without an answer, a write counts as lost. */
@@ -25,7 +25,9 @@ final class TimedOutWrites {
 
   /** Takes over the bytes that a write holds in the budget. */
   void add(long sequence, long bytes, long now) {
-    writes.add(new Write(sequence, bytes, now));
+    if (bytes > 0) {
+      writes.add(new Write(sequence, bytes, now));
+    }
   }
 
   boolean isEmpty() {

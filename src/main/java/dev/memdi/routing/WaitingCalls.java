@@ -100,7 +100,7 @@ final class WaitingCalls {
   private static final int MOST_MOVES = 8;
 
   private final Host host;
-  private final PendingRequests pending;
+  private final SessionCore core;
   private final Clock clock;
   private final LongAdder waiting;
   private final Map<BlockingCall, Waiter> waiters = new LinkedHashMap<>();
@@ -111,9 +111,9 @@ final class WaitingCalls {
   /**
    * @param waiting counts the calls that have found nothing
    */
-  WaitingCalls(Host host, PendingRequests pending, Clock clock, LongAdder waiting) {
+  WaitingCalls(Host host, SessionCore core, Clock clock, LongAdder waiting) {
     this.host = host;
-    this.pending = pending;
+    this.core = core;
     this.clock = clock;
     this.waiting = waiting;
   }
@@ -164,7 +164,7 @@ final class WaitingCalls {
         return;
       }
     }
-    pending.withdraw(attempt, BlockingCall.CANCELLED);
+    core.requests().withdraw(attempt, BlockingCall.CANCELLED);
     host.flushSoon();
   }
 
@@ -285,16 +285,15 @@ final class WaitingCalls {
     request = spanned == null ? request : ExecRouting.ofAttempt(request);
     Optional<Refusal> refusal = blocked == null ? Optional.empty() : call.refusal();
     if (refusal.isEmpty()) {
-      var attempt =
-          new Submission(request.within(PendingRequests.FOREVER), it -> answered(waiter, it));
-      refusal = pending.add(attempt.with(Pacing.WAIT), clock.nanos());
+      var attempt = new Submission(request.within(SessionCore.FOREVER), it -> answered(waiter, it));
+      refusal = core.add(attempt.with(Pacing.WAIT), clock.nanos());
     }
     if (refusal.isPresent()) {
       answered(waiter, new Outcome.Refused(refusal.get()));
       return;
     }
     waiter.busy = true;
-    waiter.attempt = pending.last();
+    waiter.attempt = core.requests().last();
     waiter.queues.replaceAll(
         (queue, _) -> Math.max(queue.changed, spanned == null ? -1 : spanned.reached(queue.key)));
     host.flushSoon();

@@ -73,7 +73,7 @@ final class WriteBursts {
           last = groups.computeIfAbsent(key, _ -> new Group(session, ackLeader, new ArrayList<>()));
         }
         last.writes().add(entry);
-        whole |= pending.whole;
+        whole |= pending.needsWholeBurst();
       }
     }
     List<WriteBurst> bursts = new ArrayList<>();
@@ -97,9 +97,9 @@ final class WriteBursts {
     for (Map.Entry<Long, PendingOperation> write : group.writes()) {
       PendingOperation pending = write.getValue();
       BurstContent before = content;
-      content = BurstContent.of(pending.request.operation());
+      content = BurstContent.of(pending.operation());
       if (encoder.count() > 0
-          && (content != before || encoder.sizeInBytes() + pending.bytes > burstBytes)) {
+          && (content != before || encoder.sizeInBytes() + pending.bytes() > burstBytes)) {
         bursts.add(finish(number, sequences, floor, group.ackLeader()));
         sequences = new ArrayList<>();
       }
@@ -113,16 +113,16 @@ final class WriteBursts {
         }
       }
       if (group.session() != PendingOperation.OWN) {
-        floor = pending.request.number().map(WriteNumber::loggedFloor).orElse(floor);
+        floor = pending.request().number().map(WriteNumber::loggedFloor).orElse(floor);
       }
-      Operation.Write operation = (Operation.Write) pending.request.operation();
-      if (pending.bytes > COPIED_ONCE && encoder.count() == 0) {
+      Operation.Write operation = (Operation.Write) pending.operation();
+      if (pending.bytes() > COPIED_ONCE && encoder.count() == 0) {
         Supplier<Burst> later =
             encoder.buildLater(write.getKey(), operation, pending.allowance(allowance), floor);
         List<Long> ackLeader = group.ackLeader() ? List.of(write.getKey()) : List.of();
         bursts.add(
-            pending.bytes > LARGE
-                ? new WriteBurst(number, later, pending.bytes, ackLeader)
+            pending.bytes() > LARGE
+                ? new WriteBurst(number, later, pending.bytes(), ackLeader)
                 : encoded(number, later.get(), ackLeader));
       } else {
         encoder.add(write.getKey(), operation, pending.allowance(allowance));
@@ -149,10 +149,10 @@ final class WriteBursts {
    * twice. Only the shard knows whether a client has sent it before.
    */
   private static boolean mayAckByLeader(PendingOperation pending) {
-    return pending.request.ack() == Ack.LEADER
-        && pending.attempts == 0
+    return pending.request().ack() == Ack.LEADER
+        && !pending.wasSent()
         && pending.session() == PendingOperation.OWN
-        && pending.request.operation() instanceof Operation.Set set
+        && pending.operation() instanceof Operation.Set set
         && set.condition() instanceof Condition.Always;
   }
 }

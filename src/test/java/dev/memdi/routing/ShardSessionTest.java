@@ -157,7 +157,7 @@ class ShardSessionTest {
             outcome::complete);
     call.whenWaiting(() -> waits.complete(true));
     session.tell(new ShardSession.LeaderChanged(new LeaderChange(0, 1, Optional.empty())));
-    session.tell(new ShardSession.Block(call));
+    session.tell(new BlockedClients.Block(call));
     Replicator.ReadLocal asked = HERE.asked.expectMessageClass(Replicator.ReadLocal.class);
     Outcome nothing =
         new Outcome.Done(
@@ -189,7 +189,7 @@ class ShardSessionTest {
     if (call.keys().size() > 1) {
       call.span(new BlockingCall.KeyShards(List.of(session), List.of(new DirectReads(clock()))));
     }
-    session.tell(new ShardSession.Block(call));
+    session.tell(new BlockedClients.Block(call));
     return call;
   }
 
@@ -227,7 +227,7 @@ class ShardSessionTest {
     nanos.addAndGet(Duration.ofMillis(200).toNanos());
 
     call.cancel();
-    session.tell(new ShardSession.EndWait(call));
+    session.tell(new BlockedClients.EndWait(call));
 
     answerWrite(1, done(new Result.Many(List.of())));
     outcomes.expectMessage(new Outcome.Refused(BlockingCall.CANCELLED));

@@ -26,6 +26,7 @@ import dev.memdi.raft.environment.GroupCommit;
 import dev.memdi.raft.environment.MovePace;
 import dev.memdi.raft.environment.ReplicaEnvironment;
 import dev.memdi.raft.environment.RevisionClock;
+import dev.memdi.routing.BlockedClients;
 import dev.memdi.routing.ClientMemory;
 import dev.memdi.routing.ShardSession;
 import dev.memdi.routing.command.NodeCursors;
@@ -127,8 +128,8 @@ public final class ShardSpawner {
     followPolicy(keyspace, use);
     List<NodeSession> sessions =
         IntStream.range(keyspace.first(), keyspace.end()).mapToObj(this::session).toList();
-    ShardSession.Siblings siblings =
-        new ShardSession.Siblings(
+    BlockedClients.Siblings siblings =
+        new BlockedClients.Siblings(
             sessions.stream().map(NodeSession::actor).toList(), parts.board().returnedElements());
     siblings.sessions().forEach(session -> session.tell(siblings));
     CoordinatorActor.Setup setup = coordinators(keyspace, sessions);
@@ -154,7 +155,7 @@ public final class ShardSpawner {
                   new Store.LocalSession(
                       parts.self().id().incarnation(),
                       answers -> session.actor().tell(new ShardSession.Answered(answers)),
-                      pops -> session.actor().tell(new ShardSession.Overdue(pops)))),
+                      pops -> session.actor().tell(new BlockedClients.Overdue(pops)))),
               change -> {
                 use.leads(change.shard(), parts.isThisNode(change.leader()));
                 leaders.accept(change);

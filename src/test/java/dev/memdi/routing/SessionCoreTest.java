@@ -45,13 +45,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class PendingRequestsTest {
+class SessionCoreTest {
   private static final long MILLI = 1_000_000;
 
   private final ClientMemory memory = new ClientMemory(1 << 20, Runnable::run);
   private final List<Long> granted = new ArrayList<>();
-  private final PendingRequests pending =
-      new PendingRequests(
+  private final SessionCore core =
+      new SessionCore(
           0,
           1,
           Settings.from(ConfigFactory.empty())::limits,
@@ -71,25 +71,31 @@ class PendingRequestsTest {
             Ack.QUORUM,
             Consistency.LINEARIZABLE,
             Duration.ofSeconds(5));
-    assertThat(pending.add(new Submission(get, outcomes::add), 0)).isEmpty();
-    long first = pending.reads(0).orElseThrow().reads().getFirst().sequence();
+    assertThat(core.add(new Submission(get, outcomes::add), 0)).isEmpty();
+    long first =
+        core.takeReads(Consistency.LINEARIZABLE, 0).orElseThrow().reads().getFirst().sequence();
     Outcome large = new Outcome.Refused(Allowance.refusal(3_000_000, Allowance.of(first)));
     Answers refusal = new Answers(0, List.of(new Answers.Answer(first, large)));
-    pending.answered(refusal, 0);
-    pending.expire(9000 * MILLI);
-    assertThat(pending.reads(9000 * MILLI)).isEmpty();
+    core.answered(refusal, 0);
+    core.expire(9000 * MILLI);
+    assertThat(core.takeReads(Consistency.LINEARIZABLE, 9000 * MILLI)).isEmpty();
 
     other.close();
-    pending.granted(granted.getFirst(), 9000 * MILLI);
-    long second = pending.reads(9000 * MILLI).orElseThrow().reads().getFirst().sequence();
+    core.granted(granted.getFirst(), 9000 * MILLI);
+    long second =
+        core.takeReads(Consistency.LINEARIZABLE, 9000 * MILLI)
+            .orElseThrow()
+            .reads()
+            .getFirst()
+            .sequence();
     assertThat(Allowance.of(second)).isEqualTo(4 << 20);
-    pending.answered(refusal, 9000 * MILLI); // of a repetition
+    core.answered(refusal, 9000 * MILLI); // of a repetition
     assertThat(granted).hasSize(1);
-    assertThat(pending.sendOverdueAgain(11_000 * MILLI)).isFalse();
+    assertThat(core.retryOverdue(11_000 * MILLI)).isFalse();
     assertThat(memory.used()).isEqualTo(3_000_000);
     assertThat(outcomes).isEmpty();
 
-    pending.expire(14_000 * MILLI);
+    core.expire(14_000 * MILLI);
     assertThat(outcomes).hasSize(1);
     assertThat(memory.used()).isZero();
   }
@@ -100,17 +106,17 @@ class PendingRequestsTest {
     ClientMemory.Account other = memory.open(_ -> {});
     other.hold(memory.limit(), 0);
     List<Outcome> outcomes = new ArrayList<>();
-    assertThat(pending.add(new Submission(pop(), outcomes::add).with(Pacing.WAIT), 0)).isEmpty();
+    assertThat(core.add(new Submission(pop(), outcomes::add).with(Pacing.WAIT), 0)).isEmpty();
     answer(1, new Outcome.Refused(Allowance.refusal(3_000_000, onlySentWrite().allowance())));
     write();
     assertThat(onlySentWrite().floor()).isEqualTo(2);
     answer(1, new Outcome.Unknown("a repetition was below the floor"));
     answer(2, new Outcome.Unknown("any outcome"));
-    pending.expire(9000 * MILLI);
+    core.expire(9000 * MILLI);
     assertThat(outcomes).isEmpty();
 
     other.close();
-    pending.granted(granted.getFirst(), 0);
+    core.granted(granted.getFirst(), 0);
     LoggedCommand.Client again = onlySentWrite();
     assertThat(List.of(again.sequence(), again.allowance())).containsExactly(3L, 4L << 20);
     answer(3, new Outcome.Unknown("any outcome"));
@@ -128,21 +134,19 @@ class PendingRequestsTest {
             Key.utf8("k"), Bytes.wrap(new byte[33 << 20]), Expiry.NEVER, Condition.ALWAYS);
     Request large = new Request(set, Ack.QUORUM, Consistency.LINEARIZABLE, Duration.ofSeconds(5));
     write();
-    assertThat(pending.add(new Submission(large, _ -> {}), 0)).isEmpty();
-    assertThat(pending.add(new Submission(large, _ -> {}), 0))
-        .get()
-        .isInstanceOf(Refusal.Busy.class);
+    assertThat(core.add(new Submission(large, _ -> {}), 0)).isEmpty();
+    assertThat(core.add(new Submission(large, _ -> {}), 0)).get().isInstanceOf(Refusal.Busy.class);
     write();
 
-    List<WriteBursts.WriteBurst> bursts = pending.writeBursts(0);
+    List<WriteBursts.WriteBurst> bursts = core.takeWrites(0);
     assertThat(bursts).map(WriteBursts.WriteBurst::isLarge).containsExactly(false, true, false);
     LoggedCommand.Client sent = commands(bursts.get(1)).getFirst();
     assertThat(List.of(sent.floor(), sent.sequence())).containsExactly(1L, 2L);
     assertThat(sent.write().equals(set)).isTrue();
 
-    pending.answered(Answers.busy(0), 60_000 * MILLI);
-    assertThat(pending.sendOverdueAgain(60_000 * MILLI)).isTrue();
-    assertThat(pending.writeBursts(60_000 * MILLI)).noneMatch(WriteBursts.WriteBurst::isLarge);
+    core.answered(Answers.busy(0), 60_000 * MILLI);
+    assertThat(core.retryOverdue(60_000 * MILLI)).isTrue();
+    assertThat(core.takeWrites(60_000 * MILLI)).noneMatch(WriteBursts.WriteBurst::isLarge);
   }
 
   @ParameterizedTest
@@ -154,20 +158,20 @@ class PendingRequestsTest {
     Operation.Set set = Operation.Set.of(Key.utf8("k"), Bytes.wrap(new byte[1 << 20]));
     Request request = new Request(set, Ack.QUORUM, Consistency.LINEARIZABLE, Duration.ofMillis(1));
     List<Outcome> outcomes = new ArrayList<>();
-    assertThat(pending.add(new Submission(request, outcomes::add), 0)).isEmpty();
-    assertThat(pending.writeBursts(0)).hasSize(1);
+    assertThat(core.add(new Submission(request, outcomes::add), 0)).isEmpty();
+    assertThat(core.takeWrites(0)).hasSize(1);
 
-    pending.expire(MILLI);
+    core.expire(MILLI);
     assertThat(outcomes).singleElement().isInstanceOf(Outcome.Unknown.class);
     assertThat(memory.writes().tryAcquire(room)).isFalse();
-    assertThat(pending.isEmpty()).as("the session may stop its timer").isFalse();
+    assertThat(core.isEmpty()).as("the session may stop its timer").isFalse();
 
     if (isAnswered) {
       answer(1, new Outcome.Unknown("any outcome"));
     } else {
-      pending.expire(MILLI + TimedOutWrites.LOST_AFTER.toNanos());
+      core.expire(MILLI + TimedOutWrites.LOST_AFTER.toNanos());
     }
-    assertThat(pending.isEmpty()).isTrue();
+    assertThat(core.isEmpty()).isTrue();
     assertThat(memory.writes().tryAcquire(room)).isTrue();
   }
 
@@ -181,14 +185,14 @@ class PendingRequestsTest {
         new Request(set, Ack.QUORUM, Consistency.LINEARIZABLE, Duration.ofSeconds(5))
             .with(Request.Patience.LONG_COMMANDS);
     List<Outcome> outcomes = new ArrayList<>();
-    assertThat(pending.add(new Submission(request, outcomes::add), 0)).isEmpty();
+    assertThat(core.add(new Submission(request, outcomes::add), 0)).isEmpty();
     for (int attempt = 0; attempt < 4; attempt++) {
       assertThat(outcomes).isEmpty();
       long sentAt = attempt * 8000 * MILLI;
-      pending.sendAllAgain();
-      assertThat(pending.writeBursts(sentAt)).hasSize(1);
-      pending.inTransit(sentAt + 5000 * MILLI);
-      pending.expire(sentAt + 8000 * MILLI);
+      core.requests().retry(_ -> true);
+      assertThat(core.takeWrites(sentAt)).hasSize(1);
+      core.reported(ShardProgress.Progress.TRANSFER, sentAt + 5000 * MILLI);
+      core.expire(sentAt + 8000 * MILLI);
     }
     assertThat(outcomes).singleElement().isInstanceOf(Outcome.Unknown.class);
   }
@@ -200,7 +204,7 @@ class PendingRequestsTest {
         new Operation.Set(
             Key.utf8("k"), Bytes.wrap(new byte[33 << 20]), Expiry.NEVER, Condition.ALWAYS);
     Request large = new Request(set, Ack.QUORUM, Consistency.LINEARIZABLE, Duration.ofSeconds(5));
-    assertThat(pending.add(new Submission(large, _ -> {}), 0))
+    assertThat(core.add(new Submission(large, _ -> {}), 0))
         .get()
         .isInstanceOf(Refusal.TooLarge.class);
   }
@@ -209,24 +213,24 @@ class PendingRequestsTest {
   void popThatWaitsForRoomIsWithdrawnAtOnce() {
     seeCluster(ClusterView.Node.LATEST);
     List<Outcome> outcomes = new ArrayList<>();
-    assertThat(pending.add(new Submission(pop(), outcomes::add).with(Pacing.WAIT), 0)).isEmpty();
-    PendingOperation attempt = pending.last();
+    assertThat(core.add(new Submission(pop(), outcomes::add).with(Pacing.WAIT), 0)).isEmpty();
+    PendingOperation attempt = core.requests().last();
     answer(1, new Outcome.Refused(Allowance.refusal(100_000, onlySentWrite().allowance())));
 
-    pending.withdraw(attempt, BlockingCall.CANCELLED);
-    pending.granted(granted.getFirst(), 0);
+    core.requests().withdraw(attempt, BlockingCall.CANCELLED);
+    core.granted(granted.getFirst(), 0);
 
     assertThat(outcomes).containsExactly(new Outcome.Refused(BlockingCall.CANCELLED));
-    assertThat(pending.isEmpty()).isTrue();
+    assertThat(core.isEmpty()).isTrue();
   }
 
   @Test
   void withdrawnPopDoesNotWaitForRoom() {
     seeCluster(ClusterView.Node.LATEST);
     List<Outcome> outcomes = new ArrayList<>();
-    assertThat(pending.add(new Submission(pop(), outcomes::add).with(Pacing.WAIT), 0)).isEmpty();
+    assertThat(core.add(new Submission(pop(), outcomes::add).with(Pacing.WAIT), 0)).isEmpty();
     long allowance = onlySentWrite().allowance();
-    pending.withdraw(pending.last(), BlockingCall.CANCELLED);
+    core.requests().withdraw(core.requests().last(), BlockingCall.CANCELLED);
 
     answer(1, new Outcome.Refused(Allowance.refusal(100_000, allowance)));
 
@@ -241,15 +245,16 @@ class PendingRequestsTest {
     List<Outcome> ofGet = new ArrayList<>();
     List<Outcome> ofPop = new ArrayList<>();
     write();
-    assertThat(pending.add(new Submission(pop().patiently(), ofPop::add), 0)).isEmpty();
+    assertThat(core.add(new Submission(pop().patiently(), ofPop::add), 0)).isEmpty();
     sent(0);
-    assertThat(pending.add(new Submission(get, ofGet::add), 0)).isEmpty();
-    long read = pending.reads(0).orElseThrow().reads().getFirst().sequence();
+    assertThat(core.add(new Submission(get, ofGet::add), 0)).isEmpty();
+    long read =
+        core.takeReads(Consistency.LINEARIZABLE, 0).orElseThrow().reads().getFirst().sequence();
     answer(read, new Outcome.Refused(Allowance.refusal(500_000, Allowance.of(read))));
-    pending.granted(granted.getFirst(), 0);
+    core.granted(granted.getFirst(), 0);
     answerAt(4000, 1, new Outcome.Unknown("any outcome"));
 
-    pending.expire(6000 * MILLI);
+    core.expire(6000 * MILLI);
 
     assertThat(ofGet).hasSize(1);
     assertThat(ofPop).isEmpty();
@@ -260,12 +265,12 @@ class PendingRequestsTest {
     List<Outcome> outcomes = new ArrayList<>();
     write();
     Request get = pop().of(new Operation.Get(Key.utf8("k"))).patiently();
-    assertThat(pending.add(new Submission(get, outcomes::add), MILLI)).isEmpty();
+    assertThat(core.add(new Submission(get, outcomes::add), MILLI)).isEmpty();
     answerAt(4000, 1, new Outcome.Unknown("any outcome"));
 
-    pending.expire(8900 * MILLI);
+    core.expire(8900 * MILLI);
     assertThat(outcomes).isEmpty();
-    pending.expire(9000 * MILLI);
+    core.expire(9000 * MILLI);
     assertThat(outcomes).hasSize(1);
   }
 
@@ -273,20 +278,21 @@ class PendingRequestsTest {
   void readForARequestThatHasItsRoomHasNoAllowance() {
 
     assertThat(
-            pending.add(
+            core.add(
                 new Submission(pop().of(new Operation.Get(Key.utf8("k"))), _ -> {})
                     .with(Pacing.EXEMPT),
                 0))
         .isEmpty();
 
-    long number = pending.reads(0).orElseThrow().reads().getFirst().sequence();
+    long number =
+        core.takeReads(Consistency.LINEARIZABLE, 0).orElseThrow().reads().getFirst().sequence();
     assertThat(Allowance.of(number)).isEqualTo(Allowance.ANY);
   }
 
   @Test
   void writeOfTheJavaApiKeepsItsPlaceInTheOrder() {
     seeCluster(ClusterView.Node.LATEST);
-    assertThat(pending.add(new Submission(pop(), _ -> {}), 0)).isEmpty();
+    assertThat(core.add(new Submission(pop(), _ -> {}), 0)).isEmpty();
 
     assertThat(onlySentWrite().allowance()).isEqualTo(Allowance.ANY);
   }
@@ -301,8 +307,7 @@ class PendingRequestsTest {
   }
 
   private void answerAt(long millis, long sequence, Outcome outcome) {
-    pending.answered(
-        new Answers(0, List.of(new Answers.Answer(sequence, outcome))), millis * MILLI);
+    core.answered(new Answers(0, List.of(new Answers.Answer(sequence, outcome))), millis * MILLI);
   }
 
   private void write() {
@@ -312,17 +317,17 @@ class PendingRequestsTest {
             Ack.QUORUM,
             Consistency.LINEARIZABLE,
             Duration.ofMinutes(1));
-    assertThat(pending.add(new Submission(request, outcome -> {}), 0)).isEmpty();
+    assertThat(core.add(new Submission(request, outcome -> {}), 0)).isEmpty();
   }
 
   private long sent(long millis) {
-    return pending.writeBursts(millis * MILLI).getFirst().number();
+    return core.takeWrites(millis * MILLI).getFirst().number();
   }
 
   private Optional<Refusal> add(Operation operation) {
     var request =
         new Request(operation, Ack.QUORUM, Consistency.LINEARIZABLE, Duration.ofMinutes(1));
-    return pending.add(new Submission(request, _ -> {}), 0);
+    return core.add(new Submission(request, _ -> {}), 0);
   }
 
   @Test
@@ -336,7 +341,7 @@ class PendingRequestsTest {
     assertThat(add(new Operation.Fetch(overHalf))).isEmpty();
     assertThat(add(set)).containsInstanceOf(Refusal.Busy.class);
 
-    pending.answered(new Answers(0, List.of(new Answers.Answer(1, new Outcome.Unknown("")))), 0);
+    core.answered(new Answers(0, List.of(new Answers.Answer(1, new Outcome.Unknown("")))), 0);
     assertThat(add(set)).containsInstanceOf(Refusal.Busy.class);
   }
 
@@ -350,19 +355,18 @@ class PendingRequestsTest {
     CompletableFuture<Outcome> outcome = new CompletableFuture<>();
     var request =
         new Request(transaction, Ack.QUORUM, Consistency.LINEARIZABLE, Duration.ofSeconds(1));
-    pending
-        .add(new Submission(request, outcome::complete), 0)
+    core.add(new Submission(request, outcome::complete), 0)
         .map(Outcome.Refused::new)
         .ifPresent(outcome::complete);
     return outcome;
   }
 
   private void seeCluster(int level) {
-    var _ = pending.viewChanged(new ClusterView(List.of(ClusterLimitsTest.node(level))));
+    var _ = core.viewChanged(new ClusterView(List.of(ClusterLimitsTest.node(level))));
   }
 
   private LoggedCommand.Client onlySentWrite() {
-    List<WriteBursts.WriteBurst> bursts = pending.writeBursts(0);
+    List<WriteBursts.WriteBurst> bursts = core.takeWrites(0);
     assertThat(bursts).map(sent -> sent.burst().count()).containsExactly(1);
     return (LoggedCommand.Client) new BurstDecoder(bursts.getFirst().burst()).next();
   }
@@ -389,15 +393,15 @@ class PendingRequestsTest {
     assertThat(List.of(early, addTransaction()))
         .allSatisfy(
             outcome -> assertThat(outcome.getNow(null)).isInstanceOf(Outcome.Refused.class));
-    assertThat(pending.isEmpty()).isTrue();
+    assertThat(core.isEmpty()).isTrue();
   }
 
   @Test
   void waitForTheClusterEndsWithACertainRefusal() {
     CompletableFuture<Outcome> outcome = addTransaction();
-    assertThat(pending.writeBursts(0)).isEmpty();
+    assertThat(core.takeWrites(0)).isEmpty();
 
-    pending.expire(1000 * MILLI);
+    core.expire(1000 * MILLI);
 
     assertThat(outcome).isCompletedWithValue(new Outcome.Refused(ClusterLimits.NOT_JOINED));
   }
@@ -406,11 +410,11 @@ class PendingRequestsTest {
   void retriesBackOffExponentially() {
     write();
     sent(0);
-    assertThat(pending.sendOverdueAgain(400 * MILLI)).isFalse();
-    assertThat(pending.sendOverdueAgain(401 * MILLI)).isTrue();
+    assertThat(core.retryOverdue(400 * MILLI)).isFalse();
+    assertThat(core.retryOverdue(401 * MILLI)).isTrue();
     sent(401);
-    assertThat(pending.sendOverdueAgain(1201 * MILLI)).isFalse();
-    assertThat(pending.sendOverdueAgain(1202 * MILLI)).isTrue();
+    assertThat(core.retryOverdue(1201 * MILLI)).isFalse();
+    assertThat(core.retryOverdue(1202 * MILLI)).isTrue();
   }
 
   @Test
@@ -422,27 +426,27 @@ class PendingRequestsTest {
     }
     sent(1);
     Outcome done = new Outcome.Unknown("any outcome");
-    pending.answered(new Answers(0, List.of(new Answers.Answer(1, done))), 300 * MILLI);
+    core.answered(new Answers(0, List.of(new Answers.Answer(1, done))), 300 * MILLI);
 
-    assertThat(pending.sendOverdueAgain(899 * MILLI)).isFalse();
-    assertThat(pending.sendOverdueAgain(900 * MILLI)).isTrue();
+    assertThat(core.retryOverdue(899 * MILLI)).isFalse();
+    assertThat(core.retryOverdue(900 * MILLI)).isTrue();
   }
 
   @Test
   void largePatientWritesGoAFewAtATimeAndAreRepeatedLate() {
     ClientMemory ample = new ClientMemory(1 << 30, Runnable::run);
-    Backlog backlog = new Backlog(pending, ample, new ManualClock());
+    Backlog backlog = new Backlog(core, ample, new ManualClock());
     Request large = pop().of(Operation.Set.of(Key.utf8("k"), Bytes.wrap(new byte[1 << 20])));
     for (int i = 0; i < 10; i++) {
       backlog.add(new Submission(large.patiently(), _ -> {}));
     }
 
-    assertThat(pending.writeBursts(0)).hasSize(2);
-    assertThat(pending.sendOverdueAgain(1000 * MILLI)).isFalse();
+    assertThat(core.takeWrites(0)).hasSize(2);
+    assertThat(core.retryOverdue(1000 * MILLI)).isFalse();
     assertThat(backlog.admit()).isFalse();
     answer(1, new Outcome.Unknown("any outcome"));
     assertThat(backlog.admit()).isTrue();
-    assertThat(pending.writeBursts(0)).hasSize(1);
+    assertThat(core.takeWrites(0)).hasSize(1);
   }
 
   @Test
@@ -450,20 +454,19 @@ class PendingRequestsTest {
     memory.guard().collected(95, 100, true);
     Request large = pop().of(setOf(100_000).operation());
 
-    assertThat(pending.add(new Submission(large, _ -> {}), 0)).contains(HeapGuard.FULL);
-    assertThat(pending.add(new Submission(large.of(setOf(1000).operation()), _ -> {}), 0))
-        .isEmpty();
-    assertThat(pending.add(new Submission(setOf(100_000), _ -> {}), 0))
+    assertThat(core.add(new Submission(large, _ -> {}), 0)).contains(HeapGuard.FULL);
+    assertThat(core.add(new Submission(large.of(setOf(1000).operation()), _ -> {}), 0)).isEmpty();
+    assertThat(core.add(new Submission(setOf(100_000), _ -> {}), 0))
         .as("its edge has checked")
         .isEmpty();
   }
 
   /** Takes a turn: it is above a sixteenth of the smallest limit for commands. */
-  private PendingRequests withLargeWrite() {
+  private SessionCore withLargeWrite() {
     Settings small =
         Settings.from(ConfigFactory.parseString("memdi.limits.command-memory = 64MiB"));
     var session =
-        new PendingRequests(0, 1, small::limits, 1 << 20, new Latencies(), memory, granted::add);
+        new SessionCore(0, 1, small::limits, 1 << 20, new Latencies(), memory, granted::add);
     var _ =
         session.viewChanged(
             new ClusterView(List.of(ClusterLimitsTest.node(ClusterView.Node.LATEST))));
@@ -478,7 +481,7 @@ class PendingRequestsTest {
         Settings.from(
             ConfigFactory.parseString("memdi.limits { command-memory = 110MiB, value = 24MiB }"));
     var session =
-        new PendingRequests(0, 1, small::limits, 1 << 20, new Latencies(), memory, granted::add);
+        new SessionCore(0, 1, small::limits, 1 << 20, new Latencies(), memory, granted::add);
     ClusterView.Node node = ClusterLimitsTest.node(ClusterView.Node.LATEST);
     var _ = session.viewChanged(new ClusterView(Collections.nCopies(nodes, node)));
 
@@ -491,7 +494,7 @@ class PendingRequestsTest {
 
   @Test
   void largeElementIsRefusedUnlessItIsRestoredOrReturned() {
-    PendingRequests session = withLargeWrite();
+    SessionCore session = withLargeWrite();
     Element field = new Element(Bytes.utf8("f"), Bytes.wrap(new byte[9 << 20]));
     Step put =
         new Step.Alter(
@@ -503,7 +506,7 @@ class PendingRequestsTest {
         .isInstanceOf(Refusal.TooLarge.class);
     assertThat(session.add(new Submission(write, _ -> {}).with(Submission.Purpose.RESTORE), 0))
         .isEmpty();
-    Request untimed = write.within(PendingRequests.FOREVER);
+    Request untimed = write.within(SessionCore.FOREVER);
     assertThat(session.add(new Submission(untimed, _ -> {}).with(Pacing.WAIT), 0))
         .as("the attempt of a blocking command")
         .get()
@@ -515,31 +518,37 @@ class PendingRequestsTest {
   @Test
   void smallRequestsPassALargeWriteThatWaitsForItsTurn() {
     memory.open(_ -> {}).hold(memory.limit(), 0);
-    PendingRequests session = withLargeWrite();
+    SessionCore session = withLargeWrite();
 
     new Backlog(session, memory, new ManualClock()).add(new Submission(setOf(10), _ -> {}));
 
-    assertThat(session.writeBursts(0)).singleElement().matches(burst -> burst.bytes() < 100);
+    assertThat(session.takeWrites(0)).singleElement().matches(burst -> burst.bytes() < 100);
   }
 
   @Test
   void pausedLargeWriteGivesUpItsTurnUntilItResumes() {
-    PendingRequests session = withLargeWrite();
+    SessionCore session = withLargeWrite();
     session.granted(granted.getFirst(), 0);
-    assertThat(session.writeBursts(0)).hasSize(1);
+    assertThat(session.takeWrites(0)).hasSize(1);
     Outcome paused = new Outcome.Refused(Freeze.PAUSED);
     session.answered(new Answers(0, List.of(new Answers.Answer(2, paused))), 0);
     assertThat(memory.isTight()).isFalse();
     memory.reserve(1000, _ -> granted.add(-1L)).release();
     assertThat(granted).as("a reply gets room").endsWith(-1L);
 
-    session.reviewPaused(1000 * MILLI);
-    long question = session.reads(1000 * MILLI).orElseThrow().reads().getFirst().sequence();
+    session.pollPause(1000 * MILLI);
+    long question =
+        session
+            .takeReads(Consistency.LINEARIZABLE, 1000 * MILLI)
+            .orElseThrow()
+            .reads()
+            .getFirst()
+            .sequence();
     Outcome open = new Outcome.Done(Freeze.NONE.answer(0), new Assurance.Linearizable());
     session.answered(new Answers(0, List.of(new Answers.Answer(question, open))), 1000 * MILLI);
     session.granted(granted.getLast(), 1000 * MILLI);
 
-    assertThat(session.writeBursts(1000 * MILLI))
+    assertThat(session.takeWrites(1000 * MILLI))
         .singleElement()
         .matches(it -> it.bytes() > 5 << 20);
   }
@@ -556,29 +565,30 @@ class PendingRequestsTest {
 
   /** Answers the session's question about the pause. */
   private void shardHas(Freeze freeze, long now) {
-    pending.expire(now);
-    pending.reviewPaused(now);
-    long question = pending.reads(now).orElseThrow().reads().getFirst().sequence();
+    core.expire(now);
+    core.pollPause(now);
+    long question =
+        core.takeReads(Consistency.LINEARIZABLE, now).orElseThrow().reads().getFirst().sequence();
     answer(question, new Outcome.Done(freeze.answer(0), new Assurance.Linearizable()));
   }
 
   @Test
   void readsPassTheWindowThatPausedWritesFill() {
     Backlog backlog =
-        new Backlog(pending, new ClientMemory(1 << 30, Runnable::run), new ManualClock());
+        new Backlog(core, new ClientMemory(1 << 30, Runnable::run), new ManualClock());
     Request get = setOf(0).of(new Operation.Get(Key.utf8("k")));
     backlog.add(new Submission(setOf(2 << 20), _ -> {}));
     backlog.add(new Submission(setOf(1), _ -> {}));
     backlog.add(new Submission(get, _ -> {}));
     backlog.reviewPaused();
-    assertThat(pending.reads(0)).as("without a pause").isEmpty();
+    assertThat(core.takeReads(Consistency.LINEARIZABLE, 0)).as("without a pause").isEmpty();
 
     meetPause();
     backlog.add(new Submission(get, _ -> {}));
     backlog.reviewPaused();
 
-    assertThat(pending.reads(0).orElseThrow().reads()).hasSize(2);
-    assertThat(pending.writeBursts(0)).isEmpty();
+    assertThat(core.takeReads(Consistency.LINEARIZABLE, 0).orElseThrow().reads()).hasSize(2);
+    assertThat(core.takeWrites(0)).isEmpty();
   }
 
   @Test
@@ -587,33 +597,33 @@ class PendingRequestsTest {
     int limit = (int) Settings.from(ConfigFactory.empty()).limits().sessionPendingBytes();
     Request all = setOf(limit - OperationSize.of(setOf(0).operation()));
     Request backup = all.of(ShardCopy.Transferable.OPEN_ALL);
-    assertThat(pending.add(new Submission(all, _ -> {}), 0)).isEmpty();
-    assertThat(pending.add(new Submission(backup, _ -> {}), 0)).isPresent();
+    assertThat(core.add(new Submission(all, _ -> {}), 0)).isEmpty();
+    assertThat(core.add(new Submission(backup, _ -> {}), 0)).isPresent();
 
     answer(1, new Outcome.Refused(Freeze.PAUSED));
 
-    assertThat(pending.add(new Submission(backup, _ -> {}), 0)).isEmpty();
-    assertThat(pending.add(new Submission(setOf(1), _ -> {}), 0)).isPresent();
+    assertThat(core.add(new Submission(backup, _ -> {}), 0)).isEmpty();
+    assertThat(core.add(new Submission(setOf(1), _ -> {}), 0)).isPresent();
   }
 
   @Test
   void pausedWriteGoesToTheLogAgainOnlyAfterThePause() {
-    assertThat(pending.add(new Submission(setOf(1), _ -> {}), 0)).isEmpty();
+    assertThat(core.add(new Submission(setOf(1), _ -> {}), 0)).isEmpty();
     meetPause();
     for (int second = 1; second < 10; second++) {
       shardHas(new Freeze(false, 1, 0), second * 1000 * MILLI);
-      assertThat(pending.writeBursts(0)).isEmpty();
+      assertThat(core.takeWrites(0)).isEmpty();
     }
 
     shardHas(Freeze.NONE, 10_000 * MILLI);
 
-    assertThat(pending.writeBursts(0)).hasSize(1);
+    assertThat(core.takeWrites(0)).hasSize(1);
   }
 
   @Test
   void pausedWritesOfClientsThatHaveLeftAreDropped() {
     Backlog backlog =
-        new Backlog(pending, new ClientMemory(1 << 30, Runnable::run), new ManualClock());
+        new Backlog(core, new ClientMemory(1 << 30, Runnable::run), new ManualClock());
     List<Outcome> outcomes = new ArrayList<>();
     backlog.add(
         new Submission(setOf(2 << 20), outcomes::add).abandonedIf(() -> true).with(Pacing.WAIT));
@@ -628,8 +638,8 @@ class PendingRequestsTest {
 
     assertThat(outcomes).hasSize(2).allMatch(Freeze::isPaused);
     assertThat(backlog.admit()).isTrue();
-    assertThat(pending.writeBursts(0)).singleElement().matches(burst -> burst.bytes() < 100);
-    assertThat(pending.hasMetPause()).isFalse();
+    assertThat(core.takeWrites(0)).singleElement().matches(burst -> burst.bytes() < 100);
+    assertThat(core.pauses().isEmpty()).isTrue();
   }
 
   @Test
@@ -637,7 +647,7 @@ class PendingRequestsTest {
     String limits =
         "memdi.limits { session-pending-bytes = 2MiB, value = 1MiB, message = 8MiB, command-memory = 16MiB }";
     var session =
-        new PendingRequests(
+        new SessionCore(
             0,
             1,
             Settings.from(ConfigFactory.parseString(limits))::limits,
@@ -654,11 +664,11 @@ class PendingRequestsTest {
     assertThat(session.add(new Submission(large, outcomes::add).with(Pacing.WAIT), 0)).isEmpty();
     assertThat(session.add(new Submission(large, outcomes::add).with(Pacing.WAIT), 0)).isEmpty();
     assertThat(session.add(new Submission(pop(), _ -> {}), 0)).as("a small write").isEmpty();
-    assertThat(session.writeBursts(0)).singleElement().matches(burst -> burst.bytes() < 100);
+    assertThat(session.takeWrites(0)).singleElement().matches(burst -> burst.bytes() < 100);
     assertThat(granted).hasSize(1);
 
     session.granted(granted.getFirst(), 0);
-    assertThat(session.writeBursts(0)).singleElement().matches(burst -> burst.bytes() > 3 << 20);
+    assertThat(session.takeWrites(0)).singleElement().matches(burst -> burst.bytes() > 3 << 20);
     memory.besideData(() -> 0);
     session.answered(new Answers(0, List.of(new Answers.Answer(4, new Outcome.Unknown("any")))), 0);
     session.granted(granted.get(1), 0);
@@ -671,10 +681,10 @@ class PendingRequestsTest {
   void whatWasRejectedDoesNotWaitLongerForIt() {
     write();
     for (int millis = 0; millis < 10; millis++) {
-      pending.notAccepted(sent(millis));
+      core.requests().notAccepted(sent(millis));
     }
     sent(10);
-    assertThat(pending.sendOverdueAgain(411 * MILLI)).isTrue();
+    assertThat(core.retryOverdue(411 * MILLI)).isTrue();
   }
 
   private final long client = ClientSession.first(new SplittableRandom(1));
@@ -697,14 +707,14 @@ class PendingRequestsTest {
 
   @Test
   void eachClientHasBurstsOfItsOwn() {
-    assertThat(pending.add(new Submission(numbered(client, 7, 6), outcome -> {}), 0)).isEmpty();
-    assertThat(pending.add(new Submission(numbered(client + 1, 7, 7), outcome -> {}), 0)).isEmpty();
-    assertThat(pending.add(new Submission(numbered(client, 8, 6), outcome -> {}), 0)).isEmpty();
+    assertThat(core.add(new Submission(numbered(client, 7, 6), outcome -> {}), 0)).isEmpty();
+    assertThat(core.add(new Submission(numbered(client + 1, 7, 7), outcome -> {}), 0)).isEmpty();
+    assertThat(core.add(new Submission(numbered(client, 8, 6), outcome -> {}), 0)).isEmpty();
     write();
     write();
 
     Map<Long, List<LoggedCommand.Client>> byEdge = new TreeMap<>();
-    for (WriteBursts.WriteBurst burst : pending.writeBursts(0)) {
+    for (WriteBursts.WriteBurst burst : core.takeWrites(0)) {
       List<LoggedCommand.Client> commands = commands(burst);
       assertThat(byEdge.put(commands.getFirst().incarnation(), commands)).isNull();
     }
@@ -724,17 +734,16 @@ class PendingRequestsTest {
   /** It may have been done before, and the leader does not know. */
   @Test
   void numberedWriteIsNeverAnsweredBeforeItIsApplied() {
-    assertThat(pending.add(new Submission(numbered(client, 1, 1), outcome -> {}), 0)).isEmpty();
-    assertThat(pending.writeBursts(0).getFirst().ackLeader()).isEmpty();
+    assertThat(core.add(new Submission(numbered(client, 1, 1), outcome -> {}), 0)).isEmpty();
+    assertThat(core.takeWrites(0).getFirst().ackLeader()).isEmpty();
   }
 
   @Test
   void writesOfASessionThatFollowsComeLater() {
     for (int i = 0; i < 20; i++) {
-      assertThat(pending.add(new Submission(numbered(client + i, 1, 1), outcome -> {}), 0))
-          .isEmpty();
+      assertThat(core.add(new Submission(numbered(client + i, 1, 1), outcome -> {}), 0)).isEmpty();
     }
-    assertThat(pending.writeBursts(0))
+    assertThat(core.takeWrites(0))
         .extracting(burst -> commands(burst).getFirst().incarnation())
         .isSorted();
   }
@@ -742,18 +751,18 @@ class PendingRequestsTest {
   @Test
   void aClientThatComesBackIsAnsweredToo() {
     List<String> told = new ArrayList<>();
-    assertThat(pending.add(new Submission(numbered(client, 1, 1), outcome -> told.add("first")), 0))
+    assertThat(core.add(new Submission(numbered(client, 1, 1), outcome -> told.add("first")), 0))
         .isEmpty();
-    assertThat(pending.writeBursts(0)).hasSize(1);
-    assertThat(pending.add(new Submission(numbered(client, 1, 1), outcome -> told.add("again")), 0))
+    assertThat(core.takeWrites(0)).hasSize(1);
+    assertThat(core.add(new Submission(numbered(client, 1, 1), outcome -> told.add("again")), 0))
         .isEmpty();
-    assertThat(pending.writeBursts(0)).as("it is under way").isEmpty();
+    assertThat(core.takeWrites(0)).as("it is under way").isEmpty();
 
     long sequence = new WriteNumber(client, 1, 1).logged();
     Outcome done = new Outcome.Unknown("");
-    pending.answered(new Answers(0, List.of(new Answers.Answer(sequence, done))), 1);
+    core.answered(new Answers(0, List.of(new Answers.Answer(sequence, done))), 1);
 
     assertThat(told).containsExactly("first", "again");
-    assertThat(pending.isEmpty()).isTrue();
+    assertThat(core.isEmpty()).isTrue();
   }
 }

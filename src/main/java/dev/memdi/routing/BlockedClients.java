@@ -1,0 +1,286 @@
+package dev.memdi.routing;
+
+import dev.memdi.api.Ack;
+import dev.memdi.api.Changes;
+import dev.memdi.api.Clock;
+import dev.memdi.api.Consistency;
+import dev.memdi.api.HashSlot;
+import dev.memdi.api.Key;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Request;
+import dev.memdi.command.Popped;
+import dev.memdi.raft.ReplicaRefs;
+import dev.memdi.routing.BlockingCall.KeyShards;
+import dev.memdi.routing.ShardSession.Command;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
+import org.apache.pekko.actor.typed.ActorRef;
+import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The part of a {@link ShardSession} that serves consumers of queues. It connects their blocking
+ * calls, the polls of their keys, and the tickets and returns of their pops.
+ */
+public final class BlockedClients {
+  /** The messages that the session passes on. */
+  public sealed interface Event extends Command {}
+
+  /** See {@link Router#block}. */
+  record Block(BlockingCall call) implements Event {}
+
+  /** The call was asked to end. */
+  record EndWait(BlockingCall call) implements Event {}
+
+  /**
+   * The sessions of the keyspace's shards, in order, which return popped elements to their keys.
+   *
+   * @param returned counts these elements
+   */
+  public record Siblings(List<ActorRef<Command>> sessions, LongAdder returned) implements Event {}
+
+  /** The leader on this node has pops that their nodes have neither confirmed nor renewed. */
+  public record Overdue(List<Popped> pops) implements Event {}
+
+  record Drain(Runnable then) implements Event {}
+
+  /** See {@link Router#report}. */
+  record Reported(List<Popped> pops, Delivery delivery) implements Event {}
+
+  /** The session of shard 0 has a call that waits for a key of this shard. */
+  private record PollKey(Key key, long from, ActorRef<Changes> replyTo) implements Event {}
+
+  private record EndPoll(Key key) implements Event {}
+
+  private record KeysChanged(Changes changes) implements Event {}
+
+  private record Due(Runnable task) implements Event {}
+
+  /** How often a session with waiting calls makes sure that it knows the leader. */
+  private static final Duration LEADER_CHECK = Duration.ofSeconds(1);
+
+  private static final int CHECKS_PER_POLL = 5;
+  private static final Duration DRAIN_CHECK = Duration.ofMillis(10);
+
+  private final ShardSession session;
+  private final SessionCore core;
+  private final LeaderSearch search;
+  private final TimerScheduler<Command> timers;
+  private final ActorRef<Command> self;
+  private final ActorRef<Changes> changesTo;
+  private final KeyPolls polls = new KeyPolls();
+  private final KeyPolls pollsOfFirstShard = new KeyPolls();
+  private final WaitingCalls calls;
+  private final PopReturns returns;
+  private final PopTickets tickets;
+  private Siblings siblings;
+  private boolean checking; // the timer for LEADER_CHECK runs
+  private long checks;
+
+  BlockedClients(
+      ShardSession session,
+      SessionCore core,
+      LeaderSearch search,
+      TimerScheduler<Command> timers,
+      Clock clock,
+      LongAdder waiting) {
+    this.session = session;
+    this.core = core;
+    this.search = search;
+    this.timers = timers;
+    this.self = session.getContext().getSelf();
+    this.changesTo = session.getContext().messageAdapter(Changes.class, KeysChanged::new);
+    CallsHost host = new CallsHost();
+    this.calls = new WaitingCalls(host, core, clock, waiting);
+    this.returns = new PopReturns(host);
+    this.tickets = new PopTickets(host, clock);
+    this.siblings = new Siblings(List.of(self), new LongAdder());
+    core.onPops(tickets::add, late -> report(siblings.sessions(), late, Delivery.FAILED));
+  }
+
+  WaitingCalls calls() {
+    return calls;
+  }
+
+  void on(Event event) {
+    switch (event) {
+      case Block block -> calls.add(block.call());
+      case EndWait end -> calls.end(end.call());
+      case PollKey poll -> {
+        pollsOfFirstShard.add(poll.key(), poll.from(), poll.replyTo());
+        session.flushSoon();
+      }
+      case EndPoll end -> pollsOfFirstShard.remove(end.key());
+      case KeysChanged(Changes changes) ->
+          changes.events().forEach(it -> calls.changed(it.key(), it.revision().index()));
+      case Siblings all -> siblings = all;
+      case Reported reported -> reported(reported.pops(), reported.delivery());
+      case Overdue(List<Popped> pops) ->
+          report(siblings.sessions(), pops.stream().filter(tickets::add).toList(), Delivery.FAILED);
+      case Drain drain -> drain(drain);
+      case Due due -> due.task().run();
+    }
+  }
+
+  /** Adds the writes that should go into the session's next burst. */
+  void beforeFlush() {
+    calls.advance();
+    if (tickets.hasReceipt() && core.requests().hasPlainWriteDue()) {
+      tickets.sendReceipt(); // it shares the log entry of that write
+    }
+  }
+
+  /**
+   * Passes pops on to the sessions of their keys. The ticket of a pop that a coordinator has run
+   * may be in shard 0 instead.
+   */
+  static void report(List<ActorRef<Command>> sessions, List<Popped> pops, Delivery delivery) {
+    Map<Integer, List<Popped>> byShard = new TreeMap<>();
+    for (Popped popped : pops) {
+      int shard = HashSlot.shardOf(HashSlot.of(popped.key()), sessions.size());
+      boolean fails = delivery == Delivery.FAILED;
+      if (fails || popped.ticket() != Popped.NO_TICKET) {
+        byShard.computeIfAbsent(shard, _ -> new ArrayList<>()).add(popped);
+        if (!fails && shard != 0) {
+          byShard.computeIfAbsent(0, _ -> new ArrayList<>()).add(popped);
+        }
+      }
+    }
+    byShard.forEach((shard, own) -> sessions.get(shard).tell(new Reported(own, delivery)));
+  }
+
+  private void reported(List<Popped> pops, Delivery delivery) {
+    switch (delivery) {
+      case SENT -> pops.forEach(popped -> tickets.sent(popped.ticket()));
+      case RECEIVED -> pops.forEach(popped -> tickets.received(popped.ticket()));
+      case FAILED -> returns.add(pops);
+    }
+  }
+
+  /** Runs {@code then} when these sessions have confirmed or returned all pops. */
+  public static void drain(List<ActorRef<Command>> sessions, Runnable then) {
+    AtomicInteger left = new AtomicInteger(sessions.size() + 1);
+    Runnable one =
+        () -> {
+          if (left.decrementAndGet() == 0) {
+            then.run();
+          }
+        };
+    sessions.forEach(session -> session.tell(new Drain(one)));
+    one.run();
+  }
+
+  private void drain(Drain drain) {
+    tickets.confirmSent();
+    if (tickets.isEmpty()
+        && returns.isEmpty()
+        && core.requests().writes().stream().noneMatch(PendingOperation::mayHavePopped)) {
+      drain.then().run();
+    } else {
+      timers.startSingleTimer(Drain.class, drain, DRAIN_CHECK);
+    }
+  }
+
+  void sendPolls(ReplicaRefs refs) {
+    if (!checking && anyPolled().isPresent()) {
+      checking = true;
+      timers.startSingleTimer(polls, new Due(this::checkPolls), LEADER_CHECK);
+    }
+    if (search.leader().isPresent()) {
+      polls.send(search.leader().get(), refs);
+      pollsOfFirstShard.send(search.leader().get(), refs);
+    }
+  }
+
+  /** Repeats the polls now and then. Without a replica that knows the leader, a read finds it. */
+  private void checkPolls() {
+    checking = false;
+    if (++checks % CHECKS_PER_POLL == 0) {
+      resendPolls();
+    }
+    Optional<Key> key = anyPolled();
+    if (key.isPresent() && search.leaderOfReplica().isEmpty()) {
+      Operation probe = new Operation.Contains(key.get());
+      session.submit(
+          new Submission(
+              new Request(probe, Ack.QUORUM, Consistency.LINEARIZABLE, LEADER_CHECK), _ -> {}));
+    }
+    session.sendWaiting();
+  }
+
+  private Optional<Key> anyPolled() {
+    Optional<Key> own = polls.any();
+    return own.isPresent() ? own : pollsOfFirstShard.any();
+  }
+
+  void resendPolls() {
+    polls.repeat();
+    pollsOfFirstShard.repeat();
+  }
+
+  private final class CallsHost implements WaitingCalls.Host, PopReturns.Host {
+    @Override
+    public void write(Operation operation, Consumer<Outcome> whenDone) {
+      Request request =
+          new Request(operation, Ack.QUORUM, Consistency.LINEARIZABLE, SessionCore.FOREVER);
+      session.submit(new Submission(request, whenDone).with(Submission.Purpose.REDELIVERY));
+    }
+
+    @Override
+    public int level() {
+      return core.window().level();
+    }
+
+    @Override
+    public void settled(Popped popped, boolean isBack) {
+      siblings.returned().add(isBack ? popped.size() : 0);
+      report(siblings.sessions(), List.of(popped), Delivery.RECEIVED);
+    }
+
+    @Override
+    public void poll(@Nullable KeyShards shards, Key key, long from) {
+      if (shards == null || shards.sessionOf(key).equals(self)) {
+        polls.add(key, from, changesTo);
+      } else {
+        shards.sessionOf(key).tell(new PollKey(key, from, changesTo));
+      }
+    }
+
+    @Override
+    public void endPoll(@Nullable KeyShards shards, Key key) {
+      if (shards == null || shards.sessionOf(key).equals(self)) {
+        polls.remove(key);
+      } else {
+        shards.sessionOf(key).tell(new EndPoll(key));
+      }
+    }
+
+    @Override
+    public void flushSoon() {
+      session.flushSoon();
+    }
+
+    @Override
+    public void sendWaiting() {
+      session.sendWaiting();
+    }
+
+    @Override
+    public void schedule(Object key, Duration delay, Runnable task) {
+      timers.startSingleTimer(key, new Due(task), delay);
+    }
+
+    @Override
+    public void unschedule(Object key) {
+      timers.cancel(key);
+    }
+  }
+}

@@ -1,0 +1,315 @@
+package dev.memdi.routing;
+
+import dev.memdi.api.Answers;
+import dev.memdi.api.ClusterView;
+import dev.memdi.api.Consistency;
+import dev.memdi.api.NumberedRead;
+import dev.memdi.api.Operation;
+import dev.memdi.api.OperationSize;
+import dev.memdi.api.Outcome;
+import dev.memdi.api.Refusal;
+import dev.memdi.api.Step;
+import dev.memdi.api.codec.Allowance;
+import dev.memdi.api.codec.BurstEncoder;
+import dev.memdi.api.codec.Freeze;
+import dev.memdi.api.feature.Feature;
+import dev.memdi.command.Popped;
+import dev.memdi.config.Limits;
+import dev.memdi.routing.PendingOperation.Encoding;
+import dev.memdi.routing.SessionWindow.Size;
+import dev.memdi.routing.ShardProgress.Progress;
+import dev.memdi.routing.memory.WriteBudget;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
+
+/**
+ * Applies the events of a {@link ShardSession} to its {@link PendingRequests}: submissions,
+ * answers, cluster views and the passing of time. It has no actor and no clock.
+ */
+final class SessionCore {
+  /** The timeout of a write whose outcome must be known, since it may hold a popped element. */
+  static final Duration FOREVER = Duration.ofDays(36_500);
+
+  private final int shard;
+  private final Latencies latencies;
+  private final ClientMemory memory;
+  private final SessionWindow window;
+  private final BurstEncoder encoder;
+  private final PendingRequests requests;
+  private final ShardProgress progress = new ShardProgress();
+  private final MemoryHolds reservations;
+  private final PauseHolds pauses;
+  private final TimedOutWrites timedOut;
+  private Consumer<Popped> whenTicketed = _ -> {};
+  private Consumer<List<Popped>> whenLate = _ -> {};
+
+  /** {@code whenGranted} runs on any thread, and must lead to a call of {@link #granted}. */
+  SessionCore(
+      int shard,
+      long incarnation,
+      Supplier<Limits> configured,
+      int burstBytes,
+      Latencies latencies,
+      ClientMemory memory,
+      LongConsumer whenGranted) {
+    this.shard = shard;
+    this.latencies = latencies;
+    this.memory = memory;
+    this.window = new SessionWindow(shard, configured, memory);
+    this.encoder = new BurstEncoder(incarnation, window.bounds());
+    this.requests = new PendingRequests(encoder, burstBytes, this::ended);
+    this.reservations = new MemoryHolds(requests, window, memory, whenGranted);
+    this.pauses = new PauseHolds(requests, reservations, progress);
+    this.timedOut = new TimedOutWrites(memory.writes());
+  }
+
+  /**
+   * Sets the receivers of popped elements.
+   *
+   * @param ticketed gets each pop with a ticket, before the pop's client does
+   * @param late gets the pops whose clients were told that their outcome is unknown
+   */
+  void onPops(Consumer<Popped> ticketed, Consumer<List<Popped>> late) {
+    whenTicketed = ticketed;
+    whenLate = late;
+  }
+
+  PendingRequests requests() {
+    return requests;
+  }
+
+  SessionWindow window() {
+    return window;
+  }
+
+  ShardProgress progress() {
+    return progress;
+  }
+
+  PauseHolds pauses() {
+    return pauses;
+  }
+
+  boolean isEmpty() {
+    return requests.isEmpty() && timedOut.isEmpty();
+  }
+
+  /** Adds an operation, or returns its refusal without calling its callback. */
+  Optional<Refusal> add(Submission submission, long now) {
+    Operation operation = submission.operation();
+    int bytes = OperationSize.of(operation);
+    var pending = new PendingOperation(submission, bytes, window.classify(operation, bytes), now);
+    Optional<Refusal> refusal = window.refuse(pending, pauses.bytesPassedBy(operation));
+    if (refusal.isPresent()) {
+      return refusal;
+    }
+    PendingOperation original = requests.duplicateOf(pending);
+    if (original != null) {
+      return join(original, pending);
+    } else if (!window.tryAdd(pending)) {
+      return Optional.of(WriteBudget.FULL);
+    }
+    requests.add(pending);
+    if (pending.size() != Size.COORDINATION) {
+      fitToLevel(pending);
+    }
+    if (pending.reservesOwnSize()) {
+      reservations.reserve(pending, bytes);
+    } else {
+      pauses.added(pending, now);
+    }
+    return Optional.empty();
+  }
+
+  private Optional<Refusal> join(PendingOperation original, PendingOperation retry) {
+    if (original.session() != retry.session()) { // a rare hash collision: see WriteNumber
+      return Optional.of(new Refusal.Busy("the place of another client's write"));
+    }
+    original.join(retry);
+    window.count(original, retry.bytes());
+    return Optional.empty();
+  }
+
+  /** Chooses an encoding that all nodes can read, or holds the operation until that is known. */
+  private void fitToLevel(PendingOperation pending) {
+    boolean mayMeetLimit = FeatureCheck.mayMeetLimit(pending.operation());
+    boolean version2 = Feature.WHOLE_TRANSACTIONS.isIn(window.level());
+    if (pending.mayWait() && (version2 || !pending.isWrite())) {
+      pending.encodeAs(Encoding.PACED);
+    } else if (version2 && mayMeetLimit) {
+      pending.encodeAs(Encoding.WHOLE);
+    }
+    if (window.level() == ClusterLimits.UNKNOWN
+        && (mayMeetLimit || FeatureCheck.needed(pending.operation()) != Feature.STRINGS)) {
+      requests.hold(pending, Hold.CLUSTER_VIEW);
+    }
+  }
+
+  /** Releases or refuses the operations that have waited for a view. Returns whether any had. */
+  boolean viewChanged(ClusterView view) {
+    window.viewChanged(view);
+    encoder.within(window.bounds());
+    List<PendingOperation> held =
+        requests.all().stream().filter(each -> each.has(Hold.CLUSTER_VIEW)).toList();
+    Map<PendingOperation, Refusal> refused = new LinkedHashMap<>();
+    for (PendingOperation pending : held) {
+      requests.release(pending, Hold.CLUSTER_VIEW);
+      fitToLevel(pending);
+      window.refuseUnreadable(pending).ifPresent(refusal -> refused.put(pending, refusal));
+    }
+    var _ = requests.remove(refused::containsKey);
+    refused.forEach(requests::refuse);
+    return !held.isEmpty();
+  }
+
+  List<WriteBursts.WriteBurst> takeWrites(long now) {
+    if (window.followSettings()) {
+      encoder.within(window.bounds());
+    }
+    return requests.takeWrites(memory, now);
+  }
+
+  Optional<PendingRequests.ReadBurst> takeReads(Consistency consistency, long now) {
+    return requests.takeReads(consistency, memory, now);
+  }
+
+  void granted(long sequence, long now) {
+    reservations.granted(sequence, now);
+  }
+
+  void answered(Answers answers, long now) {
+    if (answers.answers().isEmpty()) {
+      reported(Progress.QUEUE, now);
+    }
+    for (Answers.Answer answer : answers.answers()) {
+      timedOut.answered(answer.sequence());
+      PendingOperation pending = requests.awaiting(answer.sequence());
+      if (pending != null) {
+        onOutcome(pending, answer.outcome(), now);
+      } else if (answer.equals(Answers.LOCK_PROGRESS)) {
+        reported(Progress.LOCK, now);
+      } else if (answer.equals(Answers.BUSY)) {
+        reported(Progress.LONG_COMMAND, now);
+      }
+    }
+  }
+
+  void reported(Progress report, long now) {
+    progress.record(report, now);
+    List<PendingOperation> delayed =
+        switch (report) {
+          case QUEUE -> List.of();
+          case LOCK -> requests.writes();
+          case LONG_COMMAND, TRANSFER -> requests.all();
+        };
+    delayed.forEach(each -> each.submission().whenBusy().run());
+  }
+
+  private void onOutcome(PendingOperation pending, Outcome outcome, long now) {
+    if (!(outcome instanceof Outcome.Refused(Refusal.Busy _))) {
+      progress.answered(pending, now);
+    }
+    Refusal.TooLarge excess = Allowance.excess(outcome);
+    if (Freeze.isPaused(outcome)) {
+      pauses.refused(pending, now);
+    } else if (excess == null || pending.submission().pacing() == Pacing.SPLIT) {
+      complete(pending, outcome, now);
+    } else if (excess.limit() <= window.maxAnswerBytes()) {
+      reservations.answerTooLarge(pending, excess);
+    } else { // a node without data may have a lower limit than the shard
+      Refusal refusal = new Refusal.TooLarge("the answer", excess.size(), window.maxAnswerBytes());
+      complete(pending, new Outcome.Refused(refusal), now);
+    }
+  }
+
+  private void complete(PendingOperation pending, Outcome outcome, long now) {
+    latencies.add(now - pending.arrivedAt());
+    requests.complete(pending, outcome);
+    if (pending.reservedBytes() > 0
+        && pending.isWrite()
+        && pending.session() == PendingOperation.OWN) {
+      // An empty write raises the floor, so that the replicas free the large outcome.
+      var _ = add(new Submission(pending.request().of(PendingOperation.NO_STEPS), _ -> {}), now);
+    }
+  }
+
+  private void ended(PendingOperation pending, Outcome outcome) {
+    window.remove(pending);
+    Popped.withTickets(pending.steps(), outcome).forEach(whenTicketed);
+    pauses.ended(pending);
+  }
+
+  void pollPause(long now) {
+    pauses.poll(now, poll -> add(poll, now).isEmpty());
+  }
+
+  /** Retries the operations that are probably lost. Returns whether there were any. */
+  boolean retryOverdue(long now) {
+    return requests.retry(each -> RetryPolicy.isRetryDue(each, progress, window.bytes(), now));
+  }
+
+  /** Completes the operations that have timed out. */
+  void expire(long now) {
+    timedOut.expire(now);
+    List<PendingOperation> expired = requests.writes();
+    expired.removeIf(it -> !RetryPolicy.hasTimedOut(it, progress, now) || !it.mayHavePopped());
+    expired.forEach(pop -> resolvePop(pop, now));
+    expired.addAll(requests.remove(each -> RetryPolicy.hasTimedOut(each, progress, now)));
+    expired.addAll(reservations.expireWith(expired, now));
+    for (PendingOperation pending : expired) {
+      if (!pending.isWrite()) {
+        cancelRead(pending, now);
+      } else if (pending.unresolved() > 0) {
+        timedOut.add(pending.sequence(), pending.exchangeBudget(0), now);
+      }
+      String why =
+          "shard %d did not answer within %d ms"
+              .formatted(shard, pending.request().timeout().toMillis());
+      Optional<Refusal> ofHold =
+          pending.holds().flatMap(hold -> Optional.ofNullable(hold.atTimeout).stream()).findFirst();
+      requests.giveUp(pending, ofHold.orElseGet(() -> new Refusal.Unavailable(why)), why);
+    }
+  }
+
+  /** Retries the number of a timed-out pop without steps, to learn whether it took any elements. */
+  private void resolvePop(PendingOperation pop, long now) {
+    List<Step> steps = pop.steps();
+    var submission =
+        new Submission(
+            pop.request().within(FOREVER), outcome -> whenLate.accept(Popped.all(steps, outcome)));
+    var inquiry = new PendingOperation(submission, pop.bytes(), Size.SMALL, now);
+    window.count(inquiry, inquiry.bytes());
+    requests.replace(pop, inquiry);
+    requests.withdraw(inquiry, BlockingCall.CANCELLED);
+  }
+
+  /** Keeps a busy shard from running a read that has timed out. */
+  private void cancelRead(PendingOperation read, long now) {
+    if (read.wasSent()
+        && RetryPolicy.isBusy(progress, now)
+        && !read.operation().equals(NumberedRead.WITHDRAWAL)) {
+      var cancel = new Submission(read.request().of(NumberedRead.WITHDRAWAL), _ -> {});
+      requests.replace(read, new PendingOperation(cancel, 0, Size.SMALL, now));
+    }
+  }
+
+  /** Completes all operations, since their keyspace was dropped. */
+  void dropped(Refusal refusal) {
+    requests
+        .remove(_ -> true)
+        .forEach(pending -> requests.giveUp(pending, refusal, "the keyspace was dropped"));
+  }
+
+  /** Returns all memory to the node's budgets. */
+  void stopped() {
+    requests.all().forEach(PendingOperation::releaseReservation);
+    requests.all().forEach(window::remove);
+    timedOut.releaseAll();
+  }
+}

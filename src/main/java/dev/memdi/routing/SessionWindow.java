@@ -1,0 +1,206 @@
+package dev.memdi.routing;
+
+import dev.memdi.api.ClusterView;
+import dev.memdi.api.Operation;
+import dev.memdi.api.Refusal;
+import dev.memdi.api.WriteBounds;
+import dev.memdi.api.codec.FreezeChange;
+import dev.memdi.api.codec.MessageCopies;
+import dev.memdi.config.Limits;
+import dev.memdi.routing.memory.HeapGuard;
+import dev.memdi.routing.memory.WriteBudget;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** Counts the bytes of a session's operations, and admits new ones within the limits in force. */
+final class SessionWindow {
+  /** The class by which an operation is admitted. */
+  enum Size {
+    SMALL,
+    /** Its copies must fit into the free heap. */
+    LARGE,
+    /** It is also larger than the whole window. */
+    OVERSIZED,
+    /**
+     * It is always admitted, since the requests that fill the window may be waiting for it. A
+     * coordinator has only one batch in flight.
+     */
+    COORDINATION;
+
+    boolean isLarge() {
+      return this == LARGE || this == OVERSIZED;
+    }
+  }
+
+  /** No smaller operation counts as large, however small the heap is. */
+  private static final int MIN_LARGE_BYTES = 4 << 20;
+
+  private final int shard;
+  private final ClientMemory memory;
+  private final Supplier<Limits> configured;
+  private final long capacity;
+  private ClusterView view = new ClusterView(List.of());
+  private int level = ClusterLimits.UNKNOWN;
+  private Limits own; // as last read from the configuration
+  private Limits inForce; // in the whole cluster
+  private long bytes;
+  private long coordinationBytes; // a part of bytes
+  private long outsideBytes; // another part
+
+  SessionWindow(int shard, Supplier<Limits> configured, ClientMemory memory) {
+    this.shard = shard;
+    this.memory = memory;
+    this.configured = configured;
+    this.own = configured.get();
+    this.inForce = own.in(view);
+    this.capacity = own.sessionPendingBytes();
+  }
+
+  void viewChanged(ClusterView next) {
+    view = next;
+    level = ClusterLimits.levelOf(view);
+    own = configured.get();
+    inForce = own.in(view);
+  }
+
+  /** Follows the limit for values, which is a live setting. Returns whether it has changed. */
+  boolean followSettings() {
+    boolean changed = own.value() != configured.get().value();
+    if (changed) {
+      viewChanged(view);
+    }
+    return changed;
+  }
+
+  /** The lowest feature level in the cluster, or {@link ClusterLimits#UNKNOWN}. */
+  int level() {
+    return level;
+  }
+
+  WriteBounds bounds() {
+    return inForce.bounds(level);
+  }
+
+  long maxAnswerBytes() {
+    return own.message();
+  }
+
+  long bytes() {
+    return bytes;
+  }
+
+  /** The size of the operations that count against the capacity. */
+  long used() {
+    return bytes - coordinationBytes - outsideBytes;
+  }
+
+  Refusal full() {
+    return new Refusal.Busy("this node's queue for shard " + shard);
+  }
+
+  Size classify(Operation operation, int size) {
+    if (operation instanceof Operation.Coordination
+        || operation instanceof Operation.Fetch
+        || FreezeChange.of(operation).isPresent()) {
+      return Size.COORDINATION;
+    } else if (size > capacity) {
+      return Size.OVERSIZED;
+    }
+    return size > Math.max(MIN_LARGE_BYTES, inForce.commandMemory() / 16) ? Size.LARGE : Size.SMALL;
+  }
+
+  /** Whether an operation leaves the whole capacity to the others. */
+  static boolean isOutside(PendingOperation pending) {
+    return pending.size() == Size.OVERSIZED || pending.reservesOwnSize();
+  }
+
+  /** Why a new operation does not fit, if it may pass {@code passedBytes} of paused writes. */
+  Optional<Refusal> refuse(PendingOperation pending, long passedBytes) {
+    if (pending.size() == Size.COORDINATION) {
+      return Optional.empty(); // the nodes of its requests have also checked the feature level
+    } else if (!isOutside(pending) && used() - passedBytes + pending.bytes() > capacity) {
+      return Optional.of(full());
+    }
+    Optional<Refusal> refusal =
+        pending.size() == Size.OVERSIZED ? refuseOversized(pending) : refuseCopies(pending);
+    if (refusal.isPresent()) {
+      return refusal;
+    }
+    return isBudgeted(pending) && memory.guard().refuses(pending.bytes())
+        ? Optional.of(HeapGuard.FULL)
+        : refuseUnreadable(pending);
+  }
+
+  /** Refuses an operation that a node of an earlier release could not read. */
+  Optional<Refusal> refuseUnreadable(PendingOperation pending) {
+    return level == ClusterLimits.UNKNOWN
+        ? Optional.empty()
+        : FeatureCheck.ofLevel(level, pending.operation());
+  }
+
+  private Optional<Refusal> refuseOversized(PendingOperation pending) {
+    if (pending.bytes() > inForce.message()) {
+      return Optional.of(
+          level == ClusterLimits.UNKNOWN && pending.bytes() <= own.message()
+              ? ClusterLimits.NOT_JOINED
+              : new Refusal.TooLarge("the operation", pending.bytes(), inForce.message()));
+    }
+    return outsideBytes > 0 && !pending.reservesOwnSize()
+        ? Optional.of(full())
+        : refuseCopies(pending);
+  }
+
+  /** Refuses a large write whose copies would not fit into the free heap. */
+  Optional<Refusal> refuseCopies(PendingOperation pending) {
+    Submission.Purpose purpose = pending.submission().purpose();
+    boolean oversized = pending.size() == Size.OVERSIZED;
+    if (!pending.size().isLarge()
+        || (purpose == Submission.Purpose.REDELIVERY && !oversized)
+        || !(pending.operation() instanceof Operation.Write write)) {
+      return Optional.empty();
+    }
+    boolean restores = purpose == Submission.Purpose.RESTORE;
+    boolean contended = view.nodes().size() > 1 && !restores;
+    int copies =
+        Math.max(
+            MessageCopies.bySize(pending.bytes(), oversized, contended),
+            restores ? 0 : MessageCopies.byKind(write, contended));
+    return MessageCopies.refusal(bounds(), pending.bytes(), memory.freeForData(), copies);
+  }
+
+  /** The writes of Redis clients count in the node's input budget instead. */
+  private static boolean isBudgeted(PendingOperation pending) {
+    return pending.bytes() > HeapGuard.SMALL
+        && pending.isWrite()
+        && !pending.request().patient()
+        && pending.size() != Size.COORDINATION;
+  }
+
+  /** Counts a new operation, unless it needs the node's {@link WriteBudget} and that is full. */
+  boolean tryAdd(PendingOperation pending) {
+    if (isBudgeted(pending)) {
+      if (!memory.writes().tryAcquire(pending.bytes())) {
+        return false;
+      }
+      pending.exchangeBudget(pending.bytes());
+    }
+    count(pending, pending.bytes());
+    return true;
+  }
+
+  /** Counts bytes of an operation without any check. */
+  void count(PendingOperation pending, long delta) {
+    bytes += delta;
+    outsideBytes += isOutside(pending) ? delta : 0;
+    coordinationBytes += pending.size() == Size.COORDINATION ? delta : 0;
+  }
+
+  void remove(PendingOperation pending) {
+    count(pending, -pending.bytes());
+    int budgeted = pending.exchangeBudget(0);
+    if (budgeted > 0) {
+      memory.writes().release(budgeted);
+    }
+  }
+}
