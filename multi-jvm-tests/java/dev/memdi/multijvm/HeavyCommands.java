@@ -61,7 +61,9 @@ final class HeavyCommands {
     assertThat(fatal).as("commands that have ended a node").isEmpty();
   }
 
-  /** The limits of a message and a value, and those of docs/memory.md on a write's copies. */
+  /**
+   * The limits of a message and a value, and those of docs/internals/memory.md on a write's copies.
+   */
   private static List<Long> thresholds(SmallHeaps.Fill fill) {
     long room = 74L * MIB + fill.freeBytes();
     return Stream.concat(

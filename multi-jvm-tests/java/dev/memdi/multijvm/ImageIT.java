@@ -21,7 +21,7 @@ import org.yaml.snakeyaml.Yaml;
 
 /**
  * The Dockerfile is built, and the services of compose.yaml run as a cluster. It is one test, since
- * the build takes most of the time. docs/containers.md lists what it leaves out.
+ * the build takes most of the time. docs/internals/deployment.md lists what it leaves out.
  */
 @Tag("long")
 class ImageIT {

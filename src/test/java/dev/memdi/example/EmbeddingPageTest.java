@@ -34,12 +34,10 @@ class EmbeddingPageTest {
   @ValueSource(
       strings = {
         "embedding.md",
-        "engines.md",
+        "internals/custom-engines.md",
         "frameworks.md",
         "java-client.md",
-        "java-collections.md",
-        "java-locks.md",
-        "java-maps.md",
+        "java-api.md",
         "testing.md"
       })
   void thePageShowsTheExampleAsItIsTested(String name) throws IOException {

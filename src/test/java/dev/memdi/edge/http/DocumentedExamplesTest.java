@@ -22,8 +22,7 @@ import org.junit.jupiter.api.Test;
 @Tag("long")
 class DocumentedExamplesTest extends HttpEdgeFixture {
   /** In this order, since the metrics count a request of the first page. */
-  private static final List<String> PAGES =
-      List.of("http.md", "http-cluster.md", "http-access.md", "http-errors.md");
+  private static final List<String> PAGES = List.of("http.md", "http-cluster.md", "access.md");
 
   private final FixedAccess access =
       new FixedAccess().with("shop", "mdi_EXAMPLE", "read,write default/orders:");
