@@ -46,7 +46,7 @@ public interface Administration {
   }
 
   /**
-   * Whether the cluster is well. A node that does not report in time counts as missing.
+   * Whether the cluster is healthy. A node that does not report in time counts as missing.
    *
    * @param replicas how many replicas each shard should have
    */

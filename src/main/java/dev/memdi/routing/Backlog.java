@@ -12,24 +12,24 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The {@linkplain Request#patient patient} requests of a {@link ShardSession} that wait for room:
- * in the session's window, or in a queue that has refused them. They go on in their order. They are
- * refused only if the shard has done nothing for their whole timeout.
+ * Queues the {@linkplain Request#patient patient} requests of a {@link ShardSession} while the
+ * session's window or the leader's queue is full. Requests are admitted in order. They time out
+ * only if the shard has made no progress for their whole timeout.
  *
- * <p>Each connection has one batch of commands under way. But a client may close it and send the
- * batch again, so {@link ClientMemory} bounds all backlogs of a node.
+ * <p>Each connection has one batch of commands in flight. But a client may reconnect and resend the
+ * batch, so {@link ClientMemory} bounds all backlogs of a node.
  */
 final class Backlog {
-  /** A leader that has no room gets no new requests for this time. */
+  /** The backlog admits nothing for this time after a leader has reported a full queue. */
   private static final long PAUSE_NANOS = 50_000_000;
 
   /**
-   * More bytes under way would not be faster. They would only wait in the network, until the
-   * session takes them for lost and sends them again.
+   * More bytes in flight would not raise throughput. They would only queue in the network, until
+   * the session considers them lost and retries them.
    */
   private static final long WINDOW_BYTES = 2 << 20;
 
-  /** What the edge keeps for a request, apart from its operation. */
+  /** The memory that the edge retains for a request, apart from its operation. */
   private static final int OVERHEAD_BYTES = 1024;
 
   private final class Entry implements Consumer<Outcome> {
@@ -81,7 +81,7 @@ final class Backlog {
         submission.complete(outcome);
         return;
       }
-      if (waitsAfter(refusal) && !refusal.equals(Refusal.Busy.TRANSACTIONS)) { // that took seconds
+      if (waitsAfter(refusal) && !refusal.equals(Refusal.Busy.TRANSACTIONS)) { // already delayed
         pausedUntil = clock.nanos() + PAUSE_NANOS;
       }
       refused(refusal);
@@ -106,8 +106,8 @@ final class Backlog {
   }
 
   /**
-   * Passes a request on to the pending ones, unless others wait before it. A read passes paused
-   * writes: its connection sends it only after the writes that it depends on.
+   * Admits a request to the session, or queues it behind earlier requests. A read may overtake
+   * paused writes, since its connection sends it only after the writes that it depends on.
    */
   void add(Submission submission) {
     Entry entry = new Entry(submission);
@@ -134,7 +134,7 @@ final class Backlog {
     return first;
   }
 
-  /** Passes on the requests that have room now. Returns whether there were any. */
+  /** Admits the queued requests that now fit into the window. Returns whether there were any. */
   boolean admit() {
     boolean any = false;
     while (!waiting.isEmpty() && clock.nanos() - pausedUntil >= 0) {
@@ -149,7 +149,7 @@ final class Backlog {
     return any;
   }
 
-  /** During a pause, drops the requests whose clients have left, and passes the reads on. */
+  /** During a client pause, drops the requests whose clients have left, and admits the reads. */
   void reviewPaused() {
     for (int left = core.pauses().isEmpty() ? 0 : waiting.size(); left > 0; left--) {
       Entry entry = waiting.removeFirst();

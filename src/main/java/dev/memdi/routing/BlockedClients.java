@@ -37,7 +37,7 @@ public final class BlockedClients {
   /** See {@link Router#block}. */
   record Block(BlockingCall call) implements Event {}
 
-  /** The call was asked to end. */
+  /** Reports that a call was cancelled or has timed out. */
   record EndWait(BlockingCall call) implements Event {}
 
   /**
@@ -200,7 +200,7 @@ public final class BlockedClients {
     }
   }
 
-  /** Repeats the polls now and then. Without a replica that knows the leader, a read finds it. */
+  /** Periodically resends the polls. If no local replica knows the leader, a read discovers it. */
   private void checkPolls() {
     checking = false;
     if (++checks % CHECKS_PER_POLL == 0) {

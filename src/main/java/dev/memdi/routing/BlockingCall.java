@@ -103,22 +103,22 @@ public final class BlockingCall {
     return request;
   }
 
-  /** The keys that it waits for, which do not include a destination. */
+  /** The keys that the call waits for, which do not include a destination. */
   public List<Key> keys() {
     return keys;
   }
 
-  /** Whether it has found nothing, and has no outcome yet. */
+  /** Whether an attempt has found no element, and the call has no outcome yet. */
   public boolean isWaiting() {
     return waiting;
   }
 
-  /** Whether it fails when its key is deleted or gets another type. Other commands wait on. */
+  /** Whether the call fails when its key is deleted or changes type. Others keep waiting. */
   public boolean needsKey() {
     return command.waits().needsKey();
   }
 
-  /** Sets what runs when it begins to wait. Call it before the call is submitted. */
+  /** Sets a listener for the start of the wait. Set it before the call is submitted. */
   public void whenWaiting(Runnable listener) {
     whenWaiting = listener;
   }
@@ -167,12 +167,12 @@ public final class BlockingCall {
     return outcome;
   }
 
-  /** If a call finds nothing at a key, so do all calls of an equal kind. */
+  /** Groups calls: if one finds no element at a key, neither will the others of its kind. */
   Object kind() {
     return command.waits().kind(step.call().words());
   }
 
-  /** A further attempt. It must see the change that has caused it, so it never reads locally. */
+  /** Builds a further attempt. It is linearizable, since it must see the change that woke it. */
   Request retry(List<Bytes> words, long epochMillis) {
     CommandCall first = step.call();
     CommandCall again =
@@ -193,7 +193,7 @@ public final class BlockingCall {
         : new Operation.Call(call);
   }
 
-  /** Its keys are in several of these shards, so a coordinator must run its attempts. */
+  /** Marks the call as spanning several shards, so that a coordinator runs its attempts. */
   void span(KeyShards ofKeyspace) {
     shards = ofKeyspace;
   }

@@ -18,7 +18,7 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
  *
  * <p>A replica without changes may be empty, behind the requested revision, or removed from the
  * shard without knowing it. So only the leader's empty answer is final. The first replica is polled
- * again while the others are asked, so that a silent one delays nothing.
+ * again while the others are asked, so that an unresponsive replica delays nothing.
  */
 final class ChangesQuery extends AbstractBehavior<ChangesQuery.Command> {
   /** Longer than a store holds a long poll while nothing changes. */
@@ -45,8 +45,8 @@ final class ChangesQuery extends AbstractBehavior<ChangesQuery.Command> {
   private final TimerScheduler<Command> timers;
   private final ActorRef<Changes> answersTo;
   private int asked;
-  private long position; // nothing that matches lies between the requested revision and this one
-  private boolean firstIsIdle; // it holds the shard, and no question waits there
+  private long position; // no matching change lies between the requested revision and this one
+  private boolean firstIsIdle; // the first replica holds the shard, and has no poll in flight
   private boolean over;
 
   private ChangesQuery(
@@ -137,7 +137,7 @@ final class ChangesQuery extends AbstractBehavior<ChangesQuery.Command> {
         new ShardReplica.ReadChanges(question.prefix(), position, question.detail(), replyTo));
   }
 
-  /** An adapter of its own, since an answer does not name its sender. */
+  /** A separate adapter for the first replica, since an answer does not name its sender. */
   private ActorRef<Changes> again() {
     ActorRef<Command> self = getContext().getSelf();
     return getContext()
@@ -158,8 +158,8 @@ final class ChangesQuery extends AbstractBehavior<ChangesQuery.Command> {
   }
 
   /**
-   * Answers for the revision that was asked for first, although the replica may have been asked for
-   * a later one.
+   * Completes the poll. The page starts at the client's revision, even if this query has asked the
+   * replica for a later one.
    */
   private Behavior<Command> done(Changes changes) {
     long from = changes.gap() ? changes.from() : question.from();

@@ -74,8 +74,8 @@ public final class ClientMemory implements Extension {
   private volatile long commandMemory = Runtime.getRuntime().maxMemory();
   private long used;
   private long reserved;
-  private long queued; // a part of used, which may need a grant to become free
-  private long backlog; // of requests, which may take as much again
+  private long queued; // the part of used that clients can't free by reading
+  private long backlog; // bytes of queued requests, which have a separate limit of the same size
   private long closedClients;
 
   /** {@code later} runs a task after {@link #HANDOVER}. */
@@ -111,12 +111,12 @@ public final class ClientMemory implements Extension {
     return Math.max(commandMemory, Runtime.getRuntime().maxMemory() / 4) + freeForData();
   }
 
-  /** The requests of all clients, on all ports. */
+  /** The budget for the requests of all clients, on all ports. */
   public InputBudget input() {
     return input;
   }
 
-  /** The incomplete requests of those that have not authenticated. */
+  /** The budget for the incomplete requests of unauthenticated clients. */
   public InputBudget anonymousInput() {
     return anonymousInput;
   }
@@ -147,7 +147,7 @@ public final class ClientMemory implements Extension {
     return used + reserved;
   }
 
-  /** Counts a request that waits in a {@link Backlog}. Returns false if there is no room. */
+  /** Counts a request that waits in a {@link Backlog}. Returns false if the backlogs are full. */
   synchronized boolean addToBacklog(long bytes) {
     boolean fits = backlog < limit;
     backlog += fits ? bytes : 0;
@@ -171,12 +171,12 @@ public final class ClientMemory implements Extension {
     return tight;
   }
 
-  /** The largest answer that needs no reservation, while a shard has this many like requests. */
+  /** The largest answer without a reservation, if this many reads or writes are pending. */
   public long allowance(int requests) {
     return Math.max(SMALL, (tight ? 4 * SMALL : limit / 32) / Math.max(1, requests));
   }
 
-  /** Asks for room for an answer. Reservations are granted in their order. */
+  /** Requests a reservation for an answer or a large write. Grants are in FIFO order. */
   public synchronized Reservation reserve(long bytes, Consumer<Reservation> whenGranted) {
     Reservation reservation = new Reservation(bytes, whenGranted);
     waiting.add(reservation);
@@ -185,9 +185,9 @@ public final class ClientMemory implements Extension {
   }
 
   /**
-   * Answers on their way get a quarter of the budget, since leaders and the transport hold copies
-   * of them. One answer may exceed what is left, or the largest would wait for ever. One also goes
-   * if transactions fill the budget, since these may be waiting for it.
+   * Reservations get a quarter of the budget, since leaders and the transport copy answers in
+   * flight. A sole reservation may exceed that, or the largest answers would starve. It is also
+   * granted if open transactions fill the budget, since they may be waiting for its answer.
    */
   private void grant() {
     while (!waiting.isEmpty()
@@ -202,7 +202,7 @@ public final class ClientMemory implements Extension {
     tight = !waiting.isEmpty() || used >= limit;
   }
 
-  /** Room for one answer, until it has arrived. */
+  /** Memory that is set aside for one answer or large write, until the outcome arrives. */
   public final class Reservation {
     private final long bytes;
     private final Consumer<Reservation> whenGranted;
@@ -218,9 +218,9 @@ public final class ClientMemory implements Extension {
     }
 
     /**
-     * Returns the room, or stops waiting for it. An answer that fills the budget keeps its room for
-     * a moment. Otherwise the next would start before this one is counted, and exceed the hard
-     * limit.
+     * Frees the reservation, or cancels the wait for it. A reservation that fills the budget stays
+     * until the connection has had time to count the answer. Otherwise the next answer would be
+     * admitted against stale usage, and exceed the hard limit.
      */
     public void release() {
       synchronized (ClientMemory.this) {
@@ -247,7 +247,7 @@ public final class ClientMemory implements Extension {
     return new Account(disconnect);
   }
 
-  /** If fast readers fill the budget, closing a few small clients would not help. */
+  /** Closes the largest slow clients, unless they hold too little of the budget to matter. */
   private void closeSlowClients() {
     while (used >= limit) {
       List<Account> slow =
@@ -260,9 +260,9 @@ public final class ClientMemory implements Extension {
   }
 
   /**
-   * Messages can't wait, and neither can the answers of an earlier release. If they grow too fast,
-   * clients are closed before they have proved slow, and subscribers first. The largest client does
-   * not count, so a lone one is always served.
+   * Closes clients above 1.5 times the budget, subscribers first, even if they are not slow. Pushed
+   * messages and answers from an earlier release take no reservations, so nothing else bounds them.
+   * The largest client does not count, so that a sole client is always served.
    */
   private void enforceHardLimit() {
     long most = limit + limit / 2;
@@ -296,7 +296,6 @@ public final class ClientMemory implements Extension {
       return own + shared;
     }
 
-    /** The bytes that it holds. */
     public long held() {
       synchronized (ClientMemory.this) {
         return size();
@@ -307,7 +306,7 @@ public final class ClientMemory implements Extension {
       return size() - ownQueued;
     }
 
-    /** Notes that the client gets messages, which can't wait for room. */
+    /** Marks the client as a receiver of pushed messages, which can't wait for a reservation. */
     public void getsMessages() {
       if (!getsMessages) {
         getsMessages = true;
@@ -371,8 +370,8 @@ public final class ClientMemory implements Extension {
     }
 
     /**
-     * Whether its transaction may grow. Reads fill the budget first, so transactions get a quarter
-     * more.
+     * Whether the connection may queue more commands in its transaction. Transactions may exceed
+     * the budget by a quarter, since replies would otherwise starve them.
      */
     public boolean mayGrow() {
       synchronized (ClientMemory.this) {
@@ -384,8 +383,8 @@ public final class ClientMemory implements Extension {
     }
 
     /**
-     * Judges its speed. The connection calls this at a fixed interval while it holds memory. A
-     * duration would not do: after a pause of the process, every client would look slow.
+     * Checks whether the client is slow. The connection calls this periodically while it holds
+     * memory. It counts checks instead of time, or every client would look slow after a GC pause.
      *
      * @param moved the bytes that the client has read or queued since it connected
      */
@@ -406,7 +405,7 @@ public final class ClientMemory implements Extension {
       close();
     }
 
-    /** Releases everything, for good. */
+    /** Releases all memory of the account, and ignores later updates. */
     public void close() {
       synchronized (ClientMemory.this) {
         closed = true;

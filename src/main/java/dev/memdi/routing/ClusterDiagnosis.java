@@ -33,7 +33,7 @@ public final class ClusterDiagnosis {
 
   private static final int MOST_NAMED = 10;
 
-  /** These are about the cluster, so it does not matter which nodes report them. */
+  /** Findings about the whole cluster, which are listed without the reporting nodes. */
   private static final Set<Finding.Kind> OF_THE_CLUSTER =
       EnumSet.of(
           Finding.Kind.MEMORY_FULL,
@@ -46,7 +46,7 @@ public final class ClusterDiagnosis {
           Finding.Kind.NO_ZONE,
           Finding.Kind.DUPLICATE_NODE);
 
-  /** These affect every keyspace. */
+  /** Findings that affect every keyspace. */
   private static final Set<Finding.Kind> OF_ALL_KEYSPACES =
       EnumSet.of(
           Finding.Kind.DUPLICATE_NODE,
@@ -59,11 +59,11 @@ public final class ClusterDiagnosis {
    * @param answers whether a node has reported. The membership lists a crashed node as reachable
    *     for many seconds
    * @param holds whether a node has reported a replica of that shard with data
-   * @param keyspaces the names of all that clients can use
+   * @param keyspaces the names of all keyspaces that clients can use
    * @param leaderless the names of those without leaders
    * @param startsAlone whether the cluster is set up to start with one node
-   * @param isNew whether the judging node has never been in a cluster
-   * @param uptime of the judging node
+   * @param isNew whether this node has never been in a cluster
+   * @param uptime of this node
    */
   public record Evidence(
       Predicate<NodeId> answers,
@@ -129,7 +129,7 @@ public final class ClusterDiagnosis {
     }
   }
 
-  /** Call it once. */
+  /** Computes the health. Call it only once, since it accumulates problems in this object. */
   public ClusterHealth health() {
     List<Status.Shard> stuck = cluster.shards().stream().filter(s -> !serves(s)).toList();
     addStuck(stuck);
@@ -232,7 +232,7 @@ public final class ClusterDiagnosis {
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  /** A single node that is meant to start alone serves, whatever it may grow to. */
+  /** Reports too few nodes. For a single node that may start alone, that is only a warning. */
   private void addMissingNodes() {
     int there =
         answering.size() + (int) silent.stream().filter(n -> !answering.contains(n)).count();
@@ -310,7 +310,7 @@ public final class ClusterDiagnosis {
     private boolean unnamed; // requests fail in a keyspace that this node does not know
 
     /**
-     * @param keyspaces the names of all that clients can use
+     * @param keyspaces the names of all keyspaces that clients can use
      * @param leaderless the names of those without leaders
      */
     KeyspaceAvailability(List<String> keyspaces, List<String> leaderless) {

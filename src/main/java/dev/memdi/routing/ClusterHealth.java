@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The health of a cluster, in sentences for people. If it is well, a write and a read would succeed
- * in every keyspace, and every shard has all its replicas.
+ * The health of a cluster, in sentences for people. If it is healthy, a write and a read would
+ * succeed in every keyspace, and every shard has all its replicas.
  *
  * @param summary the worst problem, and what still works
- * @param problems everything that is wrong, the worst first; empty if the cluster is well
- * @param warnings what an operator should know, although the cluster may be well
+ * @param problems everything that is wrong, the worst first; empty if the cluster is healthy
+ * @param warnings what an operator should know, although the cluster may be healthy
  * @param affected the keyspaces in which requests can fail
  * @param silent the names of the members that do not answer
  * @param engines the usage of each node that has a storage engine

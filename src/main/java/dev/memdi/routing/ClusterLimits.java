@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
  * Thread-safe.
  */
 public final class ClusterLimits {
-  /** The level while this node has not joined its cluster. */
+  /** The feature level while this node has not joined its cluster. */
   public static final int UNKNOWN = -1;
 
   public static final Refusal NOT_JOINED =
@@ -27,15 +27,15 @@ public final class ClusterLimits {
   /**
    * Creates the limits of a node that has not seen the cluster yet.
    *
-   * @param mayBeFull false if all shards have room; cheaper than asking for each
-   * @param room whether the shard of that number has room for more data
+   * @param mayBeFull false if no shard is full; cheaper than asking for each
+   * @param room whether the shard of that number has free heap and disk space
    */
   public ClusterLimits(BooleanSupplier mayBeFull, IntFunction<Room> room) {
     this.mayBeFull = mayBeFull;
     this.room = room;
   }
 
-  /** A cluster of this version that always has room. */
+  /** The limits of a cluster at the latest feature level whose shards are never full. */
   public static ClusterLimits none() {
     ClusterLimits limits = new ClusterLimits(() -> false, _ -> Room.FREE);
     limits.level = ClusterView.Node.LATEST;
@@ -50,7 +50,7 @@ public final class ClusterLimits {
     return view.nodes().stream().mapToInt(ClusterView.Node::level).min().orElse(UNKNOWN);
   }
 
-  /** Whether any shard from {@code first} to below {@code end} has no room for more data. */
+  /** Whether any shard from {@code first} to below {@code end} has a full heap or disk. */
   boolean lacksRoom(int first, int end) {
     return mayBeFull.getAsBoolean()
         && IntStream.range(first, end).anyMatch(shard -> room(shard) != Room.FREE);

@@ -45,7 +45,7 @@ public final class CreatedRouter extends ForwardingRouter {
 
   /**
    * Serves the keyspace that was created again, if possible. Returns false if the number of shards
-   * or the mode has changed: a request may be under way whose shard was chosen before.
+   * or the mode has changed: a request in flight may have been routed by the old layout.
    */
   public boolean serve(Router again) {
     boolean isAlike = again.keyspace().isLeaderless() == keyspace().isLeaderless();
@@ -67,7 +67,7 @@ public final class CreatedRouter extends ForwardingRouter {
     return present.keyspace();
   }
 
-  /** Refuses all requests. Its level is the highest, so that clients get this refusal. */
+  /** Refuses all requests. It reports the latest feature level, so no feature check fails first. */
   private final class Dropped implements Router {
     private Refusal refusal() {
       String name = keyspace().name();

@@ -1,11 +1,11 @@
 package dev.memdi.routing;
 
-/** What has become of the reply to a pop, for {@link Router#report}. */
+/** The delivery status of the reply to a pop, for {@link Router#report}. */
 public enum Delivery {
-  /** It has left the edge. It counts as received a second later. */
+  /** The edge has sent the reply, which counts as received a second later. */
   SENT,
-  /** The client has gone on after it. */
+  /** The client has continued after the reply, so it has received the elements. */
   RECEIVED,
-  /** Its elements go back. Without a ticket, it must be certain that no client has them. */
+  /** The elements must be returned. Without a ticket, it must be certain that no client has any. */
   FAILED
 }

@@ -38,7 +38,7 @@ final class DirectMultiRead {
   /** The answer to reads that {@link DoubleRead#takes}, or null if that class must execute them. */
   @Nullable Outcome read(List<Operation.Read> reads, ExecRouting routing) {
     int[] shards = new int[reads.size()];
-    for (int i = 0; i < shards.length; i++) { // before any read, which would count as a use
+    for (int i = 0; i < shards.length; i++) { // check first, since a read counts as a key access
       shards[i] = routing.shardOf(reads.get(i).keys().getFirst());
       if (!hasView(shards[i])) {
         return null;

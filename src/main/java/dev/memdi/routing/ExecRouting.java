@@ -30,12 +30,12 @@ public record ExecRouting(int shards, Sender sender) {
   public static boolean isNeededFor(List<Step> steps, Router router) {
     Step first = steps.isEmpty() ? null : steps.getFirst();
     if (steps.size() == 1 && (first instanceof Step.Make || first instanceof Step.Look)) {
-      return false; // most commands by far
+      return false; // fast path for most commands
     }
     return KeyUses.find(steps, new BeyondShard(router.shards())) != null;
   }
 
-  /** The same for a transaction, whose checks may be in other shards than its steps. */
+  /** Whether a transaction needs a coordinator. Its checks may add further shards. */
   public static boolean isNeededFor(Operation.Steps all, Router router) {
     return KeyUses.find(all, new BeyondShard(router.shards())) != null;
   }
@@ -92,7 +92,7 @@ public record ExecRouting(int shards, Sender sender) {
         });
   }
 
-  /** An attempt of a blocking command, as the coordinator of shard 0 takes it. */
+  /** Converts an attempt of a blocking command to a request for the coordinator of shard 0. */
   static Request ofAttempt(Request attempt) {
     return attempt.of(
         attempt.operation() instanceof Operation.Call(CommandCall call)
@@ -104,7 +104,7 @@ public record ExecRouting(int shards, Sender sender) {
     return new Operation.Exec(new Operation.Steps(List.of(), steps), needsRevisions);
   }
 
-  /** A read has no effect, whatever has become of it. */
+  /** Converts a coordinator's outcome for a read. A read has no effect, so it is never unknown. */
   public static Outcome ofRead(Outcome outcome) {
     return switch (outcome) {
       case Outcome.Done done -> new Outcome.Done(done.result(), new Assurance.Linearizable());
@@ -113,7 +113,7 @@ public record ExecRouting(int shards, Sender sender) {
     };
   }
 
-  /** Only the coordinator of shard 0 may use other shards, so a script that strays goes there. */
+  /** Sends to the home shard. A script that accesses other shards is retried at shard 0. */
   private void send(Submission original, Operation.Exec exec) {
     Submission submission = original.with(exec);
     List<Key> keys = exec.keys();

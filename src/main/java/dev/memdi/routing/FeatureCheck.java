@@ -54,7 +54,7 @@ public final class FeatureCheck {
     return Feature.COMMANDS.isIn(needed(operation).level());
   }
 
-  /** Whether a shard may refuse one step for a limit, and the fate of others depends on that. */
+  /** Whether one step may exceed a limit, so that it matters whether the others are applied. */
   static boolean mayMeetLimit(Operation operation) {
     if (operation instanceof Operation.Steps all
         && (all.isTransaction() || all.steps().size() > 1)) {

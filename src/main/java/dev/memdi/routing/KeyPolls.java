@@ -43,7 +43,7 @@ final class KeyPolls {
     return keys.isEmpty() ? Optional.empty() : Optional.of(keys.keySet().iterator().next());
   }
 
-  /** Has all polls sent again, since one of them or its answer may be lost. */
+  /** Marks all polls for resending, since a poll or its answer may have been lost. */
   void repeat() {
     asked = Optional.empty();
   }

@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 
 /**
  * The nodes of the cluster and the leaders of its shards, as this node knows them without asking
- * others. Like all that a node knows of others, it is only a hint. Thread-safe.
+ * others. The entries may be stale, so they are only hints. Thread-safe.
  */
 public final class LeaderDirectory {
   private final AtomicReferenceArray<Optional<NodeId>> leaders;

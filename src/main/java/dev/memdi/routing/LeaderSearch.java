@@ -20,13 +20,13 @@ import java.util.stream.Stream;
  */
 final class LeaderSearch {
   /**
-   * Elections are shorter than this, and during one no other node knows more than the local
-   * replica. But a replica that was removed from its shard hears of new terms and never of their
-   * leaders.
+   * How long the session waits for the local replica to learn of a leader. That covers an election,
+   * during which no other node knows more. The wait is bounded because a replica that was removed
+   * from its shard sees new terms, but never their leaders.
    */
   private static final long TRUSTS_ITS_REPLICA_NANOS = Duration.ofSeconds(1).toNanos();
 
-  /** Longer than a session waits for one node, so a search that pauses this long had ended. */
+  /** A search restarts after this idle time, which exceeds a session's longest retry backoff. */
   private static final long SEARCH_ENDS_NANOS = Duration.ofSeconds(4).toNanos();
 
   private final Peer self;

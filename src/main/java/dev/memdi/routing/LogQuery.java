@@ -41,7 +41,7 @@ final class LogQuery {
                 if (command instanceof Arrived(LogPage page)) {
                   return end(read, page);
                 } else if (Transfers.of(context.getSystem()).bytesUnderWay(replyTo) > 0) {
-                  attempts[0] = 1; // a large page arrives
+                  attempts[0] = 1; // a large page is in transit
                 } else if (attempts[0]++ < MOST_ATTEMPTS) {
                   nodes.forEach(node -> refs.replicator(node).tell(request));
                 } else {

@@ -86,7 +86,7 @@ public final class OutcomeCollector {
         : new Outcome.Refused(new Refusal.TooLarge("the answer", size, answerBytes));
   }
 
-  /** If some shards did their part and another refused, the whole is neither done nor refused. */
+  /** A write that some shards have applied and another has refused has an unknown outcome. */
   private static Outcome partly(List<Outcome> all, Outcome.Refused refused) {
     boolean allRefused = all.stream().allMatch(Outcome.Refused.class::isInstance);
     return allRefused

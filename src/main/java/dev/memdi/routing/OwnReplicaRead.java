@@ -12,7 +12,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
  * Sends one read to the replica on this node. Unlike a pending request of the session, it is never
- * repeated, so it can't reach another node after the replica has moved away.
+ * retried, so it can't reach another node after the replica has moved away.
  */
 final class OwnReplicaRead {
   private static final Outcome LATE =

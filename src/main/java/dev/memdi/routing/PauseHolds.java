@@ -97,7 +97,7 @@ final class PauseHolds {
     int own = before != null ? before.bytes() : counts ? pending.bytes() : 0;
     bytes += before == null ? own : 0;
     paused.put(pending, new Paused(own, now + POLL_NANOS));
-    if (pending.request().patience() != Request.Patience.NONE) { // a client's own timeout holds
+    if (pending.request().patience() != Request.Patience.NONE) { // never extend a client's timeout
       pending.restartTimeout(now + POLL_NANOS);
     }
     return true;

@@ -129,12 +129,12 @@ final class PendingRequests {
     (pending.isWrite() ? writes : reads).put(sequence, pending);
   }
 
-  /** Takes the due writes, in as few bursts as possible. */
+  /** Marks the due writes as in flight, and returns them in as few bursts as possible. */
   List<WriteBursts.WriteBurst> takeWrites(ClientMemory memory, long now) {
     return bursts.of(writes, memory.allowance(writes.size()), now);
   }
 
-  /** Takes the due reads of that consistency. */
+  /** Marks the due reads of that consistency as in flight, and returns them. */
   Optional<ReadBurst> takeReads(Consistency consistency, ClientMemory memory, long now) {
     List<NumberedRead> taken = new ArrayList<>();
     long allowance = memory.allowance(reads.size());

@@ -34,7 +34,7 @@ final class PopReturns {
     /** The lowest feature level in the cluster. */
     int level();
 
-    /** Nobody need return these elements any more. They are back, or else they can't go back. */
+    /** Reports that a pop's elements were returned to their key, or can never be returned. */
     void settled(Popped popped, boolean isBack);
   }
 
@@ -45,7 +45,7 @@ final class PopReturns {
 
   private final Host host;
   private final Deque<Popped> waiting = new ArrayDeque<>();
-  private boolean busy; // with a write, or with the pause after one
+  private boolean busy; // a write is in flight or scheduled
 
   PopReturns(Host host) {
     this.host = host;
@@ -55,7 +55,7 @@ final class PopReturns {
     return !busy;
   }
 
-  /** Takes pops in the order in which they happened. */
+  /** Queues pops for return. The caller lists them in the order in which they happened. */
   void add(List<Popped> pops) {
     waiting.addAll(pops.reversed());
     if (!busy) {

@@ -11,11 +11,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The tickets that a {@link ShardSession} must confirm to its shard. It renews each one until then,
- * so the shard returns only the elements of nodes that have fallen silent.
+ * The pop tickets that a {@link ShardSession} must confirm to its shard. The session renews each
+ * ticket until then, so the shard returns only the elements of unresponsive nodes.
  */
 final class PopTickets {
-  /** Without other writes to travel with, a receipt gets a log entry at most this often. */
+  /** A receipt that can't share another write's log entry is sent at most this often. */
   private static final Duration SWEEP = Duration.ofMillis(50);
 
   private static final long RENEW_NANOS = 2_000_000_000L;
@@ -26,7 +26,7 @@ final class PopTickets {
   private static final int MOST_IN_RECEIPT = 8192;
 
   private static final class Ticket {
-    long dueAt; // for a confirmation if it is sent, and else for a renewal
+    long dueAt; // when to confirm it if its reply was sent, and otherwise when to renew it
     boolean sent;
     boolean confirmed;
   }
@@ -34,7 +34,7 @@ final class PopTickets {
   private final PopReturns.Host host;
   private final Clock clock;
 
-  /** Each stays until the shard has its confirmation. */
+  /** A ticket stays here until the shard has acknowledged its confirmation. */
   private final Map<Long, Ticket> open = new LinkedHashMap<>();
 
   private final List<Long> confirmed = new ArrayList<>(); // for the next receipt
@@ -51,7 +51,7 @@ final class PopTickets {
     return open.isEmpty();
   }
 
-  /** Takes charge of a pop. Returns false if it has it already. */
+  /** Starts to track a pop's ticket. Returns false if the ticket is already tracked. */
   boolean add(Popped popped) {
     Ticket ticket = new Ticket();
     ticket.dueAt = clock.nanos() + RENEW_NANOS;
@@ -59,7 +59,7 @@ final class PopTickets {
     return open.putIfAbsent(popped.ticket(), ticket) == null;
   }
 
-  /** Like {@link #received}, it ignores the tickets of other shards. */
+  /** Records that the edge has sent a pop's reply. Ignores the tickets of other shards. */
   void sent(long number) {
     Ticket ticket = open.get(number);
     if (ticket != null) {
@@ -75,7 +75,7 @@ final class PopTickets {
     }
   }
 
-  /** The node stops, and its edges have closed their connections in order. */
+  /** Confirms all sent replies at shutdown, after the edges have closed their connections. */
   void confirmSent() {
     open.forEach((number, ticket) -> {
       if (ticket.sent) {
@@ -108,7 +108,7 @@ final class PopTickets {
       }
       if (ticket.sent) {
         confirm(number, ticket);
-      } else if (!writing && renewed.size() < open.size()) { // bounded while the shard is silent
+      } else if (!writing && renewed.size() < open.size()) { // bounded during an outage
         ticket.dueAt = now + RENEW_NANOS;
         renewed.add(number);
       }

@@ -17,13 +17,13 @@ import java.util.function.Consumer;
  * leader of the first shard stands in, or else the first node that answers.
  */
 public final class Primary {
-  /** Hears of each change, in order, on the thread of a node's actor. It must not block. */
+  /** Receives each change, in order, on the thread of a node's actor. It must not block. */
   public interface Listener {
     /** {@code before} may have left the cluster. The first primary is not a change. */
     void changed(ClusterView.Node before, ClusterView.Node now);
   }
 
-  /** A request that {@code from} hands over, to the node {@code to} or else to any. */
+  /** A request to move the primary role to the node {@code to}, or to any node if that is empty. */
   public record HandOver(String from, Optional<String> to, Consumer<Boolean> whenDone) {
     public boolean isDoneBy(String primary) {
       return to.map(primary::equals).orElse(!primary.equals(from));

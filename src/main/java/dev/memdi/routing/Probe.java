@@ -2,7 +2,7 @@ package dev.memdi.routing;
 
 import java.util.Optional;
 
-/** A question of a load balancer or an orchestrator that asks less than a node's readiness. */
+/** A health check for a load balancer or an orchestrator that is less strict than readiness. */
 public sealed interface Probe {
   /**
    * Whether clients should be sent to this node.
@@ -19,7 +19,7 @@ public sealed interface Probe {
 
   /**
    * Whether the node is ready, apart from shards on disk that have lost their majority. They wait
-   * for an operator, and a restart of the next node takes nothing from them.
+   * for an operator, and restarting the next node does them no further harm.
    */
   record ReadyButForLostMajority() implements Probe {}
 }

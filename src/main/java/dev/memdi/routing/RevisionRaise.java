@@ -16,7 +16,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /**
  * Asks all nodes to let a shard's log skip to a revision, until a replica has applied that far.
- * Only the leader acts, and a repeated request changes nothing.
+ * Only the leader acts, and the request is idempotent.
  */
 final class RevisionRaise {
   private static final Duration AGAIN = Duration.ofMillis(100);

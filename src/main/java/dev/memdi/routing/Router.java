@@ -53,15 +53,15 @@ public interface Router {
 
   /**
    * Executes a blocking command, which waits until it finds something, its own timeout passes or it
-   * is cancelled. It waits on while its shard has no leader. This default makes a single attempt.
+   * is cancelled. It keeps waiting if its shard has no leader. This default makes a single attempt.
    */
   default void block(BlockingCall call) {
     submit(call.request(), call::complete);
   }
 
   /**
-   * Reports what has become of the replies to pops, given in the order in which they happened. An
-   * edge must report each pop that has a ticket: its shard keeps the elements until then.
+   * Reports the delivery status of the replies to pops, given in the order in which they happened.
+   * An edge must report each pop that has a ticket: its shard keeps the elements until then.
    */
   default void report(List<Popped> pops, Delivery delivery) {}
 
@@ -117,12 +117,12 @@ public interface Router {
     return true;
   }
 
-  /** Whether that shard of the keyspace has room, as in {@link #isMemoryFull()}. */
+  /** Whether that shard has heap and disk for more data, as in {@link #isMemoryFull()}. */
   default Room room(int shard) {
     return Room.FREE;
   }
 
-  /** The refusal for a write that adds data to these shards, if one of them has no room. */
+  /** The refusal for a write that adds data to these shards, if one of them is full. */
   default Optional<Refusal.Busy> lackOfRoom(IntStream shards) {
     return shards
         .mapToObj(this::room)
@@ -131,7 +131,7 @@ public interface Router {
         .map(Room::refusal);
   }
 
-  /** Whether keys may hold collections: all nodes know them. */
+  /** Whether keys may hold collections, which all nodes must support. */
   default boolean allowsCollections() {
     return has(Feature.COLLECTIONS);
   }

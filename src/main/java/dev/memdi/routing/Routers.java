@@ -15,8 +15,8 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The routers of all keyspaces of a cluster. Keyspaces may come and go, so each call finds those of
- * the moment.
+ * The routers of all keyspaces of a cluster. Keyspaces can be created and dropped, so each call
+ * returns the current routers.
  *
  * @param inOrder in the order of the keyspaces; the first serves requests that name no keyspace
  * @param leaderless those of keyspaces without leaders, which have no shards
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record Routers(
     List<Router> inOrder, List<Router> leaderless, IntFunction<Optional<Keyspace>> internal) {
-  /** The routers of keyspaces that come and go. */
+  /** A live view of the routers of keyspaces that can be created and dropped. */
   private static final class Present extends AbstractList<Router> {
     private final Supplier<List<Router>> now;
 
@@ -53,7 +53,7 @@ public record Routers(
     this(inOrder, List.of(), _ -> Optional.empty());
   }
 
-  /** These routers, and those of keyspaces without leaders that there are at the moment. */
+  /** Returns these routers with a live view of the routers of leaderless keyspaces. */
   public Routers beside(Supplier<List<Router>> others) {
     return new Routers(inOrder, new Present(others), internal);
   }
@@ -86,7 +86,7 @@ public record Routers(
     return ShardRouter.ofKeyspaces(keyspaces, sessions, reads, answerBytes, limits, Peers.none());
   }
 
-  /** These routers, and after them those that {@code created} has at the moment. */
+  /** Returns these routers, followed by a live view of {@code created}. */
   public Routers and(Supplier<List<Router>> created) {
     List<Router> first = inOrder();
     return new Routers(
@@ -162,8 +162,8 @@ public record Routers(
   }
 
   /**
-   * A list that is made from another one, and made again when that is replaced. Thread-safe, and as
-   * fast to read as the other one while that stays.
+   * Caches a list that is derived from a source list, and recomputes it when the source is
+   * replaced. Thread-safe.
    */
   private static final class DerivedList<S, T> implements Supplier<List<T>> {
     private record Derived<S, T>(List<S> source, List<T> result) {}

@@ -46,7 +46,7 @@ final class SessionWindow {
   private Limits inForce; // in the whole cluster
   private long bytes;
   private long coordinationBytes; // a part of bytes
-  private long outsideBytes; // another part
+  private long outsideBytes; // the part of bytes for which isOutside holds
 
   SessionWindow(int shard, Supplier<Limits> configured, ClientMemory memory) {
     this.shard = shard;
@@ -118,7 +118,7 @@ final class SessionWindow {
   /** Why a new operation does not fit, if it may pass {@code passedBytes} of paused writes. */
   Optional<Refusal> refuse(PendingOperation pending, long passedBytes) {
     if (pending.size() == Size.COORDINATION) {
-      return Optional.empty(); // the nodes of its requests have also checked the feature level
+      return Optional.empty(); // the nodes that received its requests have checked the level
     } else if (!isOutside(pending) && used() - passedBytes + pending.bytes() > capacity) {
       return Optional.of(full());
     }

@@ -164,7 +164,7 @@ public final class ShardRouter implements NodeRouter {
             ? lackOfRoom(parts.stream().mapToInt(Part::shard))
             : Optional.empty();
     if (lack.isPresent()) {
-      // some shards would do their part while others have no room for theirs
+      // otherwise the shards that are not full would apply a partial write
       submission.refuse(lack.get());
     } else {
       new OutcomeCollector(operation, parts, answerBytes, submission.whenDone())
@@ -255,7 +255,7 @@ public final class ShardRouter implements NodeRouter {
         : submission;
   }
 
-  /** Reports {@code ack=disk}, which only keyspaces accept whose commits wait for an fsync. */
+  /** Reports {@code ack=disk}. A keyspace accepts that ack only if its commits wait for fsync. */
   private static Outcome onDisk(Outcome outcome) {
     return outcome instanceof Outcome.Done(Result result, Assurance.Acknowledged quorum)
         ? new Outcome.Done(result, new Assurance.Acknowledged(Ack.DISK))
@@ -428,7 +428,7 @@ public final class ShardRouter implements NodeRouter {
         });
   }
 
-  /** A shard that loses its data between its lock and its release does not apply the change. */
+  /** Checks each shard: one that lost its data between lock and release has missed the change. */
   private void confirm(boolean frozen, Duration timeout, Outcome done, Consumer<Outcome> whenDone) {
     var _ =
         statesOfShards(Consistency.LINEARIZABLE, timeout)

@@ -43,8 +43,8 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * Sends this node's operations on one shard to the shard's leader, in bursts, and repeats them
- * until they are answered or time out. The shard remembers the number of every write, so a repeated
+ * Sends this node's operations on one shard to the shard's leader, in bursts, and retries them
+ * until they are answered or time out. The shard remembers the number of every write, so a retried
  * write is executed once (thesis §6.3). Clients notice a change of leader only as latency.
  *
  * <p>A write takes three steps here. {@link #submit} adds it to the {@link SessionCore}. {@link
@@ -358,7 +358,7 @@ public final class ShardSession extends AbstractBehavior<ShardSession.Command> {
 
   private void leaderChanged(LeaderChange change) {
     if (search.replicaReported(change, clock.nanos())) {
-      core.requests().retry(_ -> true); // whatever node is asked next
+      core.requests().retry(_ -> true); // the previous leader may have lost them
       blocked.resendPolls();
       sendWaiting();
     }

@@ -49,7 +49,7 @@ final class SnapshotDownload extends AbstractBehavior<SnapshotDownload.Command> 
   /** An edge without demand for this long counts as gone. */
   static final Duration IDLE = Duration.ofSeconds(30);
 
-  /** How often a snapshot that waits for its turn reminds its exporter that it is needed. */
+  /** How often an idle download keeps its exporter from releasing the snapshot. */
   private static final Duration KEEP_ALIVE = Duration.ofSeconds(5);
 
   sealed interface Command {}
@@ -215,7 +215,7 @@ final class SnapshotDownload extends AbstractBehavior<SnapshotDownload.Command> 
       }
       case Retry() -> {
         if (Transfers.of(getContext().getSystem()).bytesUnderWay(repliesTo) > 0) {
-          attempts = 0; // a large page arrives
+          attempts = 0; // a large page is in transit
         }
         if (++attempts >= MOST_ATTEMPTS) {
           yield giveUp();
@@ -365,7 +365,7 @@ final class SnapshotDownload extends AbstractBehavior<SnapshotDownload.Command> 
     return this;
   }
 
-  /** Stops repeating until the edge asks for more. */
+  /** Stops retrying until the edge requests the next page. */
   private void awaitDemand() {
     progressAtRest = progress.get();
     timers.cancel(Retry.class);

@@ -78,7 +78,7 @@ public record Submission(
     return onOutcome(outcome -> complete(mapping.apply(outcome)));
   }
 
-  /** A part for an {@link OutcomeCollector}, which can't split it further. */
+  /** A part for an {@link OutcomeCollector}, which can't handle a {@link Pacing#SPLIT} refusal. */
   public Submission part(Operation part, Consumer<Outcome> whenPartDone) {
     return with(part).with(pacing.delaysWrites() ? Pacing.ORDERED : pacing).onOutcome(whenPartDone);
   }

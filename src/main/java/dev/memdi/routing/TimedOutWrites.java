@@ -8,7 +8,7 @@ import java.util.function.Predicate;
 
 /**
  * Keeps large writes in the {@link WriteBudget} after their timeout, until their shard answers. The
- * log and the store still work on them, so a short timeout must not admit further ones.
+ * log and the store still hold them, so short timeouts would otherwise bypass the budget.
  */
 final class TimedOutWrites {
   /** After this time without an answer, a write counts as lost. */

@@ -31,10 +31,10 @@ import org.jspecify.annotations.Nullable;
  * The blocking calls of a {@link ShardSession}. A call is a series of ordinary attempts, and waits
  * between them in a queue for each of its keys.
  *
- * <p>A queue knows a revision at which its key had nothing, and the last one that may have changed
- * that. While the latter is higher, the queue is <i>awake</i>, and its first calls make attempts.
- * Otherwise {@link KeyPolls} asks the leader for the next change. So no change is missed, in
- * whatever order answers arrive.
+ * <p>A queue tracks a revision at which its key was empty, and the last revision that may have
+ * changed the key. While the latter is higher, the queue is <i>awake</i>, and its first calls make
+ * attempts. Otherwise {@link KeyPolls} asks the leader for the next change. So no change is missed,
+ * in whatever order answers arrive.
  *
  * <p>Calls with keys in several shards wait in the session of shard 0, whose coordinator runs their
  * attempts. The revisions of a queue are always those of its key's shard.
@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
 final class WaitingCalls {
   /** The services of the session. */
   interface Host {
-    /** Has {@link #advance} called, and then the pending requests sent. */
+    /** Schedules a call of {@link #advance}, after which the session sends its pending requests. */
     void flushSoon();
 
     void sendWaiting();
@@ -65,7 +65,7 @@ final class WaitingCalls {
     ReplyValue.@Nullable Blocked blocked; // by the last attempt that found nothing
     @Nullable Assurance assurance; // of that attempt
     @Nullable PendingOperation attempt; // in flight
-    boolean busy; // with an attempt, or with the pause after one
+    boolean busy; // an attempt is in flight, or the waiter backs off after one
     boolean stalled; // one of its shards does not answer, so others need not wait for it
 
     Waiter(BlockingCall call, long sinceNanos) {
@@ -78,11 +78,11 @@ final class WaitingCalls {
     final Key key;
     final Object kind;
     final SequencedSet<Waiter> waiters = new LinkedHashSet<>(2);
-    final List<Waiter> untried = new ArrayList<>(); // they arrived while it was awake
+    final List<Waiter> untried = new ArrayList<>(); // arrived while the queue was awake
     long empty = -1; // until an attempt has found nothing; a new replica is at revision 0
     long changed = -1;
     boolean tried; // an attempt has found nothing, if only at an unknown revision
-    int served; // since it woke up; so many attempts may be in flight
+    int served; // calls served since it woke up, which bounds the attempts in flight
 
     Queue(Key key, Object kind) {
       this.key = key;
@@ -106,7 +106,7 @@ final class WaitingCalls {
   private final Map<BlockingCall, Waiter> waiters = new LinkedHashMap<>();
   private final Map<Key, Map<Object, Queue>> queues = new LinkedHashMap<>();
   private final SequencedSet<Queue> touched = new LinkedHashSet<>();
-  private @Nullable KeyShards shards; // from the first call over several shards on
+  private @Nullable KeyShards shards; // null until a call spans several shards
 
   /**
    * @param waiting counts the calls that have found nothing
@@ -146,7 +146,7 @@ final class WaitingCalls {
     }
   }
 
-  /** Ends a call that was asked to, as soon as it is certain that it has taken nothing. */
+  /** Ends a cancelled or timed-out call, once it is certain that the call has popped nothing. */
   void end(BlockingCall call) {
     Waiter waiter = waiters.get(call);
     if (waiter == null) {
@@ -158,7 +158,7 @@ final class WaitingCalls {
       return;
     }
     if (waiter.blocked == null) {
-      host.sendWaiting(); // a client that has closed its output gets what is there
+      host.sendWaiting(); // a client that has half-closed still gets an available element
       if (call.shards() != null && clock.nanos() - waiter.sinceNanos < PAUSE.toNanos()) {
         host.schedule(call, PAUSE, () -> end(call)); // the withdrawal would overtake the attempt
         return;
@@ -185,9 +185,9 @@ final class WaitingCalls {
   }
 
   /**
-   * Sends an attempt right behind a write of this node that may feed it. Both are then mostly in
-   * one log entry. That saves the consumer a round, and the writer's next command can't overtake
-   * it.
+   * Sends a waiter's attempt directly after a write of this node that may add to its key. Both then
+   * usually share a log entry. That saves the consumer a round trip, and the writer's next command
+   * can't overtake the attempt.
    */
   void follow(Operation operation) {
     if (queues.isEmpty()) {
@@ -225,7 +225,7 @@ final class WaitingCalls {
       return !(step instanceof Step.Call call)
           || DataCommands.of(call.call().words()).has(DataCommand.Trait.DENYOOM);
     } catch (CommandException unknown) {
-      return false; // an embedding program may submit any words, and the shard refuses them
+      return false; // an embedding application may submit unknown commands; the shard refuses them
     }
   }
 
@@ -241,7 +241,7 @@ final class WaitingCalls {
     }
   }
 
-  /** Starts the attempts that are due, and asks for the changes of keys that have nothing. */
+  /** Starts the attempts that are due, and polls the empty keys for changes. */
   void advance() {
     while (!touched.isEmpty()) {
       Queue queue = touched.removeFirst();
@@ -329,7 +329,7 @@ final class WaitingCalls {
     }
   }
 
-  /** While a shard is silent, a coordinator also refuses other requests of its queue as late. */
+  /** Whether a refusal suggests an unresponsive shard, which also delays a coordinator's queue. */
   private static boolean stalls(Waiter waiter, Refusal refusal) {
     return refusal instanceof Refusal.Unavailable
         ? !refusal.equals(BlockingCall.CANCELLED)

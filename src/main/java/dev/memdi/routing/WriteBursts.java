@@ -22,7 +22,7 @@ import java.util.function.Supplier;
 final class WriteBursts {
   /** Writes that are sent in one message. */
   record WriteBurst(long number, Supplier<Burst> encoding, int bytes, List<Long> ackLeader) {
-    /** Encodes a large write, so call it only once. */
+    /** Returns the burst. Call it only once, since each call encodes a large write again. */
     Burst burst() {
       return encoding.get();
     }
@@ -54,7 +54,7 @@ final class WriteBursts {
     this.numbers = numbers;
   }
 
-  /** The waiting ones of {@code writes}, in as few bursts as the size limit allows. */
+  /** Encodes the due writes in as few bursts as the size limit allows, and marks them as sent. */
   List<WriteBurst> of(Map<Long, PendingOperation> writes, long allowance, long now) {
     Map<Long, Group> groups = new LinkedHashMap<>();
     long floor = 0;
@@ -144,9 +144,9 @@ final class WriteBursts {
   }
 
   /**
-   * The leader can answer a write before it is committed only if the result is known without
-   * applying it. And only if it is sent the first time, since a repeated write may be in the log
-   * twice. Only the shard knows whether a client has sent it before.
+   * Whether the leader may acknowledge a write before its commit. The result must be known without
+   * applying the write. It must also be the first attempt, since a retry may be a duplicate in the
+   * log. For a write that a client has numbered, only the shard can tell.
    */
   private static boolean mayAckByLeader(PendingOperation pending) {
     return pending.request().ack() == Ack.LEADER

@@ -1,9 +1,10 @@
 /**
- * Takes each request to the leader of its shard, and repeats it until it is answered or times out.
+ * Takes each request to the leader of its shard, and retries it until it is answered or times out.
  *
  * <pre>
  *   edge ─► GuardedRouter ─► ShardRouter ─► ShardSession ─► Replicator of the leader
- *           sizes, rights    key → shard    numbers, batches, retries
+ *           permissions,     key → shard    numbers, batches, retries
+ *           sizes
  * </pre>
  *
  * <p>A {@link dev.memdi.routing.CreatedRouter} stands before the {@code ShardRouter} of a keyspace

@@ -45,12 +45,12 @@ import org.jspecify.annotations.Nullable;
  * <p>Adjacent commands for a coordinator are one operation. It begins when the commands before it
  * are done, and those after it wait for it.
  *
- * <p>A batch of a {@link PipelineOrder} goes in {@link PipelineRounds} instead.
+ * <p>A batch of a {@link PipelineOrder} runs in {@link PipelineRounds} instead.
  *
  * <p>An operation has no effect if it is over a limit, or if its answer is too large for the memory
- * of clients. Its commands are then deferred, and sent again in their order, a few at a time. So no
- * command fails because of its neighbours. A pipeline pauses before each further round, so that the
- * client can take its replies.
+ * of clients. Its commands are then deferred, and retried in order, a few at a time. So no command
+ * fails because of its neighbours. A pipeline pauses before each further round, so that the client
+ * can read its replies.
  */
 public final class CommandBatch {
   /**
@@ -75,12 +75,12 @@ public final class CommandBatch {
       return locally.test(shard) ? Consistency.LOCAL : consistency;
     }
 
-    /** The steps for a coordinator. An earlier release fails at revisions beside a report. */
+    /** Wraps steps for a coordinator. Earlier releases can't combine revisions with a report. */
     public Operation.Exec exec(Operation.Steps steps, Router router) {
       return new Operation.Exec(steps, needsRevisions && router.has(Feature.SCRIPT_TRACES));
     }
 
-    /** A request of the client. As in Redis, it waits for its turn under overload. */
+    /** Builds a request of the client. As in Redis, it queues under overload instead of failing. */
     public Request request(Operation operation, Consistency read) {
       return new Request(operation, ack, read, timeout).patiently();
     }
@@ -113,7 +113,7 @@ public final class CommandBatch {
       return List.of(chosen);
     }
 
-    /** Whether it has steps of a later command than that of this step. */
+    /** Whether the group has a step of a command that follows the command of {@code step}. */
     boolean reachesBeyond(int step) {
       return numbers[size - 1] >= endOf(commandOf(step));
     }
@@ -141,8 +141,8 @@ public final class CommandBatch {
   private Runnable whenDone = () -> {};
   private boolean pauses;
   private boolean overflowed; // an operation of this round was deferred
-  private boolean abandoned; // during a pause: later writes must not run without the dropped ones
-  private int window; // the commands of a round of deferred steps
+  private boolean abandoned; // a client pause has dropped commands, so later ones must not run
+  private int window; // the maximum number of commands in a round
   private int answered; // the first step without an outcome, between two rounds
   private int forgotten; // steps
 
@@ -241,7 +241,7 @@ public final class CommandBatch {
     return answered < steps.size();
   }
 
-  /** Whether a write is left, at a pause. */
+  /** Whether a write has no outcome yet. Valid only while the batch is paused. */
   public boolean mayStillWrite() {
     return IntStream.range(answered, steps.size())
         .anyMatch(step -> outcomes[step] == null && !isRead(steps.get(step)));
@@ -454,7 +454,7 @@ public final class CommandBatch {
       onOutcome(group, new Outcome.Refused(Freeze.PAUSED));
       return;
     }
-    // only the first command waits for room, since later replies would be held behind it
+    // only the first command waits for a reservation: later replies would be held behind it
     boolean divisible = pauses && commands > 1 && group.reachesBeyond(answered);
     // the next round must not overtake a set that only the leader has
     Ack ack =
@@ -536,7 +536,7 @@ public final class CommandBatch {
 
   private void onFailure(PipelineRounds plan, ShardSteps group, Outcome outcome) {
     if (plan.failed(Objects.requireNonNull(round), group.shard, outcome)) {
-      return; // its commands are sent again
+      return; // its commands are retried
     }
     for (int i = 0; i < group.size; i++) {
       int step = group.numbers[i];

@@ -25,7 +25,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** Submits a Redis command for an edge that gets its words, such as HTTP. */
+/** Submits a Redis command for an edge that receives it as a list of arguments, such as HTTP. */
 public final class CommandSubmission {
   /**
    * The client that receives the reply.

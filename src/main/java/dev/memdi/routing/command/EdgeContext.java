@@ -25,7 +25,7 @@ public interface EdgeContext extends CommandContext {
 
   /**
    * The steps of a command in this keyspace, and its reply. Throws {@link CommandException}. The
-   * caller has checked the number of words.
+   * caller has checked the number of arguments.
    */
   default StepPlan plan(DataCommand command, List<Bytes> words) {
     if (command.action() instanceof Planner planner && planner.sendsSteps(this)) {
@@ -62,7 +62,7 @@ public interface EdgeContext extends CommandContext {
     return router().has(feature);
   }
 
-  /** An earlier release is no passing trouble, so clients get no code on which they retry. */
+  /** Refuses a missing feature with an error that clients do not retry: it is not transient. */
   @Override
   default void require(Feature feature) {
     if (!has(feature)) {

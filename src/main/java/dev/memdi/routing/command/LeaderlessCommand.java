@@ -28,7 +28,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** One command in a keyspace without leaders, whose shards take steps but no words. */
+/** One command in a leaderless keyspace, whose partitions execute only planned steps. */
 record LeaderlessCommand(Router router, List<Key> keys, long epochMillis, long seed)
     implements EdgeContext {
 

@@ -11,14 +11,14 @@ import org.apache.pekko.actor.typed.Extension;
 import org.apache.pekko.actor.typed.ExtensionId;
 
 /**
- * The cursors that the connections and the scripts of one node use. Every node has a copy of all
- * cursors, so a script never has to ask, and no cursor dies with a node.
+ * The scan cursors of a node's connections and scripts. Cursors are replicated to every node, so a
+ * script needs no remote lookup, and a cursor survives the failure of its node.
  */
 public record NodeCursors(Cursors cursors) implements Extension {
   /** Holds about 30,000 cursors with short names. */
   private static final int BYTES = 4 << 20;
 
-  /** The positions are sent. */
+  /** The indexes in this list are part of the wire format. */
   private static final List<Cursors.Cache> CACHES =
       List.of(Cursors.Cache.KEYS, Cursors.Cache.ELEMENTS, Cursors.Cache.USED);
 

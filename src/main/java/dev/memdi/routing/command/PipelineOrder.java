@@ -10,9 +10,9 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Makes the batches of one connection, whose commands take effect in their order. After the
- * coordinator of shard 0 has failed a batch, later ones avoid it until it answers again. So an
- * outage of other shards than their own costs them one timeout. Thread-safe.
+ * Creates the batches of one connection, whose commands take effect in order. After the coordinator
+ * of shard 0 has failed a batch, later batches avoid it until it answers again. So the outage of an
+ * unrelated shard costs the connection only one timeout. Thread-safe.
  */
 public final class PipelineOrder {
   private static final Operation NOTHING =

@@ -32,13 +32,13 @@ import org.jspecify.annotations.Nullable;
  * </ul>
  */
 final class PipelineRounds {
-  /** In place of a shard: one operation over several. */
+  /** A pseudo shard number: the round is one atomic operation over several shards. */
   static final int COORDINATOR = -1;
 
-  /** In place of a shard: one operation for each, in any order. */
+  /** A pseudo shard number: the round has one operation for each shard, in any order. */
   static final int EACH_SHARD = -2;
 
-  /** A coordinator takes three rounds too, and more log entries. */
+  /** Up to this many write rounds are cheaper than a coordinator, which also takes three. */
   private static final int MOST_WRITE_ROUNDS = 3;
 
   private static final Outcome AFTER_UNKNOWN =
@@ -64,7 +64,7 @@ final class PipelineRounds {
   private boolean unknown; // a write may still take effect
   private boolean mustProbe;
   private @Nullable Outcome @Nullable [] unavailable; // by shard, after the first such refusal
-  private @Nullable Outcome ofCoordinator; // the same
+  private @Nullable Outcome ofCoordinator; // set once a coordinator was unavailable
 
   PipelineRounds(Router router, CommandBatch.Options options, PipelineOrder order) {
     this.router = router;
@@ -93,7 +93,7 @@ final class PipelineRounds {
     reads[count++] = onlyReads;
   }
 
-  /** Only a shard knows how often its keys are used, and it reports that only to a read. */
+  /** Whether a command uses a key's LRU or LFU data, which a coordinator does not have. */
   private static boolean concernsUseOfKey(List<Bytes> words) {
     DataCommand command = DataCommands.of(words);
     return command.action() instanceof DataCommand.AsksLeader
@@ -163,7 +163,7 @@ final class PipelineRounds {
         .anyMatch(shard -> options.consistencyOf(shard) == Consistency.LOCAL);
   }
 
-  /** Notes an outcome that is not done. Returns whether the commands must be sent again. */
+  /** Records a refused or unknown outcome. Returns whether the commands must be retried. */
   synchronized boolean failed(Round round, int place, Outcome outcome) {
     boolean silent =
         outcome instanceof Outcome.Refused(Refusal.Unavailable why) && !FeatureCheck.isOfLevel(why);
@@ -196,7 +196,7 @@ final class PipelineRounds {
     return mustProbe;
   }
 
-  /** Asks all shards at once whether they answer. Otherwise each would cost a timeout in turn. */
+  /** Probes all shards in parallel. Otherwise each unavailable shard would add a full timeout. */
   void probe(Runnable whenDone) {
     mustProbe = false;
     @Nullable Outcome[] found = Objects.requireNonNull(unavailable);

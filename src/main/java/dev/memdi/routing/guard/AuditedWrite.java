@@ -35,7 +35,7 @@ record AuditedWrite(
   @Override
   public void accept(Outcome outcome) {
     if (Allowance.excess(outcome) != null) {
-      whenDone.accept(outcome); // the edge sends its commands again
+      whenDone.accept(outcome); // the edge retries its commands
       return;
     }
     Outcome answer = outcome;

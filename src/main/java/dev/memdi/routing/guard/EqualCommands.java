@@ -15,8 +15,8 @@ import java.util.Locale;
 import java.util.stream.Stream;
 
 /**
- * Names the Redis commands that do the same as an operation. So the rights to commands also hold
- * for HTTP, gRPC and the Java client, whose requests name no command.
+ * Maps an operation to the equivalent Redis commands. So command permissions also apply to HTTP,
+ * gRPC and the Java client, whose requests name no command.
  */
 final class EqualCommands {
   private EqualCommands() {}
@@ -68,7 +68,7 @@ final class EqualCommands {
     };
   }
 
-  /** Words that are no command fail where they run. */
+  /** An unknown command needs no permission, since its execution fails anyway. */
   private static Stream<String> ofWords(List<Bytes> words) {
     DataCommand command = words.isEmpty() ? null : DataCommands.find(words);
     return command == null ? Stream.empty() : Stream.of(command.name());

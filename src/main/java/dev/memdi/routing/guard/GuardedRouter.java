@@ -51,7 +51,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A router that does only what its caller may do, within the limits of keys and values ({@link
+ * A router that enforces its caller's permissions, and the size limits of keys and values ({@link
  * SizeCheck}). Scans, counts and watches are narrowed to the keys that the caller may read.
  *
  * <p>It does not extend {@link dev.memdi.routing.ForwardingRouter}: a new method of {@link Router}
@@ -99,13 +99,13 @@ public final class GuardedRouter implements NodeRouter {
 
   /**
    * Returns a guard for the steps of Redis commands, whose names the edge has checked. A command
-   * may take the steps of another: the right to {@code SETEX} needs none to {@code SET}.
+   * may use the steps of another: {@code SETEX} needs no permission for {@code SET}.
    */
   public GuardedRouter ofCheckedCommands() {
     return new GuardedRouter(router, caller, audit, limits, allDatabases, false);
   }
 
-  /** The refusal of an operation that equals a command which the caller may not run. */
+  /** Refuses an operation if the caller may not run the equivalent Redis command. */
   private @Nullable Refusal forbidden(KeyRights rights, Operation operation) {
     return checksCommands ? deniedCommand(rights, operation) : null;
   }
@@ -124,7 +124,7 @@ public final class GuardedRouter implements NodeRouter {
     return Refusal.Invalid.denied(rights.user().lacksCommand(denied));
   }
 
-  /** Watches and copies show values, as {@code GET} does. */
+  /** Watches and replica reads reveal values, so they need the permission for {@code GET}. */
   private boolean seesValues(KeyRights rights) {
     return !checksCommands || rights.user().grants().commands().allow("get");
   }
@@ -140,7 +140,7 @@ public final class GuardedRouter implements NodeRouter {
         : Database.refuseSpelled(operation).orElse(null);
   }
 
-  /** The caller's present rights. The list of users may change at any time. */
+  /** The caller's current permissions. The list of users may change at any time. */
   @SuppressWarnings("ReferenceEquality") // fast, and a needless change does no harm
   private KeyRights rights() {
     KeyRights known = last;
@@ -224,7 +224,7 @@ public final class GuardedRouter implements NodeRouter {
     return rights.write().flushable(rights.read());
   }
 
-  /** Takes the outcome of a flush that begins now, for the audit log. */
+  /** Returns a callback that writes the outcome of a flush, which begins now, to the audit log. */
   public Consumer<AuditLog.Outcome> auditOfFlush(String command, int database) {
     Caller now = caller.asOfNow();
     String target =
@@ -276,7 +276,7 @@ public final class GuardedRouter implements NodeRouter {
     router.block(call);
   }
 
-  /** It needs no right: only a pop that was allowed has taken elements. */
+  /** Needs no permission, since the pop itself was already authorized. */
   @Override
   public void report(List<Popped> pops, Delivery delivery) {
     router.report(pops, delivery);
@@ -357,10 +357,10 @@ public final class GuardedRouter implements NodeRouter {
     PrefixMatcher readable = rights.readable();
     return read -> {
       if (read instanceof Operation.Get get && readable.matches(Database.name(get.key()))) {
-        return glance.read(read); // most reads by far
+        return glance.read(read); // fast path for most reads
       }
       if (!rights.narrow(read).isEmpty()) {
-        return null; // submit does that
+        return null; // only submit can narrow a scan
       }
       Optional<Refusal> refusal = refusal(rights, rights.refuse(read));
       return refusal.isPresent() ? new Outcome.Refused(refusal.get()) : glance.read(read);
@@ -512,7 +512,7 @@ public final class GuardedRouter implements NodeRouter {
         whenRefused);
   }
 
-  /** The log holds all keys too. Only denials are audited, since an archiver asks without pause. */
+  /** The log holds all keys too. Only denials are audited, since an archiver polls continuously. */
   @Override
   public void readLog(
       int shard, long reader, LogPosition after, int maxBytes, Consumer<LogPage> whenDone) {

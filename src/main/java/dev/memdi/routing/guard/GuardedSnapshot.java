@@ -7,7 +7,7 @@ import dev.memdi.routing.ShardCopy;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
-/** A snapshot that ends when its reader loses the right to it. */
+/** A snapshot that closes when its reader loses the permission to read it. */
 final class GuardedSnapshot implements ShardCopy {
   private final ShardCopy copy;
   private final Caller caller;

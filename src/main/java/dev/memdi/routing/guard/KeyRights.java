@@ -20,8 +20,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The keys of one keyspace that a user may read and write, in each database alike. Each connection
- * has its own, so whatever grows with the user's rules belongs into {@link KeyPermissions}.
+ * A user's key permissions in one keyspace, which apply to all its databases. Each connection has
+ * an instance, so data that grows with the user's rules belongs in {@link KeyPermissions}.
  */
 record KeyRights(
     User user,
@@ -84,8 +84,8 @@ record KeyRights(
   }
 
   /**
-   * The reads that together find the keys that the user may read, in place of one that lists or
-   * counts keys; none for other operations.
+   * Splits a scan or a count into one read for each prefix that the user may read. Returns an empty
+   * list for other operations.
    */
   List<Operation> narrow(Operation operation) {
     return switch (operation) {
@@ -136,7 +136,7 @@ record KeyRights(
     ScriptCommand.Kind kind = ScriptCommand.kindOf(script);
     if (kind == ScriptCommand.Kind.MANAGES) {
       if (user.grants().commands().areStated()) {
-        return null; // as in Redis, a stated right to such a command is enough
+        return null; // as in Redis, an explicit permission for the command is enough
       }
       Denial denial = at(ALL, Use.WRITE);
       return denial != null ? denial : at(ALL, Use.READ);

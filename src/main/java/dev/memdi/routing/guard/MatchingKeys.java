@@ -12,8 +12,8 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * Lists or counts only the keys that a user's patterns match. It reads on until it has found one,
- * because a page that ends with another key would reveal that key.
+ * Lists or counts only the keys that a user's patterns match. It reads pages until it finds a
+ * match, because a page that ends with a forbidden key would reveal that key.
  */
 final class MatchingKeys {
   private static final int PAGE = 1_000;

@@ -9,7 +9,7 @@ import dev.memdi.command.ScriptReport;
 import java.util.List;
 import java.util.Objects;
 
-/** Puts the caller's rights into each script of a request, whatever rights it came with. */
+/** Replaces the permissions in each script of a request with those of the caller. */
 final class ScriptGuard {
   private ScriptGuard() {}
 
@@ -19,8 +19,8 @@ final class ScriptGuard {
   }
 
   /**
-   * A client may retry a numbered write at any node, and gets the stored outcome there. An older
-   * node would not take the audit report out of it.
+   * Applies the permissions. While older nodes remain, a numbered write gets no audit report: its
+   * client may retry at such a node, which would return the stored outcome with the report in it.
    */
   static Operation withRights(Request request, KeyRights rights, int level) {
     Step.Script.Allowed allowed =

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Joins the plain sets that the connections of one event loop receive. Each shard gets one {@link
- * SetRun}, where it would get a request from each connection. Only the loop's thread may use it.
+ * SetRun}, instead of a request from each connection. Only the loop's thread may use it.
  */
 public final class SetRuns {
   /** A run of this size takes no further pipelines. */
@@ -111,7 +111,7 @@ public final class SetRuns {
     }
 
     /** Returns the bytes of the largest run that it has added to. */
-    @SuppressWarnings("ReferenceEquality") // pipelines have no value
+    @SuppressWarnings("ReferenceEquality") // pipelines are compared by identity
     int add(
         Bytes prefix, PlainSets sets, BooleanSupplier givesUp, Consumer<List<Outcome>> whenDone) {
       Pipeline pipeline = new Pipeline(sets, runs, givesUp, whenDone);
@@ -197,7 +197,7 @@ public final class SetRuns {
         return;
       }
       if (Freeze.isPaused(ofAll) && pipelines.size() > 1) {
-        submitEach(run.split()); // the other clients wait on
+        submitEach(run.split()); // the clients that have not left keep waiting
         return;
       }
       outcome = ofAll;

@@ -130,7 +130,7 @@ public final class SizeCheck {
     CollectionType type = alter.type();
     return switch (alter.edit()) {
       case ElementEdit.Put put -> elements(type, put.elements(), limits);
-      // Other parts, and the entries of a stream, join several words that each had the limit.
+      // Other parts, and the entries of a stream, join arguments that were limited separately.
       case ElementEdit.Restore restore ->
           restore.part() == 0 && type != CollectionType.STREAM
               ? elements(type, restore.elements(), limits)

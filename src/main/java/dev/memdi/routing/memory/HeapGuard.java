@@ -28,7 +28,7 @@ public final class HeapGuard {
 
   private static final double NEARLY_FULL = 0.9;
 
-  /** A concurrent collection leaves garbage, so it needs this level twice to close connections. */
+  /** A concurrent GC cycle leaves garbage, so two must exceed this share to close connections. */
   private static final double CRITICAL = 0.95;
 
   /**
@@ -43,7 +43,7 @@ public final class HeapGuard {
   /** If all connections hold a smaller share of the heap, closing them would not help. */
   private static final double NEGLIGIBLE = 0.02;
 
-  /** A node that refuses requests may allocate too little for a further collection. */
+  /** An older reading needs a new GC, which a node that refuses requests may never trigger. */
   private static final long FRESH_NANOS = Duration.ofSeconds(1).toNanos();
 
   private static final long LOG_INTERVAL_NANOS = Duration.ofMinutes(1).toNanos();
@@ -93,9 +93,9 @@ public final class HeapGuard {
   }
 
   /**
-   * Takes the heap's use after a collection of all generations.
+   * Records the heap usage after a collection of all generations.
    *
-   * @param complete whether it has stopped the process, and so removed all garbage
+   * @param complete whether it was a stop-the-world collection, and so removed all garbage
    */
   public synchronized void collected(long used, long max, boolean complete) {
     Reading before = nearlyFull;
@@ -113,8 +113,8 @@ public final class HeapGuard {
   }
 
   /**
-   * Takes a reading that may be mostly garbage. A low one shows that the heap has room, and a high
-   * one asks for a collection, and renews an earlier finding.
+   * Records an upper bound of the heap usage, which may be mostly garbage. A low value clears the
+   * nearly-full state. A high value requests a collection, and confirms that state if it is set.
    */
   public synchronized void bounded(long used, long max) {
     if (used > NEARLY_FULL * max) {

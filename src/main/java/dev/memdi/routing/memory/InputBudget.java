@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.AtomicLong;
 /**
  * Limits the memory for the requests of all connections together, in all protocols. With a limit
  * for each connection alone, many large requests at once could exhaust the heap of every node, and
- * so end a keyspace in memory. Thread-safe.
+ * so lose the data of an in-memory keyspace. Thread-safe.
  */
 public final class InputBudget {
   /** The input of one connection or call. */
@@ -42,8 +42,8 @@ public final class InputBudget {
     }
 
     /**
-     * Whether this input counts, and the other connections leave no room for it. The copies of a
-     * large request never keep out a pipeline of small ones.
+     * Whether this input must be refused because other connections have used up the budget. The
+     * copies of a large request never count against a pipeline of small requests.
      */
     public boolean isTooMuch() {
       long own = counted;
@@ -62,9 +62,9 @@ public final class InputBudget {
   private final WriteBudget writes;
 
   /**
-   * @param step less input does not count, and more counts in steps of this size. So small requests
-   *     seldom change the counter that all threads share, also in a long pipeline.
-   * @param writes the writes in flight, which share their room with the input
+   * @param step the granularity of counting; smaller input is not counted. So small requests seldom
+   *     change the counter that all threads share, also in a long pipeline.
+   * @param writes the writes in flight, which share their memory with the input
    */
   public InputBudget(long limit, long step, WriteBudget writes) {
     this.limit = limit;
@@ -77,8 +77,8 @@ public final class InputBudget {
   }
 
   /**
-   * Large writes take turns, so only the largest needs room for its copies. Those of other nodes'
-   * writes get room for two more.
+   * Whether the copies of large requests would exceed the heap. Reservations serialize large
+   * writes, so only the largest counts, with two more copies for the writes of other nodes.
    */
   private boolean lacksRoomForCopies(long others) {
     long inFlight = writes.inFlight();

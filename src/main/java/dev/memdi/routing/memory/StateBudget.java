@@ -14,7 +14,7 @@ public final class StateBudget {
   private static final Refusal FULL =
       new Refusal.Busy("the memory for the state of all connections (memdi.node.client-memory)");
 
-  /** Less state does not count, and more counts in steps of this size. */
+  /** The granularity of counting; smaller state is not counted. */
   private static final int STEP = 2 << 10;
 
   /** A user's connection may always retain this much, whatever others do. */

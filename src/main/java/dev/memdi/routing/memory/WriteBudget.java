@@ -22,7 +22,7 @@ public final class WriteBudget {
     this.room = room;
   }
 
-  /** Counts a further write if it fits. A lone one does: {@link MessageCopies} judges its size. */
+  /** Counts a write if it fits. A sole write always does: {@link MessageCopies} checks its size. */
   public synchronized boolean tryAcquire(long bytes) {
     long free = room.getAsLong();
     boolean fits =
@@ -43,7 +43,7 @@ public final class WriteBudget {
     return inFlight;
   }
 
-  /** The most heap that these writes take: not all of them are at their peak at once. */
+  /** Estimates the peak heap of the writes in flight, which do not all peak at once. */
   synchronized long copies() {
     return Math.min(MessageCopies.AT_ONCE * inFlight, room() * 3 / 4);
   }

@@ -17,7 +17,7 @@ import org.apache.pekko.actor.typed.DispatcherSelector;
  * without a request, and after {@link #LONGEST}. Thread-safe.
  */
 final class LocalSnapshot implements ShardCopy {
-  /** The most that may be open at once: each may grow to the size of the partition. */
+  /** The maximum number of open snapshots, since each may grow to the size of the partition. */
   static final int MOST = 4;
 
   private static final Duration IDLE = Duration.ofSeconds(30);

@@ -17,11 +17,11 @@ import java.util.concurrent.atomic.AtomicLong;
 /**
  * Makes the requests of a leaderless keyspace that read large values wait for {@link ClientMemory}.
  * A partition refuses such a request before it asks other replicas. A large answer that it has not
- * foreseen is dropped here. Both are sent again when they have room.
+ * foreseen is dropped here. In both cases, the request is retried with a reservation.
  */
 public final class PacedRouter extends ForwardingRouter {
 
-  /** Stands for the number of unanswered reads, which nothing counts here. */
+  /** An estimate of the number of reads in flight, which this router does not count. */
   private static final int USUAL_READS = 8;
 
   private final AtomicLong waitingBytes = new AtomicLong();
@@ -63,7 +63,7 @@ public final class PacedRouter extends ForwardingRouter {
     }
   }
 
-  /** A write keeps its values while it waits, so only some large ones may. */
+  /** A waiting write retains its values, so large requests are refused once too many bytes wait. */
   private void reserveAndRetry(Submission submission, long size) {
     long own = OperationSize.of(submission.operation());
     if (waitingBytes.getAndAdd(own) > memory.limit() && own > ClientMemory.SMALL) {

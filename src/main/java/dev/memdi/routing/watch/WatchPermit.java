@@ -34,8 +34,8 @@ public final class WatchPermit {
   }
 
   /**
-   * Whether the caller could read the same keys at each call so far. Ask whenever a page arrives:
-   * one that was narrowed to other rights lacks changes, even if the first rights come back.
+   * Whether the caller's readable keys were the same at every call. Call it for each page: a page
+   * filtered by other permissions lacks changes, even if the original permissions are restored.
    */
   @SuppressWarnings("ReferenceEquality") // fast, and a needless comparison does no harm
   public boolean hasSameRights() {

@@ -1,4 +1,4 @@
-/** What the watches of all protocols share: resume tokens, polling the shards, and rights. */
+/** The shared parts of all protocols' watches: resume tokens, polling and permissions. */
 @NullMarked
 package dev.memdi.routing.watch;
 
