@@ -69,7 +69,7 @@ final class BackupBatch implements Batch {
         listener.fenced(epoch);
       }
       case null, default -> {
-        context.messenger().silent().add(shard);
+        context.messenger().unresponsive().add(shard);
         String why = "shard %d of the keyspace does not answer".formatted(shard);
         fail(new Refusal.Unavailable(why), listener);
       }

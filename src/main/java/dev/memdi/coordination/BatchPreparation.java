@@ -19,9 +19,10 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * The first phase of a batch. It runs the requests and locks their keys, until a run has read only
- * locked keys at their present revisions. A batch that touches only its home needs no lock, since
- * the commit checks the revisions.
+ * The first phase of an {@link ExecBatch}. It alternates between running the requests and locking
+ * their keys, until a run has read only locked keys at their current revisions. A batch that
+ * touches only its home commits optimistically: it takes no lock, and the commit checks the
+ * revisions.
  */
 final class BatchPreparation {
   /** How the phase ends. */
@@ -40,18 +41,18 @@ final class BatchPreparation {
   private final boolean locksHome;
   private final BatchTime time;
   private final MissedRows missed;
-  private final long fetchedBytes; // the most for one shard
+  private final long fetchedBytes; // per shard
   private final boolean asksRanks;
   private final SortedMap<Integer, BatchShard> shards = new TreeMap<>();
-  private final Set<Integer> asked = new TreeSet<>(); // shards that may hold a lock or be silent
+  private final Set<Integer> participants = new TreeSet<>(); // sent a lock, or timed out
   private List<WaitingExec> requests;
   private Consumer<End> whenDone = _ -> {};
   private int lockRounds;
-  private boolean isLong; // a run was costly, so the batch does not give way to a long command
-  private boolean hasManyKeys; // so that their locks are too much work for the event loop
+  private boolean isLong; // too costly to rerun, so it waits out a shard's long command
+  private boolean hasManyKeys; // too many to handle their locks on the event loop
   private int unanswered;
   private Optional<End> failure = Optional.empty();
-  private boolean metChanges;
+  private boolean conflicted;
   private boolean leftLoop;
 
   /**
@@ -79,16 +80,16 @@ final class BatchPreparation {
   }
 
   /** The shards that need a release. */
-  Set<Integer> asked() {
-    return asked;
+  Set<Integer> participants() {
+    return participants;
   }
 
   /** Whether other writes have changed keys between a run and its lock. */
-  boolean metChanges() {
-    return metChanges;
+  boolean conflicted() {
+    return conflicted;
   }
 
-  /** Whether a run was begun on an event loop in vain. */
+  /** Whether a run started on the event loop, and had to restart on another thread. */
   boolean leftLoop() {
     return leftLoop;
   }
@@ -101,7 +102,7 @@ final class BatchPreparation {
       run.limitToLoop();
       List<WaitingExec> staying =
           run.lacksDeclaredKeys(requests) ? requests : run.execute(requests);
-      leftLoop = run.isSpoiled() || run.lacksData();
+      leftLoop = run.mustDiscard() || run.lacksData();
       if (!leftLoop) {
         requests = staying;
         afterRun(run);
@@ -111,7 +112,7 @@ final class BatchPreparation {
     run();
   }
 
-  /** Ends a run that waits for rows. Any thread may call it. */
+  /** Cancels a run that is suspended for a fetch. Any thread may call it. */
   void abandon() {
     missed.abandon();
   }
@@ -133,7 +134,7 @@ final class BatchPreparation {
     context.host().offLoop(this::runOffLoop);
   }
 
-  /** Tells a shard that the batch still works. A lock that comes after its end has no effect. */
+  /** Sends a shard a keep-alive for its lock. The shard ignores it if the batch has ended. */
   private void renewLock(int shard) {
     var empty = TransactionCodec.operation(new CommitMessage.Lock(id, List.of(), false));
     context.host().submit(shard, empty, CoordinatorLimits.LOCK_TIMEOUT, _ -> {});
@@ -142,7 +143,7 @@ final class BatchPreparation {
   private void runOffLoop() {
     BatchRun run = new BatchRun(context, this::shard, time, room());
     if (run.lacksDeclaredKeys(requests)) {
-      loadAndRepeat();
+      fetchAndRerun();
     } else {
       missed.begin(() -> requests = run.execute(requests), requests.size());
       advance(run);
@@ -155,10 +156,10 @@ final class BatchPreparation {
     if (!ended) {
       load(() -> context.host().offLoop(() -> advance(run)));
     } else if (missed.isAbandoned()) {
-      return; // its run may be cut short
+      return; // the run may be incomplete
     } else if (shards.values().stream().anyMatch(BatchShard::lacksData)) {
-      loadAndRepeat();
-    } else if (run.isSpoiled()) {
+      fetchAndRerun();
+    } else if (run.mustDiscard()) {
       runOffLoop();
     } else {
       afterRun(run);
@@ -169,7 +170,7 @@ final class BatchPreparation {
     Map<Integer, Map<Key, Long>> read = run.table().revisions();
     if (requests.isEmpty()) {
       whenDone.accept(new Aborted());
-    } else if (asked.isEmpty()
+    } else if (participants.isEmpty()
         && !locksHome
         && !isLong // a rejected commit would cost two more runs, and a lock at most one
         && !run.table().wasListed()
@@ -198,8 +199,8 @@ final class BatchPreparation {
     return WriteBounds.Room.FREE;
   }
 
-  private void loadAndRepeat() {
-    missed.repeated();
+  private void fetchAndRerun() {
+    missed.restarted();
     load(this::run);
   }
 
@@ -208,7 +209,7 @@ final class BatchPreparation {
     unanswered = lacking.size();
     for (BatchShard shard : lacking) {
       shard.load(
-          context.messenger().stretch(timeout()),
+          context.messenger().adaptTimeout(timeout()),
           isLong,
           context
               .messenger()
@@ -221,7 +222,7 @@ final class BatchPreparation {
     }
   }
 
-  /** The run agrees with all locks so far. */
+  /** Locks the remaining keys of a run that is valid under the locks so far, or ends the phase. */
   private void lockOrEnd(BatchRun run) {
     boolean whole = run.table().wasListed() || lockRounds + 1 >= CoordinatorLimits.LAST_LOCK_ROUND;
     SortedMap<Integer, CommitMessage.Lock> locks = new TreeMap<>();
@@ -239,7 +240,7 @@ final class BatchPreparation {
     }
     for (int number = 0; whole && number < context.shards(); number++) {
       if (context.mayUse(number)
-          && !context.messenger().silent().contains(number)
+          && !context.messenger().unresponsive().contains(number)
           && !shard(number).isWhole()) {
         locks.putIfAbsent(number, new CommitMessage.Lock(id, List.of(), true));
       }
@@ -253,7 +254,10 @@ final class BatchPreparation {
     locks.forEach((number, lock) -> lock(shard(number), lock, () -> validate(run)));
   }
 
-  /** An empty lock shows that a shard's log has reached the deadlines that the run saw pass. */
+  /**
+   * Ends the phase when each shard's clock has passed the deadlines of the keys that the run
+   * treated as expired. An empty lock reads that clock through the shard's log.
+   */
   private void endWhenExpired(BatchRun run) {
     SortedMap<Integer, Long> lagging = time.lagging(run.table());
     if (lagging.isEmpty()) {
@@ -273,8 +277,8 @@ final class BatchPreparation {
   }
 
   private void lock(BatchShard shard, CommitMessage.Lock lock, Runnable whenAllReplied) {
-    if (asked.add(shard.number)) {
-      List<Integer> locked = List.copyOf(asked);
+    if (participants.add(shard.number)) {
+      List<Integer> locked = List.copyOf(participants);
       context.host().duringLongWork(() -> locked.forEach(this::renewLock));
     }
     long sentAt = context.host().millis();
@@ -313,7 +317,7 @@ final class BatchPreparation {
     for (Map.Entry<Integer, Map<Key, Long>> read : run.table().revisions().entrySet()) {
       BatchShard shard = shard(read.getKey());
       if (shard.differsFrom(read.getValue()) && context.rules().runsAgainAfterChange()) {
-        metChanges = true;
+        conflicted = true;
         valid = false;
       }
       valid &= !run.table().wasListed() || run.sawWhole(shard.number);
@@ -331,8 +335,8 @@ final class BatchPreparation {
   }
 
   private void noAnswerFrom(int shard) {
-    asked.add(shard);
-    context.messenger().silent().add(shard);
+    participants.add(shard);
+    context.messenger().unresponsive().add(shard);
     failure = failure.or(() -> Optional.of(new Aborted()));
   }
 

@@ -30,7 +30,7 @@ import java.util.TreeMap;
 import java.util.function.IntFunction;
 import org.jspecify.annotations.Nullable;
 
-/** One run of a batch's requests on copies of the shards, and what it has read and written. */
+/** One speculative execution of a batch on snapshots of the shards, with its reads and writes. */
 final class BatchRun implements MergedTable.Shards {
   /** The size of an answer in a commit, besides its result. */
   private static final int ANSWER_BYTES = 64;
@@ -41,25 +41,24 @@ final class BatchRun implements MergedTable.Shards {
   private final long startMillis;
   private final MergedTable table = new MergedTable(this);
   private final BatchExecutor executor;
-  private final Map<Integer, Table> copies = new HashMap<>();
-  private final List<BatchShard> fetching = new ArrayList<>(); // those without a copy in the heap
+  private final Map<Integer, Table> snapshots = new HashMap<>();
+  private final List<BatchShard> fetching = new ArrayList<>(); // shards not read from the heap
   private final Map<Integer, Long> times = new HashMap<>();
-  private final Set<Integer> wholeShards = new HashSet<>(); // locked whole before they were copied
-  private final Set<Integer> declared =
-      new HashSet<>(); // the shards of the keys that requests name
+  private final Set<Integer> wholeShards = new HashSet<>(); // locked before their snapshot
+  private final Set<Integer> declared = new HashSet<>(); // shards of the declared keys
   private final List<BatchAnswer> answers = new ArrayList<>();
   private final List<WaitingExec> answered = new ArrayList<>();
   private final WriteBounds.Room room;
-  private Optional<Integer> unusable = Optional.empty(); // a shard that the current request needs
+  private Optional<Integer> unusable = Optional.empty(); // a shard that the request can't use
   private final List<BatchAnswer> unlogged = new ArrayList<>();
   private WriteBounds bounds = WriteBounds.WIDEST; // of the current request
   private boolean allowsLargeData;
   private long sentAtStart; // of the current request
   private long heapAtStart;
-  private Optional<Refusal> stoppedBy = Optional.empty(); // its changes are undone by then
+  private Optional<Refusal> stoppedBy = Optional.empty(); // outlives the request's rollback
   private long answerBytes;
   private OptionalLong moment = OptionalLong.empty();
-  private boolean spoiled;
+  private boolean mustDiscard;
   private boolean onLoop;
 
   BatchRun(
@@ -82,7 +81,7 @@ final class BatchRun implements MergedTable.Shards {
    */
   List<WaitingExec> execute(List<WaitingExec> requests) {
     for (WaitingExec request : requests) {
-      if ((onLoop && spoiled)
+      if ((onLoop && mustDiscard)
           || (!answered.isEmpty() && isFull(startMillis - requests.getFirst().arrivedMillis))) {
         break;
       }
@@ -95,13 +94,15 @@ final class BatchRun implements MergedTable.Shards {
     return answered;
   }
 
-  /** Makes it a run for an event loop. It is spoiled if it needs many steps or other shards. */
+  /**
+   * Restricts the run to an event loop's budget and to the home. It is discarded if it needs more.
+   */
   void limitToLoop() {
     onLoop = true;
     executor.limitToLoop(CoordinatorLimits.LOOP_STEPS);
   }
 
-  /** Comes before {@link #execute}. It saves a run, since these keys would be missed anyway. */
+  /** Whether declared keys must be fetched. Checking before {@link #execute} saves a rerun. */
   boolean lacksDeclaredKeys(List<WaitingExec> requests) {
     for (WaitingExec request : requests) {
       for (Key key : request.refusal.isEmpty() ? request.exec.keys() : List.<Key>of()) {
@@ -138,29 +139,29 @@ final class BatchRun implements MergedTable.Shards {
     if (request.mustNotWrite) {
       executor.nextMustNotWrite(request::scriptMayWrite);
     }
-    Outcome outcome = executor.execute(request.exec.steps(), presentBounds(), request.allowance);
+    Outcome outcome = executor.execute(request.exec.steps(), currentBounds(), request.allowance);
     long size = SizeEstimate.of(outcome);
-    // A read may run again, so no log needs to keep its answer.
+    // A retry can run a read again, so its large answer need not be logged.
     boolean logs =
         size <= context.limits().batchBytes()
             || !request.onlyReads()
             || (request.exec.needsRevisions() && PendingRevisions.areIn(outcome));
-    if (request.refusal.isPresent() // by a pause
+    if (request.refusal.isPresent() // a script may write while writes are paused
         || (onLoop && (unusable.isPresent() || outcome instanceof Outcome.Refused))) {
-      spoiled = true;
+      mustDiscard = true;
       return;
     }
     if (unusable.isPresent() && context.mayUse(unusable.get())) {
       request.awaited = unusable;
-      spoiled = true;
+      mustDiscard = true;
       return;
     }
-    if (unusable.isPresent() && !lacksData()) { // with its data, it may stay at home
+    if (unusable.isPresent() && !lacksData()) { // missing rows may have misled it
       request.refusal = Optional.of(new Refusal.CrossShard());
     } else if (!lacksData()) {
       request.refusal = stoppedBy.or(() -> excess(logs ? size : 0));
     }
-    spoiled |= request.refusal.isPresent();
+    mustDiscard |= request.refusal.isPresent();
     if (logs) {
       add(request, outcome);
     } else {
@@ -169,23 +170,23 @@ final class BatchRun implements MergedTable.Shards {
     }
   }
 
-  /** A request was marked on arrival. The batches before it may have taken room since. */
-  private WriteBounds presentBounds() {
-    WriteBounds present = room == WriteBounds.Room.FREE ? bounds : bounds.with(room);
-    return present.allowsLargeData() && context.host().hasLittleRoom()
+  /** Refreshes the bounds set on arrival, since earlier batches may have used up free memory. */
+  private WriteBounds currentBounds() {
+    WriteBounds current = room == WriteBounds.Room.FREE ? bounds : bounds.with(room);
+    return current.allowsLargeData() && context.host().hasLittleRoom()
         ? new WriteBounds(
-            present.value(),
-            present.operation(),
-            present.memory(),
-            present.room(),
+            current.value(),
+            current.operation(),
+            current.memory(),
+            current.room(),
             /* nearlyFull= */ true)
-        : present;
+        : current;
   }
 
   private boolean mustStop() {
     stoppedBy = stoppedBy.or(() -> excess(0));
-    // A run that lists keys counts only under locks of all shards, so it need not go on without.
-    boolean lacksLocks = table.wasListed() && wholeShards.size() < copies.size();
+    // A run that lists keys is valid only with all shards locked whole, so stop early otherwise.
+    boolean lacksLocks = table.wasListed() && wholeShards.size() < snapshots.size();
     return unusable.isPresent() || stoppedBy.isPresent() || lacksLocks;
   }
 
@@ -203,7 +204,7 @@ final class BatchRun implements MergedTable.Shards {
         : Optional.empty();
   }
 
-  /** Only the encoded commit shows the size of compressed elements. */
+  /** The commit's size so far, without compressed elements: only encoding reveals their size. */
   private long sentBytes() {
     return table.bytes() - (allowsLargeData ? table.elementBytes() : 0);
   }
@@ -237,14 +238,14 @@ final class BatchRun implements MergedTable.Shards {
   public @Nullable Table copy(int shard) {
     if (!context.mayUse(shard)
         || (onLoop && shard != context.home())
-        || context.messenger().silent().contains(shard)) {
+        || context.messenger().unresponsive().contains(shard)) {
       unusable = Optional.of(shard);
       return null;
     }
-    Table copy = copies.get(shard);
+    Table copy = snapshots.get(shard);
     if (copy == null) {
       copy = shards.apply(shard).copy();
-      copies.put(shard, copy);
+      snapshots.put(shard, copy);
       if (!(copy instanceof MemoryTable)) {
         fetching.add(shards.apply(shard));
       }
@@ -302,11 +303,10 @@ final class BatchRun implements MergedTable.Shards {
     return allowsLargeData;
   }
 
-  /** Whether it would be costly to repeat. */
+  /** Whether a rerun would be costly. */
   boolean isLong() {
     return bytes() > context.limits().batchBytes()
-        || context.host().millis() - startMillis
-            > CoordinatorLimits.LONGEST_RUN_WITH_BACKLOG_MILLIS;
+        || context.host().millis() - startMillis > CoordinatorLimits.MAX_RUN_WITH_BACKLOG_MILLIS;
   }
 
   /** An upper bound for the size of its commit. */
@@ -325,7 +325,7 @@ final class BatchRun implements MergedTable.Shards {
 
   @Override
   public boolean lacksData() {
-    for (int shard : copies.keySet()) {
+    for (int shard : snapshots.keySet()) {
       if (shards.apply(shard).lacksData()) {
         return true;
       }
@@ -333,12 +333,12 @@ final class BatchRun implements MergedTable.Shards {
     return false;
   }
 
-  /** Whether the run has changes of a request that was then taken out or refused. */
-  boolean isSpoiled() {
-    return spoiled;
+  /** Whether the run includes changes of a request that was then deferred or refused. */
+  boolean mustDiscard() {
+    return mustDiscard;
   }
 
-  /** Whether the copy of a shard was made under a lock of all its keys. */
+  /** Whether the shard was locked whole before the run took its snapshot. */
   boolean sawWhole(int shard) {
     return wholeShards.contains(shard);
   }
@@ -351,7 +351,7 @@ final class BatchRun implements MergedTable.Shards {
     return answers;
   }
 
-  /** The answers that its commit does not have. */
+  /** The large answers to reads, which the commit omits. */
   List<BatchAnswer> unloggedAnswers() {
     return unlogged;
   }
@@ -368,7 +368,7 @@ final class BatchRun implements MergedTable.Shards {
     return executor.afterCommit();
   }
 
-  /** The encoded effects for each of these shards, which include all that have any. */
+  /** Encodes the effects for each given shard. The caller must include every changed shard. */
   SortedMap<Integer, Bytes> effects(Collection<Integer> of, CommitSize size) {
     SortedMap<Integer, List<ShardEffects.KeyWrite>> writes = executor.writes(size::add);
     context

@@ -28,7 +28,7 @@ final class BatchScheduler {
   private long homeTime = Long.MIN_VALUE; // when the latest request arrived
   private boolean retryScheduled;
   private boolean contended;
-  private int maxRequests = CoordinatorLimits.MOST_REQUESTS;
+  private int maxRequests = CoordinatorLimits.MAX_REQUESTS;
   private int batchesOffLoop; // how many more batches skip the event loop
   private int awaitedBlindRequests;
   private long lingerGeneration; // invalidates earlier timers
@@ -54,8 +54,8 @@ final class BatchScheduler {
 
   /** Returns the batch to start now, or null. The first request in line decides its kind. */
   @Nullable Batch next(Supplier<BatchId> ids) {
-    List<WaitingExec> requests = queue.next(messenger.silent(), context.host().millis());
-    requests.forEach(request -> request.meet(freeze.at(homeTime)));
+    List<WaitingExec> requests = queue.next(messenger.unresponsive(), context.host().millis());
+    requests.forEach(request -> request.applyFreeze(freeze.at(homeTime)));
     List<WaitingExec> blind = requests.stream().filter(this::isBlind).toList();
     if (!blind.isEmpty() && isBlind(requests.getFirst()) && blind.size() >= awaitedBlindRequests) {
       awaitedBlindRequests = 0;
@@ -77,7 +77,7 @@ final class BatchScheduler {
 
   private @Nullable Batch ownBatch(WaitingExec request, Supplier<BatchId> ids) {
     BatchId id = ids.get();
-    request.awaited = messenger.silent().stream().findFirst();
+    request.awaited = messenger.unresponsive().stream().findFirst();
     if (request.awaited.isPresent()) {
       return next(ids); // the request needs every shard, so it would lock the others in vain
     }
@@ -93,7 +93,7 @@ final class BatchScheduler {
         && request.refusal.isEmpty()
         && request.bytes <= context.limits().batchBytes()
         && context.home() == 0
-        && messenger.silent().isEmpty();
+        && messenger.unresponsive().isEmpty();
   }
 
   /** Polls while queued requests can't run, as when they need an unresponsive shard. */
@@ -101,7 +101,7 @@ final class BatchScheduler {
     if (!queue.isEmpty() && !retryScheduled) {
       retryScheduled = true;
       messenger.later(
-          CoordinatorLimits.PAUSE,
+          CoordinatorLimits.RETRY_DELAY,
           () -> {
             retryScheduled = false;
             wakeUp.run();
@@ -115,7 +115,7 @@ final class BatchScheduler {
    * split into two alternating groups, and each group waits for the round trips of both.
    */
   int lingerTarget() {
-    int queued = Math.min(queue.blindRequests(), CoordinatorLimits.MOST_REQUESTS);
+    int queued = Math.min(queue.blindRequests(), CoordinatorLimits.MAX_REQUESTS);
     return queued < MIN_LINGER_REQUESTS ? 0 : queued - queued / MIN_LINGER_REQUESTS;
   }
 
@@ -145,7 +145,7 @@ final class BatchScheduler {
   }
 
   void recordPreparation(BatchPreparation ended) {
-    contended = ended.metChanges();
+    contended = ended.conflicted();
     batchesOffLoop =
         ended.leftLoop() ? CoordinatorLimits.BATCHES_OFF_LOOP : Math.max(0, batchesOffLoop - 1);
   }

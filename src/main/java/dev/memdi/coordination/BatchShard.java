@@ -23,19 +23,19 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one batch knows of a shard: its lock, and where the batch reads its data. That is this
- * node's replica if it is in the heap and agrees with the lock. Otherwise the rows are fetched from
- * the shard's leader, until the replica has caught up.
+ * One batch's view of a shard: its lock and its source of data. The source is this node's replica
+ * if that is in the heap and has the locked revisions. Otherwise the batch fetches rows from the
+ * shard's leader, until the replica has caught up.
  */
 final class BatchShard {
-  private static final int FIRST_ROUND_AHEAD = 4;
+  private static final int FIRST_READ_AHEAD_ROUND = 4;
 
   final int number;
   final ShardAnswers answers;
   private final CoordinatorHost host;
   private final CommitRules rules;
   private final FetchedRows.Waiter waiter;
-  private final long mostBytes; // of fetched rows
+  private final long maxBytes; // of fetched rows
   private final boolean asksRanks;
   private final Map<Key, Long> locked = new LinkedHashMap<>(); // with their revisions
   private OptionalLong shardTime = OptionalLong.empty(); // of the first lock
@@ -51,12 +51,12 @@ final class BatchShard {
       CoordinatorHost host,
       CommitRules rules,
       FetchedRows.Waiter waiter,
-      long mostBytes,
+      long maxBytes,
       boolean asksRanks) {
     this.asksRanks = asksRanks;
     this.waiter = waiter;
     this.answers = new ShardAnswers(waiter);
-    this.mostBytes = mostBytes;
+    this.maxBytes = maxBytes;
     this.number = number;
     this.host = host;
     this.rules = rules;
@@ -92,13 +92,13 @@ final class BatchShard {
     }
   }
 
-  /** Whether a run has seen other revisions than the locked keys have. */
+  /** Whether a run has read a locked key at a revision other than the locked one. */
   boolean differsFrom(Map<Key, Long> seen) {
     return seen.entrySet().stream()
         .anyMatch(key -> !key.getValue().equals(locked.getOrDefault(key.getKey(), key.getValue())));
   }
 
-  /** A table for one run. Its answers are worthless if the shard {@link #lacksData} afterwards. */
+  /** A snapshot for one run. The run is invalid if {@link #lacksData} is true afterwards. */
   Table copy() {
     Optional<PublishedTable> replica = host.replica(number);
     PublishedTable.View view = replica.map(PublishedTable::lookAgainSoon).orElse(null);
@@ -112,7 +112,7 @@ final class BatchShard {
       fetched = null;
       return local.get();
     }
-    fetched = fetched == null ? new FetchedRows(waiter, mostBytes, asksRanks) : fetched;
+    fetched = fetched == null ? new FetchedRows(waiter, maxBytes, asksRanks) : fetched;
     return fetched.table();
   }
 
@@ -128,12 +128,12 @@ final class BatchShard {
     return true;
   }
 
-  /** The bytes of the values that the last run has got by fetches. */
+  /** The size of the fetched values that the last run has read. */
   long fetchedValueBytes() {
     return fetched == null ? 0 : fetched.valueBytes();
   }
 
-  /** Whether it has no room for all rows that the batch has needed. */
+  /** Whether the fetched rows have exceeded their heap limit. */
   boolean hasOverflowed() {
     return fetched != null && fetched.hasOverflowed();
   }
@@ -142,12 +142,16 @@ final class BatchShard {
     return lacksView || answers.hasMisses() || (fetched != null && fetched.hasMisses());
   }
 
-  /** Most runs need few rounds. Those whose reads depend on each other get twice as much each. */
-  private int rowsAhead() {
-    return ++fetches < FIRST_ROUND_AHEAD ? 0 : 32 << Math.min(fetches - FIRST_ROUND_AHEAD, 10);
+  /**
+   * The read-ahead. It starts after a few fetches and then doubles, for chains of dependent reads.
+   */
+  private int readAheadRows() {
+    return ++fetches < FIRST_READ_AHEAD_ROUND
+        ? 0
+        : 32 << Math.min(fetches - FIRST_READ_AHEAD_ROUND, 10);
   }
 
-  /** Gets the data that were lacking, and tells whether the shard has answered. */
+  /** Fetches the missing data, and reports whether the shard answered in time. */
   void load(Duration timeout, boolean waits, Consumer<Boolean> whenDone) {
     FetchedRows rows = fetched;
     boolean asks = answers.hasMisses();
@@ -161,7 +165,7 @@ final class BatchShard {
     host.submit(
         number,
         new Operation.Fetch(
-            rows == null || asks ? answers.takeQuery() : rows.takeQuery(rowsAhead())),
+            rows == null || asks ? answers.takeQuery() : rows.takeQuery(readAheadRows())),
         timeout,
         waits,
         outcome -> {

@@ -9,12 +9,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Chooses the one moment at which a batch runs in all shards, by the home's clock. It is that of
- * the fastest clock, since no key that one shard has expired may be there in another. A slower
- * shard must reach the deadlines that the run saw pass, before the batch commits. So no key expires
- * early, and none returns.
+ * Chooses the single timestamp, or <em>moment</em>, at which a batch runs in all shards. It is
+ * expressed in the home's clock, but follows the fastest clock: if one shard has expired a key,
+ * keys with the same deadline must be gone in the others. Before the batch commits, slower shards
+ * must reach the deadlines of the keys that the run treated as expired. So no key expires early,
+ * and no expired key reappears.
  *
- * <p>Only a lock moves the moment. So the runs between two locks read the same keys.
+ * <p>Only a lock advances the moment. So all runs between two locks see the same keys.
  */
 final class BatchTime {
   /** Two clocks that count whole milliseconds differ by this much. */
@@ -27,7 +28,7 @@ final class BatchTime {
   private final ShardClocks clocks;
   private final long startMillis;
   private final Map<Integer, Long> lockedAt = new HashMap<>(); // shard times of the last locks
-  private final Map<Integer, Long> reached = new HashMap<>(); // also after these
+  private final Map<Integer, Long> reached = new HashMap<>(); // including empty locks
 
   BatchTime(CoordinatorContext context) {
     this.context = context;
@@ -36,7 +37,7 @@ final class BatchTime {
     this.epochMicros = context.host().epochMicros();
   }
 
-  /** A shard has answered a lock, which was empty unless it {@code addsKeys}. */
+  /** Records the shard time in the reply to a lock. An empty lock does not advance the moment. */
   void locked(int shard, long shardTime, long sentAt, boolean addsKeys) {
     clocks.measured(shard, shardTime, sentAt, context.host().millis());
     reached.put(shard, shardTime);
@@ -70,7 +71,7 @@ final class BatchTime {
     return last;
   }
 
-  /** Whether the moment of a run holds, now that its shards are locked. */
+  /** Whether the moment of a run is still valid, now that its shards are locked. */
   boolean holds(BatchRun run) {
     Set<Integer> shards = run.table().revisions().keySet();
     long lastLock = lastLock(shards);
@@ -88,13 +89,13 @@ final class BatchTime {
     return true;
   }
 
-  /** How long a shard's clock needs to reach the deadlines that a run saw pass. */
+  /** The time until a shard's clock reaches the deadlines that a run treated as expired. */
   long lag(MergedTable table, int shard) {
     long now = clocks.timeOf(shard, context.host().millis());
     return Math.max(table.deadlines(shard).passed(), now) - now;
   }
 
-  /** The locked shards that have not shown yet that they have reached those, with their lag. */
+  /** The {@link #lag} of each locked shard that has not yet confirmed reaching its deadlines. */
   SortedMap<Integer, Long> lagging(MergedTable table) {
     SortedMap<Integer, Long> lagging = new TreeMap<>();
     reached.forEach((shard, shardTime) -> {

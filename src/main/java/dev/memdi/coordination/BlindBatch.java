@@ -29,7 +29,7 @@ import java.util.TreeMap;
 
 /**
  * A batch of {@link BlindSets}. Its effects do not depend on any data, so it needs no run, and one
- * round of locks. The locks only keep others from seeing some sets before the rest.
+ * round of locks. The locks only keep readers from seeing a partly applied batch.
  */
 final class BlindBatch implements Batch {
   /** Copying this many bytes costs less than two context switches. */
@@ -45,7 +45,7 @@ final class BlindBatch implements Batch {
   private long bytes;
   private int lingerTarget;
 
-  /** Takes the first of these requests. */
+  /** Takes requests from the head of {@code waiting}, up to the byte limit of a batch. */
   BlindBatch(
       CoordinatorContext context, BatchScheduler scheduler, BatchId id, List<WaitingExec> waiting) {
     this.context = context;
@@ -67,7 +67,7 @@ final class BlindBatch implements Batch {
   }
 
   private void lock(Listener listener) {
-    List<List<Key>> keys = divide();
+    List<List<Key>> keys = groupByShard();
     var round = new LockRound(context.messenger(), effects.size(), listener, this::propose);
     for (int shard : effects.keySet()) {
       List<Key> locked = context.rules().locksBlindSets() ? keys.get(shard) : List.of();
@@ -75,8 +75,8 @@ final class BlindBatch implements Batch {
     }
   }
 
-  /** Makes the effects, and returns the keys of each shard. */
-  private List<List<Key>> divide() {
+  /** Groups the sets into the effects of each shard, and returns each shard's keys. */
+  private List<List<Key>> groupByShard() {
     List<List<Key>> keys = new ArrayList<>();
     List<SetRun.Builder> runs = new ArrayList<>();
     for (int shard = 0; shard < context.shards(); shard++) {

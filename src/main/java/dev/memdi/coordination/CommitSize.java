@@ -6,11 +6,11 @@ import dev.memdi.api.codec.MessageCopies;
 import java.util.Optional;
 
 /**
- * Bounds the commit of a batch while it is built. It must fit in a message, and its copies in the
- * heap: the coordinator, two logs and two stores hold some at the same time.
+ * Limits the size of a commit while it is built. The commit must fit in a message, and the heap
+ * must hold its duplicates: the coordinator, two logs and two stores can have them at once.
  */
 final class CommitSize {
-  /** Ends the work on a commit. */
+  /** Aborts the encoding of a commit that is too large. */
   static final class Exceeded extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -34,7 +34,7 @@ final class CommitSize {
 
   CommitSize(CoordinatorLimits limits, WriteBounds bounds, long freeBytes) {
     this.message = limits.messageBytes(bounds);
-    // the largest value of memdi 0.2, which is also more than the answers of the batch before
+    // covers the largest value of memdi 0.2, and the amended answers of the previous batch
     this.alwaysAllowed = (limits.operationBytes() + limits.batchBytes()) / 2;
     this.bounds = bounds;
     this.freeBytes = freeBytes;

@@ -12,11 +12,12 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * What a {@link TransactionCoordinator} needs of its node. Shards are counted within the keyspace.
- * Each callback runs later, and never at the same time as other work of the coordinator.
+ * The services that a {@link TransactionCoordinator} needs from its node. Shard numbers are
+ * relative to the keyspace. Callbacks are asynchronous, and never run concurrently with other work
+ * of the coordinator.
  */
 interface CoordinatorHost {
-  /** Sends an operation to a shard's leader, and repeats it until the timeout. */
+  /** Sends an operation to a shard's leader, and retries it until the timeout. */
   void submit(int shard, Operation operation, Duration timeout, Consumer<Outcome> whenDone);
 
   /**
@@ -46,12 +47,12 @@ interface CoordinatorHost {
   /** Opens a {@link ShardCopy.Transferable} snapshot at a shard's leader. */
   void copy(int shard, Consumer<ShardCopy.Opening> whenDone);
 
-  /** Whether the largest command could take this node's data far beyond their limit. */
+  /** Whether one command of the maximum size could far exceed this node's memory limit. */
   default boolean hasLittleRoom() {
     return false;
   }
 
-  /** How much the data may still grow, by this node's count. */
+  /** This node's estimate of the free memory for data. */
   default long freeBytes() {
     return 0;
   }
@@ -69,7 +70,10 @@ interface CoordinatorHost {
   /** The wall clock. */
   long epochMicros();
 
-  /** Runs a task that may take long, before any other callback. The caller does nothing more. */
+  /**
+   * Runs a long task off the event loop, before any other callback. The caller must not touch the
+   * coordinator afterwards.
+   */
   default void offLoop(Runnable task) {
     task.run();
   }
@@ -82,20 +86,21 @@ interface CoordinatorHost {
     }
   }
 
-  /** Gives each {@link Coroutine} a thread at once. */
+  /** An executor that starts each {@link Coroutine} immediately, without a queue. */
   default Executor coroutineThreads() {
     return task -> Thread.ofPlatform().daemon().start(task);
   }
 
   /**
-   * Sets what runs about once a second while the present batch takes long: off the loop, or after
-   * {@link #worksLong}. It may run beside other work of the coordinator.
+   * Sets the keep-alive task of the current batch. It runs about once a second while the batch
+   * works off the event loop or reports {@link #worksLong}, possibly concurrently with the
+   * coordinator.
    */
   default void duringLongWork(Runnable task) {}
 
-  /** The batch has done a step of long work that is not off the loop. */
+  /** Reports a step of long work that occupies no thread, such as one of many fetches. */
   default void worksLong() {}
 
-  /** A shard has done a part of a long message. So the requests that wait should wait on. */
+  /** Reports that a shard has applied part of a long message, so that edges keep waiting. */
   default void progressed() {}
 }

@@ -4,50 +4,50 @@ import dev.memdi.api.WriteBounds;
 import java.time.Duration;
 
 /**
- * The bounds of a coordinator.
+ * The size limits and timeouts of a coordinator.
  *
- * @param operationBytes the largest operation that the log of a node without large messages takes
+ * @param operationBytes the maximum size of a logged operation, unless large messages are enabled
  * @param patience how long a request may wait before it is refused
  */
 public record CoordinatorLimits(long operationBytes, Duration patience) {
-  /** Keys in other shards stay locked while a batch waits for one that does not answer. */
+  /** The timeout of a lock or fetch. It is short, since other shards stay locked meanwhile. */
   static final Duration LOCK_TIMEOUT = Duration.ofSeconds(1);
 
-  /** The same for a batch whose run would be costly to repeat. It also waits for long commands. */
+  /** Replaces {@link #LOCK_TIMEOUT} for a batch that would be costly to rerun. */
   static final Duration LONG_TIMEOUT = Duration.ofSeconds(5);
 
-  /** How often a coordinator looks whether its shard has stayed locked. */
+  /** How often a coordinator checks its shard for a stale lock. */
   static final Duration LOCK_CHECK = Duration.ofSeconds(2);
 
-  static final Duration PAUSE = Duration.ofMillis(50);
-  static final int MOST_REQUESTS = 1024;
-  static final long LONGEST_RUN_MILLIS = 20;
-  static final long LONGEST_RUN_WITH_BACKLOG_MILLIS = 400;
+  static final Duration RETRY_DELAY = Duration.ofMillis(50);
+  static final int MAX_REQUESTS = 1024;
+  static final long MAX_RUN_MILLIS = 20;
+  static final long MAX_RUN_WITH_BACKLOG_MILLIS = 400;
 
-  /** The lock of this round takes all shards whole, so that the next run is the last. */
+  /** This round locks all shards whole, so that the next run is the last. */
   static final int LAST_LOCK_ROUND = 3;
 
-  /** The most bytes of requests or of effects that are handled on an event loop. */
+  /** The maximum size of the requests or effects that are handled on an event loop. */
   static final int LOOP_BYTES = 32 << 10;
 
-  /** The most keys whose locks are handled on an event loop. */
+  /** The maximum number of keys whose locks are handled on an event loop. */
   static final int LOOP_KEYS = 4096;
 
-  /** The steps of Lua for one run on an event loop. They take about a millisecond at most. */
+  /** The budget of Lua steps for a run on an event loop: about a millisecond at most. */
   static final long LOOP_STEPS = 100_000;
 
-  /** After a run had to leave the event loop, this many batches do not try it. */
+  /** After a run had to leave the event loop, this many batches start on another thread. */
   static final int BATCHES_OFF_LOOP = 16;
 
   /**
-   * A run takes no further request after this time. It grows with the wait of its first request. On
-   * a slow node, each request would otherwise pay for the rounds of a batch alone.
+   * The time after which a run accepts no further request. It grows with the queueing delay of the
+   * first request. Otherwise a slow node would spend a batch's round trips on each single request.
    */
   static long runMillis(long waitedMillis) {
-    return Math.clamp(waitedMillis / 4, LONGEST_RUN_MILLIS, LONGEST_RUN_WITH_BACKLOG_MILLIS);
+    return Math.clamp(waitedMillis / 4, MAX_RUN_MILLIS, MAX_RUN_WITH_BACKLOG_MILLIS);
   }
 
-  /** How often a coordinator reports to the edges that it works. */
+  /** How often a busy coordinator reports progress to the edges. */
   Duration reportInterval() {
     return Duration.ofMillis(Math.clamp(patience.toMillis() / 4, 1, 1000));
   }
@@ -57,27 +57,27 @@ public record CoordinatorLimits(long operationBytes, Duration patience) {
     return operationBytes / 16;
   }
 
-  /** The largest commit of a batch with such a request. */
+  /** The maximum size of a commit that contains a request with these bounds. */
   long messageBytes(WriteBounds bounds) {
     return bounds.allowsLargeData() ? bounds.operation() : operationBytes;
   }
 
-  /** The most that one request may add to the messages of its batch. */
+  /** The maximum number of bytes that one request may add to the messages of its batch. */
   long requestBytes(WriteBounds bounds) {
     return messageBytes(bounds) - 3 * Math.min(batchBytes(), messageBytes(bounds) / 16);
   }
 
-  /** The heap for what one request reads and changes. */
+  /** The heap limit for the data that one request reads and changes. */
   long memoryBytes(WriteBounds bounds) {
     return bounds.allowsLargeData() ? bounds.memory() : 4 * operationBytes;
   }
 
-  /** The heap for the rows that a batch has fetched from one shard. */
+  /** The heap limit for the rows that a batch fetches from one shard. */
   long fetchedBytes(WriteBounds bounds, int shards) {
     return Math.min(operationBytes, memoryBytes(bounds) / shards);
   }
 
-  /** The size of the requests that may wait. */
+  /** The maximum total size of the queued requests. */
   long queueBytes() {
     return 2 * operationBytes;
   }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * deterministic.
  */
 final class Coroutine {
-  /** Unwinds a task. It is an error, so that no command takes it for a fault of its own. */
+  /** Unwinds a task's stack. It is an error, so that no command catches it as its own failure. */
   static final class Cancelled extends Error {
     private static final long serialVersionUID = 1L;
 
@@ -19,33 +19,33 @@ final class Coroutine {
     }
   }
 
-  private final Semaphore turnOfTask = new Semaphore(0);
-  private final Semaphore turnOfCaller = new Semaphore(0);
+  private final Semaphore taskPermit = new Semaphore(0);
+  private final Semaphore callerPermit = new Semaphore(0);
   private volatile boolean cancelled;
   private volatile boolean ended;
   private volatile @Nullable Throwable failure;
 
-  /**
-   * @param threads gives each task a thread at once
-   */
+  /** Creates a suspended task. The executor must provide a thread immediately. */
   Coroutine(Executor threads, Runnable task) {
     threads.execute(() -> {
       try {
-        awaitTurn();
+        awaitResume();
         task.run();
       } catch (RuntimeException | Error e) {
         failure = e;
       } finally {
         ended = true;
-        turnOfCaller.release();
+        callerPermit.release();
       }
     });
   }
 
-  /** Lets the task run until it pauses or ends. Returns whether it has ended, or throws as it. */
+  /**
+   * Runs the task until it pauses or ends. Returns whether it has ended, or rethrows its failure.
+   */
   boolean resume() {
-    turnOfTask.release();
-    turnOfCaller.acquireUninterruptibly();
+    taskPermit.release();
+    callerPermit.acquireUninterruptibly();
     return switch (failure) {
       case Error e -> throw e;
       case RuntimeException e -> throw e;
@@ -53,21 +53,21 @@ final class Coroutine {
     };
   }
 
-  /** Only the task calls it. */
+  /** Suspends the task until the next {@link #resume}. Only the task itself may call it. */
   void pause() {
-    turnOfCaller.release();
-    awaitTurn();
+    callerPermit.release();
+    awaitResume();
   }
 
-  /** Ends the task at its present or next pause. Any thread may call it. */
+  /** Ends the task at its current or next pause. Any thread may call it. */
   void cancel() {
     cancelled = true;
-    turnOfTask.release();
+    taskPermit.release();
   }
 
-  private void awaitTurn() {
+  private void awaitResume() {
     try {
-      turnOfTask.acquire();
+      taskPermit.acquire();
     } catch (InterruptedException e) {
       cancelled = true; // see CoroutineSetup
     }

@@ -4,8 +4,8 @@ import java.util.concurrent.Executor;
 import org.apache.pekko.actor.setup.Setup;
 
 /**
- * Gives an actor system other threads for the runs that pause. The simulator needs that, since it
- * stops no actor when it kills a node. It ends the paused runs by an interrupt.
+ * Overrides the executor of an actor system's coroutines. The simulator kills a node without
+ * stopping its actors, so it must interrupt the threads of suspended runs itself.
  */
 public final class CoroutineSetup extends Setup {
   public final Executor threads;

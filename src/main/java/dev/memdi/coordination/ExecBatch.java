@@ -65,10 +65,11 @@ final class ExecBatch implements Batch {
   }
 
   private Proposal propose(BatchRun run, Map<Key, Long> checks, List<BatchAnswer> amended) {
-    Set<Integer> shards = new HashSet<>(preparation.asked());
+    Set<Integer> shards = new HashSet<>(preparation.participants());
     shards.add(context.home());
     // A script's messages must be published before its answer, which a follower can't ensure.
-    long edge = preparation.asked().isEmpty() && run.afterCommit().isEmpty() ? remoteEdge() : 0;
+    long edge =
+        preparation.participants().isEmpty() && run.afterCommit().isEmpty() ? remoteEdge() : 0;
     var size =
         new CommitSize(
             context.limits(), preparation.requests().getLast().bounds, context.host().freeBytes());
@@ -150,7 +151,7 @@ final class ExecBatch implements Batch {
   @Override
   public void finish(Runnable next) {
     if (throttled && context.scripts().publishTooFast()) {
-      context.messenger().later(CoordinatorLimits.PAUSE, () -> finish(next));
+      context.messenger().later(CoordinatorLimits.RETRY_DELAY, () -> finish(next));
     } else {
       next.run();
     }
@@ -166,7 +167,7 @@ final class ExecBatch implements Batch {
   @Override
   public void abort() {
     context.host().count(CoordinatorEvent.ABORT, 1);
-    preparation.asked().forEach(shard -> context.messenger().abort(shard, preparation.id()));
+    preparation.participants().forEach(shard -> context.messenger().abort(shard, preparation.id()));
   }
 
   @Override

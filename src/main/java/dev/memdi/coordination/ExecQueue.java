@@ -19,16 +19,17 @@ import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorRef;
 
 /**
- * The requests of a coordinator that have no answer yet, in the order of their arrival.
+ * A coordinator's unanswered requests, in order of arrival.
  *
- * <p>The home rejects a whole batch if an edge has given up one of its requests. So a request that
- * may time out before its commit is refused, in a batch that has no other work to lose.
+ * <p>The home rejects a whole batch if an edge has abandoned one of its requests. So a request that
+ * may time out before its commit is <em>late</em>. Late requests are refused in a separate batch,
+ * whose rejection wastes no work.
  */
 final class ExecQueue {
   private final CoordinatorLimits limits;
   private final Map<WaitingExec.Id, WaitingExec> waiting = new LinkedHashMap<>();
   private long bytes;
-  private OptionalLong batchBegun = OptionalLong.empty(); // of one that executes requests
+  private OptionalLong batchBegun = OptionalLong.empty(); // empty after a batch of late requests
   private long lastBatchMillis;
   private long usualBatchMillis; // the shorter of the last two: a failover slows only one
   private boolean refusing; // the last batch had only late requests
@@ -41,25 +42,25 @@ final class ExecQueue {
     return waiting.isEmpty();
   }
 
-  /** The number of requests for blind batches, with those of the present one. */
+  /** The number of requests for blind batches, including those in flight. */
   int blindRequests() {
     return (int)
         waiting.values().stream().filter(request -> request.blind && !request.late).count();
   }
 
-  /** A request for which there is no room is dropped. Its edge repeats it. */
+  /** Queues a request, or records its retry. A full queue drops it, and the edge retries. */
   void add(WaitingExec request) {
     WaitingExec same = waiting.get(request.id);
     if (same != null) {
       same.replyTo = request.replyTo;
-      same.repeated = true;
+      same.retried = true;
     } else if (bytes < limits.queueBytes()) {
       waiting.put(request.id, request);
       bytes += request.bytes;
     }
   }
 
-  /** Takes out the requests that have these answers. */
+  /** Removes the requests that these answers belong to, and returns their outcomes. */
   Map<WaitingExec, Outcome> remove(List<BatchAnswer> answers) {
     Map<WaitingExec, Outcome> answered = new LinkedHashMap<>();
     for (BatchAnswer answer : answers) {
@@ -73,45 +74,45 @@ final class ExecQueue {
     return answered;
   }
 
-  /** These requests wait for a long command, so they are not late. Returns their edges. */
-  Set<ActorRef<Answers>> excuse(Predicate<WaitingExec> which, long nowMillis) {
+  /** Restarts the timeouts of requests that a long command blocks, and returns their edges. */
+  Set<ActorRef<Answers>> restartTimeouts(Predicate<WaitingExec> which, long nowMillis) {
     Set<ActorRef<Answers>> edges = new LinkedHashSet<>();
     for (WaitingExec request : waiting.values()) {
       if (which.test(request)) {
-        request.excusedMillis = nowMillis;
+        request.timeoutStartMillis = nowMillis;
         edges.add(request.replyTo);
       }
     }
     return edges;
   }
 
-  /** The requests for the next batch. Late ones and the others take turns. */
-  List<WaitingExec> next(Set<Integer> silentShards, long nowMillis) {
+  /** The candidates for the next batch. Batches of late and of timely requests alternate. */
+  List<WaitingExec> next(Set<Integer> unresponsiveShards, long nowMillis) {
     batchBegun.ifPresent(begun -> {
       usualBatchMillis = Math.min(lastBatchMillis, nowMillis - begun);
       lastBatchMillis = nowMillis - begun;
     });
-    List<WaitingExec> late = refuseLate(silentShards, nowMillis);
-    List<WaitingExec> timely = late.isEmpty() || refusing ? timely(silentShards) : List.of();
+    List<WaitingExec> late = refuseLate(unresponsiveShards, nowMillis);
+    List<WaitingExec> timely = late.isEmpty() || refusing ? timely(unresponsiveShards) : List.of();
     refusing = timely.isEmpty() && !late.isEmpty();
     batchBegun = timely.isEmpty() ? OptionalLong.empty() : OptionalLong.of(nowMillis);
     return refusing ? late : timely;
   }
 
-  private List<WaitingExec> refuseLate(Set<Integer> silentShards, long nowMillis) {
+  private List<WaitingExec> refuseLate(Set<Integer> unresponsiveShards, long nowMillis) {
     long patience = limits.patience().toMillis();
     long inTime = Math.max(patience / 4, patience - 2 * usualBatchMillis);
     List<WaitingExec> late = new ArrayList<>();
     for (WaitingExec request : waiting.values()) {
       long waited = nowMillis - request.arrivedMillis;
-      Optional<Integer> silent = request.awaited.filter(silentShards::contains);
-      if (waited <= inTime || late.size() == CoordinatorLimits.MOST_REQUESTS) {
+      Optional<Integer> unresponsive = request.awaited.filter(unresponsiveShards::contains);
+      if (waited <= inTime || late.size() == CoordinatorLimits.MAX_REQUESTS) {
         break;
       }
-      waited = nowMillis - request.excusedMillis;
-      if (request.late || waited > (silent.isEmpty() ? inTime : patience)) {
+      waited = nowMillis - request.timeoutStartMillis;
+      if (request.late || waited > (unresponsive.isEmpty() ? inTime : patience)) {
         request.late = true;
-        request.refusal = request.refusal.or(() -> Optional.of(tooLate(silent)));
+        request.refusal = request.refusal.or(() -> Optional.of(tooLate(unresponsive)));
         late.add(request);
       }
     }
@@ -119,21 +120,21 @@ final class ExecQueue {
   }
 
   /**
-   * All changes of a batch in one shard get one revision. So a request that tells revisions comes
-   * last, and no later one of the batch writes its keys.
+   * Orders the requests that can run. All changes of a batch in one shard get the same revision. So
+   * a request that returns revisions comes last, and no later request of the batch writes its keys.
    */
-  private List<WaitingExec> timely(Set<Integer> silentShards) {
+  private List<WaitingExec> timely(Set<Integer> unresponsiveShards) {
     List<WaitingExec> batch = new ArrayList<>();
     List<WaitingExec> last = new ArrayList<>();
     Set<Key> keysOfLast = new HashSet<>();
-    boolean lastIsOpen = false; // one of them may use any key
+    boolean lastUsesAnyKey = false; // a request in last may use undeclared keys
     for (WaitingExec request : waiting.values()) {
-      if (batch.size() + last.size() == CoordinatorLimits.MOST_REQUESTS) {
+      if (batch.size() + last.size() == CoordinatorLimits.MAX_REQUESTS) {
         break;
       }
       if (request.late
           || (request.refusal.isEmpty()
-              && request.awaited.filter(silentShards::contains).isPresent())) {
+              && request.awaited.filter(unresponsiveShards::contains).isPresent())) {
         continue;
       }
       if (request.refusal.isPresent() || !request.exec.needsRevisions()) {
@@ -141,13 +142,13 @@ final class ExecQueue {
       } else if (request.onlyReads()) {
         last.add(request);
         keysOfLast.addAll(request.exec.keys());
-      } else if (!lastIsOpen && (last.isEmpty() || namesOtherKeys(request, keysOfLast))) {
+      } else if (!lastUsesAnyKey && (last.isEmpty() || declaresOtherKeys(request, keysOfLast))) {
         last.add(request);
         keysOfLast.addAll(request.exec.keys());
-        lastIsOpen = !namesItsKeys(request);
+        lastUsesAnyKey = !declaresAllKeys(request);
       }
     }
-    // Under load, the end of a batch is cut off. So those at the end go alone when they are oldest.
+    // Under load, a batch drops its tail. So an overdue tail runs alone, or it would starve.
     if (!last.isEmpty() && !batch.isEmpty() && isOverdue(last.getFirst(), batch.getFirst())) {
       return last;
     }
@@ -156,20 +157,20 @@ final class ExecQueue {
   }
 
   private static boolean isOverdue(WaitingExec request, WaitingExec oldestOther) {
-    return oldestOther.arrivedMillis - request.arrivedMillis > CoordinatorLimits.LONGEST_RUN_MILLIS;
+    return oldestOther.arrivedMillis - request.arrivedMillis > CoordinatorLimits.MAX_RUN_MILLIS;
   }
 
-  private static boolean namesOtherKeys(WaitingExec request, Set<Key> keys) {
-    return namesItsKeys(request) && request.exec.keys().stream().noneMatch(keys::contains);
+  private static boolean declaresOtherKeys(WaitingExec request, Set<Key> keys) {
+    return declaresAllKeys(request) && request.exec.keys().stream().noneMatch(keys::contains);
   }
 
-  private static boolean namesItsKeys(WaitingExec request) {
+  private static boolean declaresAllKeys(WaitingExec request) {
     return request.exec.steps().steps().stream()
         .noneMatch(step -> step instanceof Step.Script || step instanceof Step.Call);
   }
 
-  private static Refusal tooLate(Optional<Integer> silentShard) {
-    return silentShard
+  private static Refusal tooLate(Optional<Integer> unresponsiveShard) {
+    return unresponsiveShard
         .<Refusal>map(shard ->
             new Refusal.Unavailable("shard %d of the keyspace does not answer".formatted(shard)))
         .orElse(Refusal.Busy.TRANSACTIONS);

@@ -30,7 +30,7 @@ final class ExecReplies {
   void sendUnlessFollowerDoes(List<BatchAnswer> answers, long edge, long index) {
     Map<WaitingExec, Outcome> outcomes = dequeue(answers);
     if (host.replica(home).filter(table -> table.isAnsweredByFollower(index)).isPresent()) {
-      outcomes.keySet().removeIf(request -> request.id.incarnation() == edge && !request.repeated);
+      outcomes.keySet().removeIf(request -> request.id.incarnation() == edge && !request.retried);
     }
     host.answer(outcomes);
   }

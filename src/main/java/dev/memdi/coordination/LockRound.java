@@ -33,7 +33,7 @@ final class LockRound {
             case CommitReply.Locked locked -> failed |= !accepts.test(locked);
             case CommitReply.Fenced(long epoch) -> laterEpoch = Math.max(laterEpoch, epoch);
             case null, default -> {
-              messenger.silent().add(shard);
+              messenger.unresponsive().add(shard);
               failed = true;
             }
           }

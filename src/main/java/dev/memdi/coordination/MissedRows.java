@@ -4,14 +4,14 @@ import dev.memdi.table.layered.FetchedRows;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides what the runs of a batch do about rows that must be fetched.
+ * Decides whether a run restarts or suspends when it reads a row that must be fetched.
  *
- * <p>A short run goes on as if they were absent, and is repeated. So one round trip brings the rows
- * of all its requests. A long run would take quadratic time in that way. So it pauses at each
- * missed row, in a {@link Coroutine}.
+ * <p>A short run continues as if the row were absent, and restarts after the fetch. So one round
+ * trip fetches the rows of all its requests. For a long run, restarts would take quadratic time. So
+ * it suspends at each missed row, in a {@link Coroutine}.
  */
 final class MissedRows implements FetchedRows.Waiter {
-  private static final int MOST_REPEATS = 8;
+  private static final int MAX_RESTARTS = 8;
 
   private final CoordinatorHost host;
   private volatile @Nullable Coroutine coroutine;
@@ -19,26 +19,28 @@ final class MissedRows implements FetchedRows.Waiter {
   private @Nullable Runnable run; // null between runs, and on the event loop
   private long startMillis;
   private boolean alone;
-  private boolean skipped; // the present run has gone on without a row
-  private int repeats;
+  private boolean skipped; // the current run has treated a missed row as absent
+  private int restarts;
   private boolean pauses;
 
   MissedRows(CoordinatorHost host) {
     this.host = host;
   }
 
-  /** The batch has fetched rows for a new run. */
-  void repeated() {
-    pauses |= ++repeats >= MOST_REPEATS;
+  /** Counts a restart after a fetch. */
+  void restarted() {
+    pauses |= ++restarts >= MAX_RESTARTS;
   }
 
-  /** Only a batch that has fetched before pays for a coroutine. */
+  /**
+   * Sets up a run. A coroutine costs a thread, so only a batch that has fetched before gets one.
+   */
   void begin(Runnable next, int requests) {
     run = next;
     startMillis = host.millis();
     alone = requests == 1;
     skipped = false;
-    if (repeats > 0) {
+    if (restarts > 0) {
       Coroutine own = new Coroutine(host.coroutineThreads(), next);
       coroutine = own;
       if (abandoned) {
@@ -58,7 +60,7 @@ final class MissedRows implements FetchedRows.Waiter {
         run.run();
       }
     } catch (Coroutine.Cancelled e) {
-      // It lacks rows, so its result is of no use.
+      // The run missed rows, so the caller discards it.
     }
     pauses |= skipped && isLong();
     coroutine = null;
@@ -99,6 +101,6 @@ final class MissedRows implements FetchedRows.Waiter {
   }
 
   private boolean isLong() {
-    return host.millis() - startMillis > CoordinatorLimits.LONGEST_RUN_MILLIS;
+    return host.millis() - startMillis > CoordinatorLimits.MAX_RUN_MILLIS;
   }
 }

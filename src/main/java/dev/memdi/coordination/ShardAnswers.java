@@ -12,11 +12,11 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The answers that one batch has to its {@link ShardQuestion}s. Those on the use of keys stay for
- * all its runs, because a lock counts as a use.
+ * Caches a shard's answers to the {@link ShardQuestion}s of one batch. Access statistics of keys
+ * are kept across reruns, because the batch's own lock counts as an access.
  */
 final class ShardAnswers {
-  private static final int MOST_QUERY_BYTES = 1 << 20;
+  private static final int MAX_QUERY_BYTES = 1 << 20;
 
   private final FetchedRows.Waiter waiter;
   private final Map<ShardQuestion, Long> known = new HashMap<>();
@@ -27,7 +27,7 @@ final class ShardAnswers {
     this.waiter = waiter;
   }
 
-  /** The answer; or 0, and the run's result is worthless. */
+  /** Returns the answer. If it must be fetched first, returns 0, and the run must be discarded. */
   long to(ShardQuestion question) {
     Long answer = known.get(question);
     if (answer != null) {
@@ -41,12 +41,12 @@ final class ShardAnswers {
     return !missed.isEmpty();
   }
 
-  /** The query for the missed questions. Those that it has no room for are missed again. */
+  /** Builds the query for the missed questions. Those beyond its size limit will miss again. */
   Bytes takeQuery() {
     asked = new ArrayList<>();
     long bytes = 0;
     for (ShardQuestion question : missed) {
-      if (bytes < MOST_QUERY_BYTES) {
+      if (bytes < MAX_QUERY_BYTES) {
         asked.add(question);
         bytes += 8 + question.name().length();
       }
@@ -55,13 +55,13 @@ final class ShardAnswers {
     return ShardQuestion.query(asked);
   }
 
-  /** Takes the answer to the last query. */
+  /** Stores the response to the last query. */
   void add(Bytes answer) {
     ByteReader in = new ByteReader(answer);
     asked.forEach(question -> known.put(question, in.takeSigned()));
   }
 
-  /** The shard was locked, and may have changed before that. */
+  /** Drops the cached key counts, which may have changed before the shard was locked. */
   void forgetCounts() {
     known.keySet().removeIf(question -> question.kind() == ShardQuestion.Kind.COUNT);
   }

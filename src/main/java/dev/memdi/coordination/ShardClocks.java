@@ -13,19 +13,20 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a coordinator knows of the shards' clocks: an estimate of each, and its <em>skew</em>.
+ * A coordinator's estimate of each shard's clock, and of its <em>skew</em> from the home's clock.
  *
  * <p>A batch runs at one moment of the home's clock, and a shard's time is that moment plus its
- * skew. Keys with one TTL expire together only while the skews stay the same. So a skew is 0 until
- * the clock is far off, it changes seldom, and the next coordinator finds it in a hidden key.
+ * skew. Keys with the same TTL expire together only while the skews are constant. So a skew is 0
+ * until the clock is far off, changes rarely, and is stored in a hidden key for the next
+ * coordinator.
  */
 final class ShardClocks {
-  /** The key with the skews, if one was ever needed. Its tag is of slot 0. */
+  /** The hidden key that stores the skews, once any is needed. Its hash tag maps to slot 0. */
   static final Key SKEWS =
       Database.key(Database.SCRIPTS, Bytes.utf8(Database.CLOCK + "skews{06S}"));
 
-  /** A skew changes when it is wrong by more. A batch may wait that long for a slow clock. */
-  static final long MOST_ERROR_MILLIS = 100;
+  /** The tolerated error of a skew. A batch may wait this long for a slow clock. */
+  static final long MAX_ERROR_MILLIS = 100;
 
   private final int home;
   private final Map<Integer, Long> offsets = new HashMap<>(); // to the node's clock
@@ -37,12 +38,12 @@ final class ShardClocks {
     this.home = home;
   }
 
-  /** The home had at least that time when the node's clock showed {@code millis}. */
+  /** Records that the home's clock had reached {@code shardTime} at node time {@code millis}. */
   void arrived(long shardTime, long millis) {
     offsets.merge(home, shardTime - millis, Math::max);
   }
 
-  /** The shard had that time between these two of the node's clock. */
+  /** Records a shard's clock reading, taken between two readings of the node's clock. */
   void measured(int shard, long shardTime, long sentAt, long receivedAt) {
     long offset = Math.clamp(timeOf(shard, 0), shardTime - receivedAt, shardTime - sentAt);
     offsets.put(shard, offset);
@@ -53,8 +54,8 @@ final class ShardClocks {
 
   private void reviewSkew(int shard) {
     long skew = timeOf(shard, 0) - timeOf(home, 0);
-    if (Math.abs(skew - skewOf(shard)) > MOST_ERROR_MILLIS) {
-      skews.put(shard, Math.abs(skew) > MOST_ERROR_MILLIS ? skew : 0);
+    if (Math.abs(skew - skewOf(shard)) > MAX_ERROR_MILLIS) {
+      skews.put(shard, Math.abs(skew) > MAX_ERROR_MILLIS ? skew : 0);
       changed = true;
     }
   }
@@ -73,7 +74,7 @@ final class ShardClocks {
     return loaded;
   }
 
-  /** Takes the value of {@link #SKEWS}. */
+  /** Loads the skews from the stored value of {@link #SKEWS}. */
   void load(@Nullable StoredValue stored) {
     loaded = true;
     ByteReader in = new ByteReader(stored == null ? Bytes.EMPTY : stored.value());

@@ -18,17 +18,17 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Sends the messages of a coordinator to shards. After {@link #cancelAll}, it repeats nothing that
- * was sent before, and passes on no reply to it.
+ * Sends a coordinator's messages to shards, with retries and adaptive timeouts. {@link #cancelAll}
+ * stops the retries of all earlier messages, and discards their replies.
  */
 final class ShardMessenger {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   private final CoordinatorHost host;
-  private final Set<Integer> silent = new HashSet<>();
+  private final Set<Integer> unresponsive = new HashSet<>();
   private final Map<Integer, BatchId> aborting = new HashMap<>();
   private long generation;
-  private long slowestMillis; // of the recent replies
+  private long slowestMillis; // a decaying maximum of the round-trip times
 
   ShardMessenger(CoordinatorHost host) {
     this.host = host;
@@ -42,7 +42,7 @@ final class ShardMessenger {
 
   void cancelAll() {
     generation++;
-    silent.clear();
+    unresponsive.clear();
     aborting.clear();
   }
 
@@ -62,15 +62,16 @@ final class ShardMessenger {
   }
 
   /**
-   * The reply is empty if there was none in time. The message may then still be applied. The
-   * timeout grows while replies are slow, or an overloaded cluster would abort every batch.
+   * Sends a message, and reports an empty reply on a timeout. The shard may still apply the message
+   * later. The timeout grows while replies are slow, or an overloaded cluster would abort every
+   * batch.
    */
   void sendOnce(
       int shard,
       Operation.Coordination message,
       Duration timeout,
       Consumer<Optional<CommitReply>> reply) {
-    // A small lock gives way to a long command, or it would hold up the batch's other shards too.
+    // A small lock times out behind a long command, since waiting would block other shards too.
     sendOnce(
         shard, message, timeout, message.message().length() > CoordinatorLimits.LOOP_BYTES, reply);
   }
@@ -93,16 +94,16 @@ final class ShardMessenger {
           }
           reply.accept(got);
         });
-    host.submit(shard, message, stretch(timeout), waits, whenDone);
+    host.submit(shard, message, adaptTimeout(timeout), waits, whenDone);
   }
 
-  /** The time to wait in place of the {@code usual} one. */
-  Duration stretch(Duration usual) {
+  /** Extends the {@code usual} timeout while recent replies have been slow. */
+  Duration adaptTimeout(Duration usual) {
     long slow = Math.min(3 * slowestMillis, TIMEOUT.toMillis());
     return Duration.ofMillis(Math.max(usual.toMillis(), slow));
   }
 
-  /** Sends a message until the shard has finished it. */
+  /** Retries a message until the shard has applied all of it. */
   void send(int shard, CommitMessage message, Consumer<CommitReply> whenDone) {
     send(shard, TransactionCodec.operation(message), whenDone);
   }
@@ -115,7 +116,7 @@ final class ShardMessenger {
         /* waits= */ true,
         reply -> {
           switch (reply.orElse(null)) {
-            case null -> later(CoordinatorLimits.PAUSE, () -> send(shard, message, whenDone));
+            case null -> later(CoordinatorLimits.RETRY_DELAY, () -> send(shard, message, whenDone));
             case CommitReply.Unfinished _ -> {
               host.progressed();
               send(shard, message, whenDone);
@@ -125,12 +126,12 @@ final class ShardMessenger {
         });
   }
 
-  /** The shards that have not answered since they last missed a timeout. */
-  Set<Integer> silent() {
-    return silent;
+  /** The shards that have timed out, and have not acknowledged an abort since. */
+  Set<Integer> unresponsive() {
+    return unresponsive;
   }
 
-  /** Drops the lock of this batch or an earlier one. Nothing needs to wait for that. */
+  /** Drops a shard's lock of this batch or an earlier one, in the background. */
   void abort(int shard, BatchId id) {
     if (aborting.put(shard, id) == null) {
       sendAbort(shard, id);
@@ -142,7 +143,7 @@ final class ShardMessenger {
         shard,
         new CommitMessage.Release(id, Optional.empty()),
         _ -> {
-          silent.remove(shard);
+          unresponsive.remove(shard);
           if (!aborting.remove(shard, id)) {
             sendAbort(shard, aborting.getOrDefault(shard, id));
           }

@@ -28,7 +28,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The coordinator of a shard during one leadership. It commits one batch of requests at a time.
+ * Runs two-phase commit for a home shard during one leadership, one {@link Batch} at a time.
  *
  * <pre>
  *   Begin ─► complete the last decision ─┐
@@ -38,9 +38,9 @@ import org.jspecify.annotations.Nullable;
  *        └─────────────────────────────────────────────────────────────────────────┘
  * </pre>
  *
- * <p>Every answer goes through the home's log, also a refusal. Only the log knows whether an
- * earlier coordinator has executed the request. A large answer to a read needs no such check. A
- * batch with large changes is answered after its releases.
+ * <p>Every answer is committed in the home's log, even a refusal, because only the log shows
+ * whether an earlier coordinator has executed the request. Large answers to reads are exempt, since
+ * a read may run twice.
  */
 final class TransactionCoordinator {
   private static final Operation.Exec NOTHING =
@@ -50,10 +50,10 @@ final class TransactionCoordinator {
   private final ShardMessenger messenger;
   private final ExecQueue queue;
   private final BatchScheduler scheduler;
-  private long epoch; // 0 until it has begun
-  private long count;
+  private long epoch; // 0 until the first Begin is applied
+  private long lastBatchNumber; // within the epoch
   private boolean busy;
-  private boolean suspectsLock; // a shard may have a lock of an earlier batch
+  private boolean suspectsStaleLock; // a shard may still hold an earlier batch's lock
   private volatile @Nullable Batch current;
   private List<BatchAnswer> amended = List.of();
   private Optional<BatchId> lockedBy = Optional.empty(); // at the last check
@@ -74,7 +74,7 @@ final class TransactionCoordinator {
     this.scheduler = new BatchScheduler(context, queue, this::proceed);
   }
 
-  /** Takes the requests of a burst, which arrived when the home had that time. */
+  /** Queues the requests of a burst, which arrived when the home's clock read {@code shardTime}. */
   void add(Burst burst, long shardTime, long arrivedMillis, ActorRef<Answers> replyTo) {
     context.clocks().arrived(shardTime, arrivedMillis);
     scheduler.advanceHomeTime(shardTime);
@@ -82,32 +82,32 @@ final class TransactionCoordinator {
       if (writes.next() instanceof LoggedCommand.Client write
           && write.write() instanceof Operation.Exec exec) {
         queue.add(new WaitingExec(write, exec, replyTo, arrivedMillis));
-        suspectsLock |= exec.equals(NOTHING);
+        suspectsStaleLock |= exec.equals(NOTHING);
       }
     }
   }
 
-  /** Whether it will proceed by itself. */
+  /** Whether a batch or a recovery is in flight. Its end calls {@link #proceed}. */
   boolean isBusy() {
     return busy;
   }
 
   /**
-   * A shard runs a long command. Returns the edges of the requests that wait for it: all of them,
-   * unless the batch has gone on without the shard.
+   * Restarts the timeouts of the requests that a shard's long command blocks, and returns their
+   * edges. These are all requests, unless batches already skip that shard as unresponsive.
    */
   Set<ActorRef<Answers>> shardIsBusy(int shard) {
-    boolean all = !messenger.silent().contains(shard);
-    return queue.excuse(
+    boolean all = !messenger.unresponsive().contains(shard);
+    return queue.restartTimeouts(
         request -> all || request.awaited.equals(Optional.of(shard)), context.host().millis());
   }
 
-  /** The present batch takes long, and the edges know it. So no request is late. */
+  /** Restarts the timeouts of all requests, as their edges do on the report of a long batch. */
   void excuseAll() {
-    var _ = queue.excuse(_ -> true, context.host().millis());
+    var _ = queue.restartTimeouts(_ -> true, context.host().millis());
   }
 
-  /** Begins if it has not, and starts a batch if requests wait and none is under way. */
+  /** Begins the first epoch, or starts a batch if requests wait and no batch is in flight. */
   void proceed() {
     if (busy) {
       return;
@@ -116,8 +116,8 @@ final class TransactionCoordinator {
       begin(0);
       return;
     }
-    if (suspectsLock) {
-      dropOldLocks();
+    if (suspectsStaleLock) {
+      dropStaleLocks();
     }
     Batch batch = scheduler.next(this::nextId);
     if (batch != null) {
@@ -128,13 +128,13 @@ final class TransactionCoordinator {
   }
 
   private BatchId nextId() {
-    return new BatchId(context.home(), epoch, ++count);
+    return new BatchId(context.home(), epoch, ++lastBatchNumber);
   }
 
   /**
-   * Sends an empty request to the home of a lock that has stayed since the last check. Its
-   * coordinator may not know of the lock: a deposed one has begun later, or a shard has lost
-   * writes.
+   * Reports a lock to its coordinator if this shard has held it since the last check. That
+   * coordinator may not know of the lock: a deposed coordinator can have begun a later epoch, or a
+   * shard can have lost writes.
    */
   void checkLock() {
     Optional<BatchId> before = lockedBy;
@@ -144,13 +144,13 @@ final class TransactionCoordinator {
     }
   }
 
-  /** The leadership has ended. The next coordinator completes or aborts what is under way. */
+  /** Stops at the end of the leadership. The next coordinator recovers the batch in flight. */
   void stop() {
     messenger.cancelAll();
     abandonRun();
   }
 
-  /** Ends a run that waits for rows. Any thread may call it. */
+  /** Cancels a run that is suspended for a fetch. Any thread may call it. */
   void abandonRun() {
     Optional.ofNullable(current).ifPresent(Batch::abandon);
   }
@@ -166,9 +166,9 @@ final class TransactionCoordinator {
           CommitReply.Begun begun = (CommitReply.Begun) reply;
           epoch = begun.epoch();
           scheduler.beginEpoch(begun.freeze());
-          count = 0;
+          lastBatchNumber = 0;
           amended = List.of();
-          suspectsLock = true;
+          suspectsStaleLock = true;
           begun
               .last()
               .filter(_ -> context.rules().completesLastDecision())
@@ -177,11 +177,11 @@ final class TransactionCoordinator {
   }
 
   /** Safe between batches, since all shards have applied the last decision. */
-  private void dropOldLocks() {
-    suspectsLock = false;
+  private void dropStaleLocks() {
+    suspectsStaleLock = false;
     for (int shard = 0; shard < context.shards(); shard++) {
       if (shard != context.home() && context.mayUse(shard) && context.rules().dropsOldLocks()) {
-        messenger.abort(shard, new BatchId(context.home(), epoch, count));
+        messenger.abort(shard, new BatchId(context.home(), epoch, lastBatchNumber));
       }
     }
   }
@@ -217,7 +217,10 @@ final class TransactionCoordinator {
         });
   }
 
-  /** Has all shards apply a decision. It never gives up, and nothing else is sent meanwhile. */
+  /**
+   * The second phase: sends each shard its effects, and retries until all have applied them. No
+   * other batch starts meanwhile.
+   */
   private void release(CommitDecision decision, Runnable whenApplied, Runnable then) {
     if (decision.effects().isEmpty() && decision.provisional().isEmpty()) {
       amended = List.of();
@@ -239,7 +242,7 @@ final class TransactionCoordinator {
                 provisional.stream()
                     .map(answer -> answer.with(PendingRevisions.resolve(answer.outcome(), applied)))
                     .toList();
-            // Else a later coordinator has gone on, and the home has kept the true revisions.
+            // 0 means that a later coordinator took over. The home then has the true revisions.
             if (!applied.containsValue(0L)) {
               context.replies().send(amended);
             }
@@ -261,8 +264,8 @@ final class TransactionCoordinator {
   }
 
   /**
-   * The home keeps a decision until the next one, which may never come, or have no room for the
-   * amended answers. So an empty one follows.
+   * Follows a large decision with an empty commit. The home keeps a decision in memory until the
+   * next commit, which may never come, or may be too large to carry the amended answers.
    */
   private void forgetIfLarge(long effectBytes, Runnable then) {
     long bytes =
@@ -297,7 +300,7 @@ final class TransactionCoordinator {
       try {
         proposal = draft.complete(amended);
       } catch (CommitSize.Exceeded e) {
-        messenger.later(CoordinatorLimits.PAUSE, this::failed);
+        messenger.later(CoordinatorLimits.RETRY_DELAY, this::failed);
         return;
       }
       CommitMessage.Commit commit = proposal.commit();

@@ -20,7 +20,7 @@ import org.apache.pekko.actor.typed.ActorRef;
 
 /** A request at a coordinator, from its arrival until it is answered. */
 final class WaitingExec {
-  /** Tells a request from others, and finds its repetitions. */
+  /** Identifies a request across its retries. */
   record Id(long incarnation, long sequence) {}
 
   final Id id;
@@ -30,30 +30,30 @@ final class WaitingExec {
   final int bytes;
   final long arrivedMillis;
   private final long floor;
-  private boolean stopped; // its refusal is that of a freeze or a pause
-  private boolean mayWrite; // a run has shown that of one of its scripts
+  private boolean refusedByFreeze; // or by a pause
+  private boolean mayWrite; // a run found a script without the flag no-writes
 
-  /** Writes are paused. Only a run can tell whether its scripts have the flag no-writes. */
+  /** Set while writes are paused. The run must check that the scripts have the flag no-writes. */
   boolean mustNotWrite;
 
-  ActorRef<Answers> replyTo; // of the latest repetition
+  ActorRef<Answers> replyTo; // of the latest retry
 
-  /** Its edge has sent it again, so the follower there may have stalled. */
-  boolean repeated;
+  /** The edge has retried the request, so the follower on the edge's node may have stalled. */
+  boolean retried;
 
-  /** Its edge's timeout counts from here, since it has waited for a long command until then. */
-  long excusedMillis;
+  /** When the edge's timeout started: on arrival, or at the last report of a long command. */
+  long timeoutStartMillis;
 
   /** Whether it may join a {@link BlindBatch}. */
   boolean blind;
 
-  /** Its answer, if it must not run any more. */
+  /** If present, the next batch commits this refusal instead of running the request. */
   Optional<Refusal> refusal = Optional.empty();
 
-  /** Its edge may give up before a batch could commit it. */
+  /** The request may time out at its edge before a batch could commit it. */
   boolean late;
 
-  /** A shard that it needs, and that did not answer. */
+  /** An unresponsive shard that the request needs. */
   Optional<Integer> awaited = Optional.empty();
 
   WaitingExec(
@@ -64,7 +64,7 @@ final class WaitingExec {
     this.allowance = write.allowance();
     this.bytes = OperationSize.of(exec);
     this.arrivedMillis = nowMillis;
-    this.excusedMillis = nowMillis;
+    this.timeoutStartMillis = nowMillis;
     this.floor = write.floor();
     this.replyTo = replyTo;
     this.blind = BlindSets.isMarked(exec);
@@ -76,16 +76,19 @@ final class WaitingExec {
         && (exec.equals(ShardCopy.Transferable.OPEN_ALL) || FreezeChange.of(exec).isPresent());
   }
 
-  /** Refuses it, or takes that back, by the present freeze of its home. */
-  void meet(Freeze.State state) {
-    if (stopped) {
+  /** Refuses the request if the home's freeze stops it, and lifts the refusal once that ends. */
+  void applyFreeze(Freeze.State state) {
+    if (refusedByFreeze) {
       refusal = late ? Optional.of(Refusal.Busy.TRANSACTIONS) : Optional.empty();
     }
-    stopped = refusal.isEmpty() && FrozenOperations.stops(state, exec) && !needsOwnBatch();
+    refusedByFreeze = refusal.isEmpty() && FrozenOperations.stops(state, exec) && !needsOwnBatch();
     mustNotWrite =
-        stopped && !mayWrite && !state.stopsReads() && FrozenOperations.onlyScriptsMayWrite(exec);
-    stopped &= !mustNotWrite;
-    if (stopped) {
+        refusedByFreeze
+            && !mayWrite
+            && !state.stopsReads()
+            && FrozenOperations.onlyScriptsMayWrite(exec);
+    refusedByFreeze &= !mustNotWrite;
+    if (refusedByFreeze) {
       refusal = Optional.of(state.refusal());
     }
   }
@@ -93,7 +96,7 @@ final class WaitingExec {
   /** Refuses a request that {@link #mustNotWrite}. */
   void scriptMayWrite() {
     mayWrite = true;
-    meet(Freeze.State.WRITES_PAUSED);
+    applyFreeze(Freeze.State.WRITES_PAUSED);
   }
 
   boolean onlyReads() {

@@ -64,7 +64,7 @@ class ExecQueueTest {
   @Test
   void anOldRequestThatTellsRevisionsGoesAlone() {
     WaitingExec old = add(true, 0, set("a"));
-    add(false, CoordinatorLimits.LONGEST_RUN_MILLIS + 1, set("b"));
+    add(false, CoordinatorLimits.MAX_RUN_MILLIS + 1, set("b"));
 
     assertThat(queue.next(Set.of(), 100)).containsExactly(old);
   }
@@ -117,9 +117,9 @@ class ExecQueueTest {
 
   @Test
   void aBatchIsBounded() {
-    IntStream.rangeClosed(0, CoordinatorLimits.MOST_REQUESTS).forEach(_ -> add(false, 0, set("a")));
+    IntStream.rangeClosed(0, CoordinatorLimits.MAX_REQUESTS).forEach(_ -> add(false, 0, set("a")));
 
-    assertThat(queue.next(Set.of(), 0)).hasSize(CoordinatorLimits.MOST_REQUESTS);
+    assertThat(queue.next(Set.of(), 0)).hasSize(CoordinatorLimits.MAX_REQUESTS);
   }
 
   @Test
