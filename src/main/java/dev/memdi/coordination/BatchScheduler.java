@@ -2,10 +2,10 @@ package dev.memdi.coordination;
 
 import dev.memdi.api.codec.Freeze;
 import dev.memdi.api.codec.FreezeChange;
+import dev.memdi.command.control.ControlRequest;
 import dev.memdi.store.transaction.BatchId;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -81,10 +81,12 @@ final class BatchScheduler {
     if (request.awaited.isPresent()) {
       return next(ids); // the request needs every shard, so it would lock the others in vain
     }
-    Optional<FreezeChange> change = FreezeChange.of(request.exec);
-    return change.isPresent()
-        ? new FreezeBatch(context, id, request, change.get())
-        : new BackupBatch(context, id, request);
+    return switch (request.control) {
+      case ControlRequest.ChangeFreeze(FreezeChange change) ->
+          new FreezeBatch(context, id, request, change);
+      case ControlRequest.OpenSnapshots _ -> new BackupBatch(context, id, request);
+      case null, default -> throw new IllegalStateException("no batch for " + request.control);
+    };
   }
 
   /** Only an {@link ExecBatch} handles refusals and unresponsive shards. */

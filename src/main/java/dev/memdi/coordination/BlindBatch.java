@@ -12,8 +12,8 @@ import dev.memdi.api.Revision;
 import dev.memdi.api.SetRun;
 import dev.memdi.api.Step;
 import dev.memdi.api.WriteBounds;
+import dev.memdi.command.control.ControlCodec;
 import dev.memdi.raft.environment.CoordinatorEvent;
-import dev.memdi.routing.BlindSets;
 import dev.memdi.store.transaction.BatchAnswer;
 import dev.memdi.store.transaction.BatchId;
 import dev.memdi.store.transaction.CommitMessage;
@@ -28,8 +28,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A batch of {@link BlindSets}. Its effects do not depend on any data, so it needs no run, and one
- * round of locks. The locks only keep readers from seeing a partly applied batch.
+ * A batch of {@linkplain ControlCodec#markBlind blind sets}. Its effects do not depend on any data,
+ * so it needs no run, and one round of locks. The locks only keep readers from seeing a partly
+ * applied batch.
  */
 final class BlindBatch implements Batch {
   /** Copying this many bytes costs less than two context switches. */

@@ -8,6 +8,7 @@ import dev.memdi.api.SizeEstimate;
 import dev.memdi.api.codec.BurstDecoder;
 import dev.memdi.api.codec.LoggedCommand;
 import dev.memdi.command.Scripts;
+import dev.memdi.command.control.ControlRequest;
 import dev.memdi.store.PublishedTable;
 import dev.memdi.store.transaction.BatchAnswer;
 import dev.memdi.store.transaction.BatchId;
@@ -43,9 +44,6 @@ import org.jspecify.annotations.Nullable;
  * a read may run twice.
  */
 final class TransactionCoordinator {
-  private static final Operation.Exec NOTHING =
-      new Operation.Exec(new Operation.Steps(List.of(), List.of()), false);
-
   private final CoordinatorContext context;
   private final ShardMessenger messenger;
   private final ExecQueue queue;
@@ -81,8 +79,9 @@ final class TransactionCoordinator {
     for (BurstDecoder writes = new BurstDecoder(burst); writes.hasNext(); ) {
       if (writes.next() instanceof LoggedCommand.Client write
           && write.write() instanceof Operation.Exec exec) {
-        queue.add(new WaitingExec(write, exec, replyTo, arrivedMillis));
-        suspectsStaleLock |= exec.equals(NOTHING);
+        var request = new WaitingExec(write, exec, replyTo, arrivedMillis);
+        queue.add(request);
+        suspectsStaleLock |= request.control instanceof ControlRequest.DropStaleLocks;
       }
     }
   }
@@ -140,7 +139,8 @@ final class TransactionCoordinator {
     Optional<BatchId> before = lockedBy;
     lockedBy = context.host().replica(context.home()).flatMap(PublishedTable::lockedBy);
     if (lockedBy.isPresent() && lockedBy.equals(before)) {
-      context.host().submit(lockedBy.get().home(), NOTHING, CoordinatorLimits.LOCK_CHECK, _ -> {});
+      Operation drop = new ControlRequest.DropStaleLocks().operation();
+      context.host().submit(lockedBy.get().home(), drop, CoordinatorLimits.LOCK_CHECK, _ -> {});
     }
   }
 

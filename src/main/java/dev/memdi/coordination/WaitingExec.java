@@ -8,15 +8,15 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.Step;
 import dev.memdi.api.WriteBounds;
 import dev.memdi.api.codec.Freeze;
-import dev.memdi.api.codec.FreezeChange;
 import dev.memdi.api.codec.LoggedCommand;
+import dev.memdi.command.control.ControlCodec;
+import dev.memdi.command.control.ControlRequest;
 import dev.memdi.command.registry.FrozenOperations;
-import dev.memdi.routing.BlindSets;
-import dev.memdi.routing.ShardCopy;
 import dev.memdi.routing.command.CommandBatch;
 import dev.memdi.store.transaction.BatchAnswer;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.jspecify.annotations.Nullable;
 
 /** A request at a coordinator, from its arrival until it is answered. */
 final class WaitingExec {
@@ -25,6 +25,7 @@ final class WaitingExec {
 
   final Id id;
   final Operation.Exec exec;
+  final @Nullable ControlRequest control;
   final WriteBounds bounds;
   final long allowance;
   final int bytes;
@@ -60,6 +61,7 @@ final class WaitingExec {
       LoggedCommand.Client write, Operation.Exec exec, ActorRef<Answers> replyTo, long nowMillis) {
     this.id = new Id(write.incarnation(), write.sequence());
     this.exec = exec;
+    this.control = ControlCodec.decode(exec);
     this.bounds = write.bounds();
     this.allowance = write.allowance();
     this.bytes = OperationSize.of(exec);
@@ -67,13 +69,14 @@ final class WaitingExec {
     this.timeoutStartMillis = nowMillis;
     this.floor = write.floor();
     this.replyTo = replyTo;
-    this.blind = BlindSets.isMarked(exec);
+    this.blind = ControlCodec.isBlind(exec);
   }
 
   /** Whether it needs a {@link BackupBatch} or a {@link FreezeBatch}. */
   boolean needsOwnBatch() {
     return refusal.isEmpty()
-        && (exec.equals(ShardCopy.Transferable.OPEN_ALL) || FreezeChange.of(exec).isPresent());
+        && (control instanceof ControlRequest.OpenSnapshots
+            || control instanceof ControlRequest.ChangeFreeze);
   }
 
   /** Refuses the request if the home's freeze stops it, and lifts the refusal once that ends. */

@@ -4,6 +4,8 @@ import dev.memdi.api.Answers;
 import dev.memdi.api.NumberedRead;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.codec.Allowance;
+import dev.memdi.command.control.ControlCodec;
+import dev.memdi.command.control.ControlRequest;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Set;
@@ -39,7 +41,7 @@ final class NeedlessReads {
   /** Notes the withdrawals among reads that are queued. It may run beside the other methods. */
   void queued(ActorRef<Answers> edge, List<NumberedRead> reads) {
     for (NumberedRead read : reads) {
-      if (read.isWithdrawal()) {
+      if (ControlCodec.decode(read.read()) instanceof ControlRequest.CancelRead) {
         withdrawn.add(ReadId.of(edge, read));
       }
     }
@@ -58,7 +60,7 @@ final class NeedlessReads {
       return false;
     }
     ReadId id = ReadId.of(edge, read);
-    if (read.isWithdrawal()) {
+    if (ControlCodec.decode(read.read()) instanceof ControlRequest.CancelRead) {
       withdrawn.remove(id);
       return false;
     }

@@ -17,6 +17,8 @@ import dev.memdi.api.codec.Freeze;
 import dev.memdi.api.codec.LoggedCommand;
 import dev.memdi.command.PopReceipt;
 import dev.memdi.command.Popped;
+import dev.memdi.command.control.ControlCodec;
+import dev.memdi.command.control.ControlRequest;
 import dev.memdi.command.registry.FrozenOperations;
 import dev.memdi.store.eviction.KeyAccesses;
 import dev.memdi.store.history.HistoryRecord;
@@ -366,7 +368,7 @@ public final class StateMachine implements WaitedKeys.Source {
   }
 
   Result read(Operation.Read read, long shardTime, long pageBytes, long answerBytes, long allowed) {
-    if (Freeze.QUESTION.equals(read)) {
+    if (ControlCodec.decode(read) instanceof ControlRequest.QueryFreeze) {
       return freeze().answer(shardTime);
     }
     Result result = reader.read(read, shardTime, pageBytes, answerBytes, allowed);

@@ -19,9 +19,9 @@ import dev.memdi.api.Result;
 import dev.memdi.api.SizeEstimate;
 import dev.memdi.api.Step;
 import dev.memdi.command.ScriptKeys;
+import dev.memdi.command.control.ControlCodec;
 import dev.memdi.command.registry.DataCommands;
 import dev.memdi.raft.environment.CoordinatorEvent;
-import dev.memdi.routing.BlindSets;
 import dev.memdi.routing.ShardCopy;
 import dev.memdi.sim.CommitBugs;
 import dev.memdi.sim.TransactionClients;
@@ -485,7 +485,7 @@ class ArrangedCommitsTest {
 
   @Test
   void aLateRequestIsRefusedWhileBlindSetsKeepComing() {
-    Operation.Exec blind = BlindSets.marked(sets(A, B).steps().steps());
+    Operation.Exec blind = ControlCodec.markBlind(sets(A, B).steps().steps());
     Stepped home = new Stepped(0);
     home.add(1, blind);
     home.runUntil(sent -> sent.is(CommitMessage.Lock.class));

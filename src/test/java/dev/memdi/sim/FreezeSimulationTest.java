@@ -16,7 +16,7 @@ import dev.memdi.api.Step;
 import dev.memdi.api.codec.Freeze;
 import dev.memdi.api.codec.FreezeChange;
 import dev.memdi.api.codec.FreezeChange.Kind;
-import dev.memdi.routing.BlindSets;
+import dev.memdi.command.control.ControlCodec;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.ShardCopy;
 import dev.memdi.sim.engine.FaultKind;
@@ -254,7 +254,7 @@ class FreezeSimulationTest {
             case 2 ->
                 TransactionClients.script("return redis.call('set', KEYS[1], 1)", List.of(key), "");
             case 3 -> new Operation.Exec(new Operation.Steps(List.of(), two), false);
-            case 4 -> BlindSets.marked(two);
+            case 4 -> ControlCodec.markBlind(two);
             default -> set;
           };
       Ack ack = kind == 5 ? Ack.LEADER : Ack.QUORUM;

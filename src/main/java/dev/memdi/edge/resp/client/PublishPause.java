@@ -5,6 +5,7 @@ import dev.memdi.api.Consistency;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Request;
 import dev.memdi.api.codec.Freeze;
+import dev.memdi.command.control.ControlRequest;
 import dev.memdi.routing.Router;
 import dev.memdi.routing.Routers;
 import java.time.Duration;
@@ -39,7 +40,8 @@ public final class PublishPause {
 
   /** The shards of this keyspace have applied a pause. */
   public void begin(String keyspace, Duration timeout) {
-    var question = new Request(Freeze.QUESTION, Ack.QUORUM, Consistency.LINEARIZABLE, timeout);
+    var query = new ControlRequest.QueryFreeze().operation();
+    var question = new Request(query, Ack.QUORUM, Consistency.LINEARIZABLE, timeout);
     Optional<Router> router = Optional.ofNullable(routers).flatMap(all -> all.named(keyspace));
     if (router.isPresent()) {
       Watch watch = new Watch(router.get(), question);
