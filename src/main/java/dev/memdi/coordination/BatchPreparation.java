@@ -279,7 +279,7 @@ final class BatchPreparation {
   private void lock(BatchShard shard, CommitMessage.Lock lock, Runnable whenAllReplied) {
     if (participants.add(shard.number)) {
       List<Integer> locked = List.copyOf(participants);
-      context.host().duringLongWork(() -> locked.forEach(this::renewLock));
+      context.host().keepAlive(() -> locked.forEach(this::renewLock));
     }
     long sentAt = context.host().millis();
     context

@@ -46,8 +46,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs a shard's {@link TransactionCoordinator} while this node leads the shard. Scripts may take
- * long, so the actor lends the coordinator to another thread for such work. Its messages wait until
- * that is done.
+ * long, so the actor lends the coordinator to a worker thread for such work, and stashes its
+ * messages until the worker has finished.
  */
 public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Command> {
   /** How long the replica on this node may take to publish its table. */
@@ -55,14 +55,14 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
 
   public sealed interface Command {}
 
-  /** Requests that the leader got at that shard time, and at that time of the node's clock. */
+  /** Requests that reached the leader, with their arrival in shard time and in node time. */
   public record Arrived(Burst burst, long shardTime, long nanos, ActorRef<Answers> replyTo)
       implements Command {}
 
   /** Whether this node leads the shard from now on. */
   public record Leads(boolean leads) implements Command {}
 
-  /** The shard has taken part in two-phase commit, so there may be something to complete. */
+  /** The shard has taken part in two-phase commit, so a new coordinator must run recovery. */
   public record Used() implements Command {}
 
   /** The keyspace was dropped. */
@@ -78,7 +78,7 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
 
   private record ReportProgress() implements Command {}
 
-  /** The holder of the shard's lock still works. This coordinator may be waiting for it. */
+  /** The batch that locks this shard has made progress. This coordinator may be waiting for it. */
   private record LockProgressed() implements Command {}
 
   /** A message of this coordinator waits for a long command in that shard. */
@@ -88,11 +88,11 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
   public record ShardAccess(ActorRef<ShardSession.Command> session, DirectReads reads) {}
 
   /**
-   * The surroundings of all coordinators of a keyspace on this node.
+   * The dependencies of all coordinators of a keyspace on this node.
    *
    * @param firstShard the number of the keyspace's first shard in the cluster
    * @param threads for work that is too long for an event loop
-   * @param coroutineThreads has no bound, since each coordinator uses at most one
+   * @param coroutineThreads unbounded, since each coordinator uses at most one thread
    */
   public record Setup(
       int firstShard,
@@ -112,15 +112,15 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
   private final TimerScheduler<Command> timers;
   private final Host host = new Host();
   private @Nullable TransactionCoordinator coordinator;
-  private final Queue<Command> postponed = new ArrayDeque<>();
-  private @Nullable Runnable longWork; // that the present message has asked for
-  private volatile Runnable duringLongWork = () -> {};
-  private boolean lent; // only the other thread may use the coordinator
-  private final Set<ActorRef<Answers>> edges = new LinkedHashSet<>(); // since it was idle
+  private final Queue<Command> stash = new ArrayDeque<>();
+  private @Nullable Runnable longWork; // requested by the current message
+  private volatile Runnable keepAlive = () -> {};
+  private boolean lent; // only the worker thread may use the coordinator
+  private final Set<ActorRef<Answers>> edges = new LinkedHashSet<>(); // senders since idle
   private volatile boolean progressed; // since the last report
   private volatile boolean workedLong; // since the last report
-  private volatile boolean committed; // since the last report, so no batch takes long
-  private boolean leading; // by the latest message, which may still be postponed
+  private volatile boolean committed; // since the last report
+  private boolean leading; // according to the latest message, even if that is stashed
   private boolean awaitsBusyShard; // since the last report
   private boolean used;
   private boolean proceeding;
@@ -141,10 +141,10 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
         timers -> Behaviors.setup(context -> new CoordinatorActor(context, timers, home, setup)));
   }
 
-  /** Tells a coordinator of its shard's locks, and passes everything on to {@code next}. */
+  /** Notifies a coordinator of its shard's locks, and forwards all events to {@code next}. */
   public static StoreListener listener(ActorRef<Command> coordinator, StoreListener next) {
     return new StoreListener() {
-      private boolean told;
+      private boolean notified;
       private long lockProgress;
 
       @Override
@@ -179,8 +179,8 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
       }
 
       private void tell(StateMachine state) {
-        if (!told && state.transactions().isUsed()) {
-          told = true;
+        if (!notified && state.transactions().isUsed()) {
+          notified = true;
           coordinator.tell(new Used());
         }
       }
@@ -209,14 +209,14 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
       reportProgress();
     } else {
       leading = command instanceof Leads(boolean leads) ? leads : leading;
-      postponed.add(command);
+      stash.add(command);
     }
     if (command instanceof Arrived arrived && edges.add(arrived.replyTo) && edges.size() == 1) {
       reportLater();
     }
-    while (!lent && !postponed.isEmpty()) {
+    while (!lent && !stash.isEmpty()) {
       try {
-        on(postponed.remove());
+        on(stash.remove());
       } catch (RuntimeException e) {
         failed(e);
       }
@@ -226,8 +226,8 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
   }
 
   /**
-   * Sends empty answers while it works. Only it knows whether a request waits behind those of other
-   * nodes, or for a long script.
+   * Sends keep-alives to the edges while the coordinator is busy. An edge can't see that its
+   * request waits behind those of other nodes or for a long script, and would otherwise time out.
    */
   private void reportProgress() {
     if (!lent && (coordinator == null || !coordinator.isBusy())) {
@@ -236,13 +236,14 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
     }
     boolean worksLong = (lent || workedLong) && !committed && leading;
     if (worksLong || awaitsBusyShard) {
-      duringLongWork.run();
+      keepAlive.run();
     }
     if (worksLong) {
       reportBusy(edges);
-      postponed.add(
-          new Task(
-              () -> Optional.ofNullable(coordinator).ifPresent(TransactionCoordinator::excuseAll)));
+      stash.add(
+          new Task(() ->
+              Optional.ofNullable(coordinator)
+                  .ifPresent(TransactionCoordinator::restartAllTimeouts)));
     }
     if (lent || workedLong || progressed) {
       var nothing = new Answers(setup.firstShard + home, List.of());
@@ -275,7 +276,7 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
     }
   }
 
-  /** A new coordinator is like a new leader's, so it can follow any fault. */
+  /** Replaces the coordinator. The new one recovers as after a failover, which is always safe. */
   private void failed(Throwable cause) {
     getContext().getLog().error("shard {}: the coordinator failed", setup.firstShard + home, cause);
     longWork = null;
@@ -283,17 +284,17 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
   }
 
   private void on(Command command) {
-    TransactionCoordinator present = coordinator;
+    TransactionCoordinator current = coordinator;
     switch (command) {
-      case Arrived arrived when present != null -> {
-        present.add(arrived.burst, arrived.shardTime, arrived.nanos / 1_000_000, arrived.replyTo);
-        if (!present.isBusy()) {
+      case Arrived arrived when current != null -> {
+        current.add(arrived.burst, arrived.shardTime, arrived.nanos / 1_000_000, arrived.replyTo);
+        if (!current.isBusy()) {
           proceedSoon();
         }
       }
       case Proceed _ -> {
         proceeding = false;
-        Optional.ofNullable(present).ifPresent(TransactionCoordinator::proceed);
+        Optional.ofNullable(current).ifPresent(TransactionCoordinator::proceed);
       }
       case Leads(boolean leads) -> lead(leads);
       case Used _ -> {
@@ -301,18 +302,18 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
         recover();
       }
       case LockProgressed _ -> progressed = true;
-      case ShardBusy(int shard) when present != null -> {
-        Set<ActorRef<Answers>> waiting = present.shardIsBusy(shard);
-        // This node's session with the home has made the report, and would answer one with another.
+      case ShardBusy(int shard) when current != null -> {
+        Set<ActorRef<Answers>> waiting = current.shardIsBusy(shard);
+        // The report came from this node's session with the home. An echo would loop forever.
         waiting.removeIf(edge -> shard == home && edge.path().address().hasLocalScope());
         reportBusy(waiting);
         awaitsBusyShard = true;
       }
       case ShardBusy _ -> {}
       case Task(Runnable task) -> task.run();
-      case CheckLock _ -> Optional.ofNullable(present).ifPresent(TransactionCoordinator::checkLock);
-      case Arrived _ -> {} // the edge repeats its requests at the next leader
-      case Returned _, Stop _, ReportProgress _ -> {} // never postponed
+      case CheckLock _ -> Optional.ofNullable(current).ifPresent(TransactionCoordinator::checkLock);
+      case Arrived _ -> {} // the edge retries at the next leader
+      case Returned _, Stop _, ReportProgress _ -> {} // never stashed
     }
   }
 
@@ -337,7 +338,7 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
     }
   }
 
-  /** Behind the rest of the mailbox, so that all of it becomes one batch. */
+  /** Proceeds after the messages now in the mailbox, so that their requests form one batch. */
   private void proceedSoon() {
     if (!proceeding) {
       proceeding = true;
@@ -456,8 +457,8 @@ public final class CoordinatorActor extends AbstractBehavior<CoordinatorActor.Co
     }
 
     @Override
-    public void duringLongWork(Runnable task) {
-      duringLongWork = task;
+    public void keepAlive(Runnable task) {
+      keepAlive = task;
     }
 
     @Override

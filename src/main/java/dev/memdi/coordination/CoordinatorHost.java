@@ -96,7 +96,7 @@ interface CoordinatorHost {
    * works off the event loop or reports {@link #worksLong}, possibly concurrently with the
    * coordinator.
    */
-  default void duringLongWork(Runnable task) {}
+  default void keepAlive(Runnable task) {}
 
   /** Reports a step of long work that occupies no thread, such as one of many fetches. */
   default void worksLong() {}

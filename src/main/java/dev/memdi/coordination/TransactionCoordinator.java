@@ -102,7 +102,7 @@ final class TransactionCoordinator {
   }
 
   /** Restarts the timeouts of all requests, as their edges do on the report of a long batch. */
-  void excuseAll() {
+  void restartAllTimeouts() {
     var _ = queue.restartTimeouts(_ -> true, context.host().millis());
   }
 
@@ -280,7 +280,7 @@ final class TransactionCoordinator {
   }
 
   private void next() {
-    context.host().duringLongWork(() -> {});
+    context.host().keepAlive(() -> {});
     current = null;
     busy = false;
     proceed();

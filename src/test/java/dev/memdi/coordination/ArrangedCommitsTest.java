@@ -738,7 +738,7 @@ class ArrangedCommitsTest {
     }
 
     @Override
-    public void duringLongWork(Runnable task) {
+    public void keepAlive(Runnable task) {
       duringRun = task;
     }
 
