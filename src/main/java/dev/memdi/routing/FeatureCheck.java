@@ -14,6 +14,7 @@ import dev.memdi.api.SetRun;
 import dev.memdi.api.Step;
 import dev.memdi.api.feature.Feature;
 import dev.memdi.command.ScriptReport;
+import dev.memdi.command.control.ControlCodec;
 import dev.memdi.command.registry.ScriptCommand;
 import java.util.List;
 import java.util.Optional;
@@ -74,7 +75,7 @@ public final class FeatureCheck {
       case Operation.Steps steps when steps.isAllOrNothing() -> Feature.TRANSACTIONS;
       case Operation.Elements read -> needed(read.type());
       case Operation.Call call -> Feature.ofCommand(call.call().level());
-      case Operation.Exec exec when BlindSets.isMarked(exec) -> Feature.ORDERED_PIPELINES;
+      case Operation.Exec exec when ControlCodec.isBlind(exec) -> Feature.ORDERED_PIPELINES;
       case Operation.Exec exec
           when exec.steps().steps().stream().anyMatch(FeatureCheck::isTraced) ->
           Feature.SCRIPT_TRACES;

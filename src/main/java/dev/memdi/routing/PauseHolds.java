@@ -6,6 +6,8 @@ import dev.memdi.api.Operation;
 import dev.memdi.api.Outcome;
 import dev.memdi.api.Request;
 import dev.memdi.api.codec.Freeze;
+import dev.memdi.command.control.ControlCodec;
+import dev.memdi.command.control.ControlRequest;
 import dev.memdi.command.registry.FrozenOperations;
 import java.time.Duration;
 import java.util.Comparator;
@@ -21,7 +23,11 @@ import java.util.function.Predicate;
  */
 final class PauseHolds {
   private static final Request POLL =
-      new Request(Freeze.QUESTION, Ack.QUORUM, Consistency.LINEARIZABLE, Duration.ofSeconds(1));
+      new Request(
+          new ControlRequest.QueryFreeze().operation(),
+          Ack.QUORUM,
+          Consistency.LINEARIZABLE,
+          Duration.ofSeconds(1));
 
   private static final long POLL_NANOS = 100_000_000L;
 
@@ -58,7 +64,7 @@ final class PauseHolds {
 
   private static boolean worksWhileWritesPause(Operation operation) {
     return !FrozenOperations.stops(Freeze.State.WRITES_PAUSED, operation)
-        || operation.equals(ShardCopy.Transferable.OPEN_ALL);
+        || ControlCodec.decode(operation) instanceof ControlRequest.OpenSnapshots;
   }
 
   /** Whether it is a write whose sender may rely on its order, as in the Java API. */

@@ -3,7 +3,6 @@ package dev.memdi.routing;
 import dev.memdi.api.Answers;
 import dev.memdi.api.ClusterView;
 import dev.memdi.api.Consistency;
-import dev.memdi.api.NumberedRead;
 import dev.memdi.api.Operation;
 import dev.memdi.api.OperationSize;
 import dev.memdi.api.Outcome;
@@ -14,6 +13,8 @@ import dev.memdi.api.codec.BurstEncoder;
 import dev.memdi.api.codec.Freeze;
 import dev.memdi.api.feature.Feature;
 import dev.memdi.command.Popped;
+import dev.memdi.command.control.ControlCodec;
+import dev.memdi.command.control.ControlRequest;
 import dev.memdi.config.Limits;
 import dev.memdi.routing.PendingOperation.Encoding;
 import dev.memdi.routing.SessionWindow.Size;
@@ -293,8 +294,9 @@ final class SessionCore {
   private void cancelRead(PendingOperation read, long now) {
     if (read.wasSent()
         && RetryPolicy.isBusy(progress, now)
-        && !read.operation().equals(NumberedRead.WITHDRAWAL)) {
-      var cancel = new Submission(read.request().of(NumberedRead.WITHDRAWAL), _ -> {});
+        && !(ControlCodec.decode(read.operation()) instanceof ControlRequest.CancelRead)) {
+      var request = read.request().of(new ControlRequest.CancelRead().operation());
+      var cancel = new Submission(request, _ -> {});
       requests.replace(read, new PendingOperation(cancel, 0, Size.SMALL, now));
     }
   }

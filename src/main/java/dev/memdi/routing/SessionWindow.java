@@ -4,8 +4,9 @@ import dev.memdi.api.ClusterView;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.WriteBounds;
-import dev.memdi.api.codec.FreezeChange;
 import dev.memdi.api.codec.MessageCopies;
+import dev.memdi.command.control.ControlCodec;
+import dev.memdi.command.control.ControlRequest;
 import dev.memdi.config.Limits;
 import dev.memdi.routing.memory.HeapGuard;
 import dev.memdi.routing.memory.WriteBudget;
@@ -102,7 +103,7 @@ final class SessionWindow {
   Size classify(Operation operation, int size) {
     if (operation instanceof Operation.Coordination
         || operation instanceof Operation.Fetch
-        || FreezeChange.of(operation).isPresent()) {
+        || ControlCodec.decode(operation) instanceof ControlRequest.ChangeFreeze) {
       return Size.COORDINATION;
     } else if (size > capacity) {
       return Size.OVERSIZED;

@@ -1,10 +1,8 @@
 package dev.memdi.routing;
 
-import dev.memdi.api.Operation;
 import dev.memdi.api.Refusal;
 import dev.memdi.api.ReplyValue;
 import dev.memdi.api.Result;
-import dev.memdi.api.Step;
 import dev.memdi.raft.SnapshotExporter;
 import java.util.List;
 import java.util.function.Consumer;
@@ -36,16 +34,6 @@ public interface ShardCopy {
 
   /** The snapshot of a shard with a leader, which a coordinator can open for another node. */
   interface Transferable extends ShardCopy {
-    /**
-     * Asks the coordinator of shard 0 for snapshots of all shards. No client can send a script
-     * without words. The result is a {@link Result.Replied} with an array of each {@link
-     * #transfer}.
-     */
-    Operation.Exec OPEN_ALL =
-        new Operation.Exec(
-            new Operation.Steps(List.of(), List.of(new Step.Script(List.of(), List.of(), 0, 0, 0))),
-            false);
-
     /** Returns what another node needs to read it. From now on, only {@link #close} is allowed. */
     ReplyValue transfer();
   }

@@ -26,6 +26,7 @@ import dev.memdi.api.feature.Feature;
 import dev.memdi.cluster.peer.Peers;
 import dev.memdi.command.OwnRefusals;
 import dev.memdi.command.Popped;
+import dev.memdi.command.control.ControlRequest;
 import dev.memdi.command.registry.KeyUses;
 import dev.memdi.raft.DirectReads;
 import dev.memdi.raft.LogPage;
@@ -386,7 +387,11 @@ public final class ShardRouter implements NodeRouter {
   public void copyAll(
       Duration timeout, Consumer<List<ShardCopy>> whenOpen, Consumer<Refusal> whenRefused) {
     Request request =
-        new Request(ShardCopy.Transferable.OPEN_ALL, Ack.QUORUM, Consistency.LINEARIZABLE, timeout);
+        new Request(
+            new ControlRequest.OpenSnapshots().operation(),
+            Ack.QUORUM,
+            Consistency.LINEARIZABLE,
+            timeout);
     Consumer<Outcome> resume =
         outcome -> {
           switch (outcome) {
@@ -416,7 +421,11 @@ public final class ShardRouter implements NodeRouter {
   public void freeze(FreezeChange change, Duration timeout, Consumer<Outcome> whenDone) {
     send(
         0,
-        new Request(change.request(), Ack.QUORUM, Consistency.LINEARIZABLE, timeout),
+        new Request(
+            new ControlRequest.ChangeFreeze(change).operation(),
+            Ack.QUORUM,
+            Consistency.LINEARIZABLE,
+            timeout),
         outcome -> {
           boolean freezes = change.kind() == FreezeChange.Kind.FREEZE;
           if (outcome instanceof Outcome.Done
@@ -460,10 +469,11 @@ public final class ShardRouter implements NodeRouter {
   /** The states of the shards that answer. */
   private CompletionStage<List<Freeze.State>> statesOfShards(
       Consistency consistency, Duration timeout) {
+    Operation query = new ControlRequest.QueryFreeze().operation();
     CompletionStage<List<Freeze.State>> all = CompletableFuture.completedFuture(new ArrayList<>());
     for (int shard = 0; shard < shards(); shard++) {
       CompletableFuture<Outcome> answer = new CompletableFuture<>();
-      send(shard, new Request(Freeze.QUESTION, Ack.QUORUM, consistency, timeout), answer::complete);
+      send(shard, new Request(query, Ack.QUORUM, consistency, timeout), answer::complete);
       all =
           all.thenCombine(
               answer,

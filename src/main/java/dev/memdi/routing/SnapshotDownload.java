@@ -6,6 +6,7 @@ import dev.memdi.api.Result;
 import dev.memdi.api.codec.ByteReader;
 import dev.memdi.api.codec.ByteWriter;
 import dev.memdi.cluster.transport.Transfers;
+import dev.memdi.command.control.ControlRequest;
 import dev.memdi.raft.RejectedBurst;
 import dev.memdi.raft.ReplicaRefs;
 import dev.memdi.raft.Replicator;
@@ -159,9 +160,7 @@ final class SnapshotDownload extends AbstractBehavior<SnapshotDownload.Command> 
     return this;
   }
 
-  /**
-   * Starts a download for each snapshot in the result of {@link ShardCopy.Transferable#OPEN_ALL}.
-   */
+  /** Starts a download for each snapshot in the result of {@link ControlRequest.OpenSnapshots}. */
   static List<ShardCopy> resumeAll(
       ActorContext<?> parent, int firstShard, ReplicaRefs refs, Result opened) {
     List<ShardCopy> copies = new ArrayList<>();

@@ -29,6 +29,7 @@ import dev.memdi.api.codec.Freeze;
 import dev.memdi.api.codec.LoggedCommand;
 import dev.memdi.api.feature.Feature;
 import dev.memdi.command.RandomCalls;
+import dev.memdi.command.control.ControlRequest;
 import dev.memdi.config.Settings;
 import dev.memdi.edge.http.data.ManualClock;
 import dev.memdi.routing.memory.HeapGuard;
@@ -596,7 +597,7 @@ class SessionCoreTest {
     seeCluster(ClusterView.Node.LATEST);
     int limit = (int) Settings.from(ConfigFactory.empty()).limits().sessionPendingBytes();
     Request all = setOf(limit - OperationSize.of(setOf(0).operation()));
-    Request backup = all.of(ShardCopy.Transferable.OPEN_ALL);
+    Request backup = all.of(new ControlRequest.OpenSnapshots().operation());
     assertThat(core.add(new Submission(all, _ -> {}), 0)).isEmpty();
     assertThat(core.add(new Submission(backup, _ -> {}), 0)).isPresent();
 

@@ -23,6 +23,7 @@ import dev.memdi.api.codec.Freeze;
 import dev.memdi.api.codec.FreezeChange;
 import dev.memdi.cluster.peer.Peers;
 import dev.memdi.command.PlainShard;
+import dev.memdi.command.control.ControlRequest;
 import dev.memdi.config.Settings;
 import dev.memdi.raft.DirectReads;
 import dev.memdi.routing.guard.SizeCheck;
@@ -191,7 +192,8 @@ class ShardRouterTest {
 
   @Test
   void noClientCanSendTheScriptOfAFreeze() {
-    Operation.Exec freeze = new FreezeChange(FreezeChange.Kind.FREEZE).request();
+    var change = new FreezeChange(FreezeChange.Kind.FREEZE);
+    var freeze = (Operation.Exec) new ControlRequest.ChangeFreeze(change).operation();
     for (Operation form : List.of(freeze, freeze.steps())) {
       assertThat(SizeCheck.refuse(form, Settings.from(ConfigFactory.empty()).limits()))
           .contains(new Refusal.Invalid("a script needs words"));

@@ -16,8 +16,8 @@ import dev.memdi.api.codec.Allowance;
 import dev.memdi.api.codec.Freeze;
 import dev.memdi.api.feature.Feature;
 import dev.memdi.command.StepAnswers;
+import dev.memdi.command.control.ControlCodec;
 import dev.memdi.command.registry.KeyUses;
-import dev.memdi.routing.BlindSets;
 import dev.memdi.routing.ClientMemory;
 import dev.memdi.routing.ExecRouting;
 import dev.memdi.routing.FeatureCheck;
@@ -480,9 +480,9 @@ public final class CommandBatch {
     }
     return rounds != null
             && !options.needsRevisions()
-            && BlindSets.are(all)
+            && ControlCodec.canBeBlind(all)
             && router.has(Feature.ORDERED_PIPELINES)
-        ? BlindSets.marked(all)
+        ? ControlCodec.markBlind(all)
         : options.exec(new Operation.Steps(List.of(), all), router);
   }
 

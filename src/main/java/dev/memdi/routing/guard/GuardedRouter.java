@@ -27,6 +27,8 @@ import dev.memdi.api.Step;
 import dev.memdi.api.WriteBounds.Room;
 import dev.memdi.api.codec.Freeze;
 import dev.memdi.command.Popped;
+import dev.memdi.command.control.ControlCodec;
+import dev.memdi.command.control.ControlRequest;
 import dev.memdi.config.Limits;
 import dev.memdi.raft.LogPage;
 import dev.memdi.raft.core.log.LogPosition;
@@ -122,6 +124,25 @@ public final class GuardedRouter implements NodeRouter {
     }
     audit.record(caller, denied, "", AuditLog.Outcome.DENIED);
     return Refusal.Invalid.denied(rights.user().lacksCommand(denied));
+  }
+
+  /** Freezes and backups have their own entry points, which check the caller's permissions. */
+  private static @Nullable Refusal refuseControl(Operation operation) {
+    // The router may wrap plain steps in an Exec.
+    ControlRequest control =
+        operation instanceof Operation.Steps steps
+            ? ControlCodec.decodeSteps(steps)
+            : ControlCodec.decode(operation);
+    return switch (control) {
+      case null -> null;
+      case ControlRequest.ChangeFreeze _ ->
+          new Refusal.Invalid("a client may not send a freeze request");
+      case ControlRequest.OpenSnapshots _ ->
+          new Refusal.Invalid("a client may not send a snapshot request");
+      case ControlRequest.QueryFreeze _ -> null; // SizeCheck refuses every Fetch
+      // These equal a client's empty transaction and empty read, and are harmless.
+      case ControlRequest.DropStaleLocks _, ControlRequest.CancelRead _ -> null;
+    };
   }
 
   /** Watches and replica reads reveal values, so they need the permission for {@code GET}. */
@@ -262,8 +283,9 @@ public final class GuardedRouter implements NodeRouter {
               ? Optional.ofNullable(forbidden)
               : refusal(rights, rights.refuse(operation));
         };
-    Optional<Refusal> refusal =
-        Optional.ofNullable(SizeCheck.operation(operation, limits.get())).or(denial);
+    Refusal invalid = refuseControl(operation);
+    invalid = invalid != null ? invalid : SizeCheck.operation(operation, limits.get());
+    Optional<Refusal> refusal = Optional.ofNullable(invalid).or(denial);
     if (refusal.isPresent()) {
       call.complete(new Outcome.Refused(refusal.get()));
       return;
@@ -298,7 +320,8 @@ public final class GuardedRouter implements NodeRouter {
     Submission checked =
         hasScript ? asked.with(ScriptGuard.withRights(asked.request(), rights, level())) : asked;
     Operation operation = checked.operation();
-    Refusal refusal = unfit(operation, limits.get());
+    Refusal refusal = refuseControl(asked.operation());
+    refusal = refusal != null ? refusal : unfit(operation, limits.get());
     refusal = refusal != null ? refusal : forbidden(rights, operation);
     if (refusal == null && !rights.areUnlimited()) {
       refusal = refusal(rights, rights.refuse(operation)).orElse(null);

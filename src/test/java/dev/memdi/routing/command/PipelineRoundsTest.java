@@ -14,8 +14,8 @@ import dev.memdi.api.Request;
 import dev.memdi.api.Result;
 import dev.memdi.api.Step;
 import dev.memdi.api.feature.Feature;
+import dev.memdi.command.control.ControlCodec;
 import dev.memdi.command.registry.CommandSteps;
-import dev.memdi.routing.BlindSets;
 import dev.memdi.routing.PlainRouter;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -63,7 +63,7 @@ class PipelineRoundsTest {
     @Override
     public void submit(Request request, Consumer<Outcome> whenDone) {
       boolean blind =
-          request.operation() instanceof Operation.Exec exec && BlindSets.isMarked(exec);
+          request.operation() instanceof Operation.Exec exec && ControlCodec.isBlind(exec);
       boolean reads = request.operation() instanceof Operation.Read;
       List<Key> keys = request.operation().keys();
       answer(

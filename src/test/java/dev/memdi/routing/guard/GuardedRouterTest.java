@@ -28,7 +28,9 @@ import dev.memdi.api.Refusal;
 import dev.memdi.api.Request;
 import dev.memdi.api.Step;
 import dev.memdi.api.WriteNumber;
+import dev.memdi.api.codec.FreezeChange;
 import dev.memdi.command.PlainShard;
+import dev.memdi.command.control.ControlRequest;
 import dev.memdi.command.registry.CommandSteps;
 import dev.memdi.config.Limits;
 import dev.memdi.raft.core.log.LogPosition;
@@ -120,6 +122,31 @@ class GuardedRouterTest {
                 Refusal.Invalid.denied(
                     "shop may not write default/carts:7; it may write default/orders:")));
     assertThat(recorded).containsExactly("write default/carts:7 DENIED");
+  }
+
+  @Test
+  void freezeAndSnapshotRequestsAreRefusedWhateverThePermissions() {
+    for (User each : List.of(user, user("read,write", "operate"))) {
+      user = each;
+      assertRefused(new ControlRequest.OpenSnapshots(), "a client may not send a snapshot request");
+      for (FreezeChange.Kind kind : FreezeChange.Kind.values()) {
+        var change = new ControlRequest.ChangeFreeze(new FreezeChange(kind));
+        assertRefused(change, "a client may not send a freeze request");
+      }
+      assertThat(submit(new ControlRequest.QueryFreeze().operation()))
+          .isEqualTo(new Outcome.Refused(new Refusal.Invalid("only a coordinator may send this")));
+    }
+  }
+
+  private void assertRefused(ControlRequest request, String why) {
+    var exec = (Operation.Exec) request.operation();
+    assertThat(List.of(submit(exec), submit(exec.steps())))
+        .containsOnly(new Outcome.Refused(new Refusal.Invalid(why)));
+  }
+
+  @Test
+  void emptyReadPassesAlthoughItHasTheFormOfACancellation() {
+    assertThat(submit(new Operation.GetMany(List.of()))).isInstanceOf(Outcome.Done.class);
   }
 
   @Test
