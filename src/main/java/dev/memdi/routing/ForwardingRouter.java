@@ -130,7 +130,7 @@ public abstract class ForwardingRouter implements NodeRouter {
 
   @Override
   public long lastChange(int shard) {
-    return delegate().lastChange(shard);
+    return NodeRouter.lastChangeOf(delegate(), shard);
   }
 
   @Override

@@ -9,6 +9,16 @@ public interface NodeRouter extends Router {
   /** Executes a request with its options. Callers use {@link Submission#sendTo}. */
   void submit(Submission submission);
 
+  /** The revision of the last change that this node's replica has applied; 0 if none is known. */
+  default long lastChange(int shard) {
+    return 0;
+  }
+
+  /** Returns {@link #lastChange} of any router; 0 if it implements only the API. */
+  static long lastChangeOf(Router router, int shard) {
+    return router instanceof NodeRouter own ? own.lastChange(shard) : 0;
+  }
+
   @Override
   default void submit(Request request, Consumer<Outcome> whenDone) {
     submit(new Submission(request, whenDone));

@@ -178,11 +178,6 @@ public interface Router {
     changes(shard, Bytes.EMPTY, from, whenDone);
   }
 
-  /** The revision of the last change that this node's replica has applied; 0 if none is known. */
-  default long lastChange(int shard) {
-    return 0;
-  }
-
   /**
    * Reads a key from each replica of its shard separately. Answers when {@code needed} replicas
    * have answered, or at the timeout with fewer.

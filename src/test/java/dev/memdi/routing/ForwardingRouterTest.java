@@ -17,7 +17,10 @@ class ForwardingRouterTest {
   private static final List<String> DERIVED = List.of("has", "allowsCollections");
 
   static Stream<Method> methods() {
-    return Stream.of(Router.class.getMethods())
+    return Stream.concat(
+            Stream.of(Router.class.getMethods()),
+            Stream.of(NodeRouter.class.getDeclaredMethods())
+                .filter(method -> !method.getName().equals("submit")))
         .filter(method -> !Modifier.isStatic(method.getModifiers()))
         .filter(method -> !DERIVED.contains(method.getName()));
   }
@@ -30,7 +33,7 @@ class ForwardingRouterTest {
         (Router)
             Proxy.newProxyInstance(
                 Router.class.getClassLoader(),
-                new Class<?>[] {Router.class},
+                new Class<?>[] {method.getDeclaringClass()},
                 (_, called, arguments) -> {
                   calls.add(called);
                   calls.add(arguments == null ? List.of() : Arrays.asList(arguments));

@@ -4,6 +4,7 @@ import dev.memdi.api.Bytes;
 import dev.memdi.api.Cause;
 import dev.memdi.api.Changes;
 import dev.memdi.api.Database;
+import dev.memdi.routing.NodeRouter;
 import dev.memdi.routing.Router;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -99,12 +100,15 @@ final class TrackingTable {
 
   /** Whether all changes that this node's replicas have applied are reported. */
   boolean isCurrent() {
-    return hasReported(router::lastChange);
+    return hasReported(shard -> NodeRouter.lastChangeOf(router, shard));
   }
 
   /** Runs {@code then} when the changes applied so far are reported, or after two ticks. */
   void whenCurrent(Runnable then) {
-    List<Long> applied = IntStream.range(0, reported.length).mapToObj(router::lastChange).toList();
+    List<Long> applied =
+        IntStream.range(0, reported.length)
+            .mapToObj(shard -> NodeRouter.lastChangeOf(router, shard))
+            .toList();
     waiters.add(new Waiter(applied, ticks, then));
     releaseWaiters();
   }
