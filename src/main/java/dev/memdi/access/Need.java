@@ -52,11 +52,6 @@ public enum Need {
         .orElseGet(() -> Refusal.Invalid.denied("this is for users"));
   }
 
-  /** Whether it concerns the cluster, and neither keys nor channels. */
-  public boolean isOfCluster() {
-    return verb.filter(needed -> needed.target() == Verb.Target.CLUSTER).isPresent();
-  }
-
   public boolean isMetBy(User user) {
     return switch (this) {
       case NOTHING -> true;

@@ -126,11 +126,6 @@ public final class KeyspaceArchive {
     return copies;
   }
 
-  /** The size of all segments and bases. */
-  public long bytes() {
-    return bytesOfSegmentsAfter(0) + bases.values().stream().mapToLong(StoredBase::bytes).sum();
-  }
-
   private long bytesOfSegmentsAfter(long number) {
     return segments.tailMap(number, false).values().stream().mapToLong(Long::longValue).sum();
   }

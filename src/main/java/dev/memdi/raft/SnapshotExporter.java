@@ -99,11 +99,6 @@ public final class SnapshotExporter extends AbstractBehavior<SnapshotExporter.Co
     public Page {
       entries = List.copyOf(entries);
     }
-
-    /** A page of values. */
-    public Page(long from, long next, boolean last, List<Result.Entry> entries) {
-      this(from, next, last, false, entries);
-    }
   }
 
   /**

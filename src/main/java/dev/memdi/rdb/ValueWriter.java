@@ -65,14 +65,9 @@ public final class ValueWriter {
     }
   }
 
-  /** What {@code DUMP} returns for the pieces of a key. */
-  public static Bytes payload(List<Piece> pieces) {
-    return payload(pieces::forEach, _ -> {});
-  }
-
   /**
-   * Like {@link #payload(List)}, for a source that passes on its pieces and need not keep them.
-   * {@code allocations} gets the bytes of buffers before they are allocated, and may throw.
+   * What {@code DUMP} returns for the pieces of a key, which the source need not keep. {@code
+   * allocations} gets the bytes of buffers before they are allocated, and may throw.
    */
   public static Bytes payload(Consumer<Consumer<Piece>> source, LongConsumer allocations) {
     return inMemory(

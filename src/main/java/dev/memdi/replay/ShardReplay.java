@@ -112,17 +112,10 @@ public final class ShardReplay implements AutoCloseable {
   }
 
   /**
-   * Keeps the rows in the heap.
-   *
-   * @param shard the number in the cluster, as the shard's chunks have it
-   */
-  public static ShardReplay inHeap(int shard) {
-    return inHeap(shard, Spill.NEVER);
-  }
-
-  /**
    * Keeps the rows in the heap while they fit, and then in a scratch store. Its failures are {@link
    * EngineException}s.
+   *
+   * @param shard the number in the cluster, as the shard's chunks have it
    */
   public static ShardReplay inHeap(int shard, Spill spill) {
     return new ShardReplay(shard, Optional.empty(), spill);

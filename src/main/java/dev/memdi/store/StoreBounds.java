@@ -70,12 +70,7 @@ public record StoreBounds(
     return with(historyBytes, chunkBytes, pageBytes, answerLimit, units);
   }
 
-  /** Also limits pages, since a page is an answer. */
-  public StoreBounds withAnswerBytes(long bytes) {
-    return withAnswerLimit(() -> bytes);
-  }
-
-  /** Like {@link #withAnswerBytes}, for a limit that follows the nodes of the cluster. */
+  /** Also limits pages, since a page is an answer. The limit may change with the cluster. */
   public StoreBounds withAnswerLimit(LongSupplier bytes) {
     return with(
         historyBytes, chunkBytes, Math.min(DEFAULT.pageBytes, bytes.getAsLong()), bytes, loopWork);

@@ -123,7 +123,7 @@ class SnapshotExporterTest {
     capture().tell(state.capture(1 << 20));
     edge.expectMessageClass(SnapshotExporter.Opened.class);
     reader.tell(new SnapshotExporter.Pull(5, edge.getRef()));
-    edge.expectMessage(new SnapshotExporter.Page(5, 0, true, List.of()));
+    edge.expectMessage(new SnapshotExporter.Page(5, 0, true, false, List.of()));
   }
 
   @Test

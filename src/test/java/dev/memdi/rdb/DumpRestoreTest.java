@@ -72,8 +72,9 @@ class DumpRestoreTest {
   void expiredFieldsAreLeftOut() {
     Piece.Field expired = new Piece.Field(Bytes.utf8("a"), Bytes.EMPTY, NOW);
     Piece.Field live = new Piece.Field(Bytes.utf8("b"), Bytes.EMPTY, NOW + 1);
-    Bytes both = ValueWriter.payload(List.of(new Piece.Fields(List.of(expired, live))));
-    Bytes none = ValueWriter.payload(List.of(new Piece.Fields(List.of(expired))));
+    Bytes both =
+        ValueWriter.payload(List.of(new Piece.Fields(List.of(expired, live)))::forEach, _ -> {});
+    Bytes none = ValueWriter.payload(List.of(new Piece.Fields(List.of(expired)))::forEach, _ -> {});
     assertThat(shard.run("RESTORE", "k", 0, both)).isEqualTo("OK");
     assertThat(shard.run("HPTTL", "k", "FIELDS", 2, "a", "b")).isEqualTo("[-2, 1]");
     assertThat(shard.run("RESTORE", "k", 0, none, "REPLACE")).isEqualTo("OK");
@@ -89,7 +90,9 @@ class DumpRestoreTest {
     }
     Bytes huge =
         ValueWriter.payload(
-            List.of(new Piece.Items(Collections.nCopies(50_000, Bytes.wrap(new byte[250])))));
+            List.of(new Piece.Items(Collections.nCopies(50_000, Bytes.wrap(new byte[250]))))
+                ::forEach,
+            _ -> {});
     assertThat(shard.run("RESTORE", "k", 0, huge, "REPLACE")).startsWith(PlainShard.TOO_MUCH);
     shard.useOldLimits();
     assertThat(shard.run("RESTORE", "k", 0, payload("00 c3 01 8010000000 00"), "REPLACE"))

@@ -126,11 +126,11 @@ class SnapshotDownloadTest {
   void pagesComeOneByOneAndTheReaderIsClosedAtTheEnd() {
     ShardCopy copy = opened();
     copy.next(pages.getRef()::tell);
-    pulled(0).replyTo().tell(new SnapshotExporter.Page(0, 2, false, keys("a", "b")));
+    pulled(0).replyTo().tell(new SnapshotExporter.Page(0, 2, false, false, keys("a", "b")));
     pages.expectMessage(new ShardCopy.Next.Page(keys("a", "b"), false));
 
     copy.next(pages.getRef()::tell);
-    pulled(2).replyTo().tell(new SnapshotExporter.Page(2, 3, true, keys("c")));
+    pulled(2).replyTo().tell(new SnapshotExporter.Page(2, 3, true, false, keys("c")));
     pages.expectMessage(new ShardCopy.Next.Page(keys("c"), true));
 
     copy.close();
@@ -147,11 +147,11 @@ class SnapshotDownloadTest {
     copy.next(pages.getRef()::tell);
     pulled(0); // lost
     SnapshotExporter.Pull again = pulled(0);
-    again.replyTo().tell(new SnapshotExporter.Page(0, 1, false, keys("a")));
-    again.replyTo().tell(new SnapshotExporter.Page(0, 1, false, keys("a")));
+    again.replyTo().tell(new SnapshotExporter.Page(0, 1, false, false, keys("a")));
+    again.replyTo().tell(new SnapshotExporter.Page(0, 1, false, false, keys("a")));
     pages.expectMessage(new ShardCopy.Next.Page(keys("a"), false));
     copy.next(pages.getRef()::tell);
-    pulled(1).replyTo().tell(new SnapshotExporter.Page(1, 2, true, keys("b")));
+    pulled(1).replyTo().tell(new SnapshotExporter.Page(1, 2, true, false, keys("b")));
     pages.expectMessage(new ShardCopy.Next.Page(keys("b"), true));
   }
 

@@ -23,7 +23,7 @@ class KnownCommitsTest {
   private static final Bytes FLUSH =
       new ShardEffects(0, List.of(), Optional.empty(), List.of(Bytes.EMPTY)).toBytes();
 
-  private final ShardReplay home = ShardReplay.inHeap(0);
+  private final ShardReplay home = ShardReplay.inHeap(0, ShardReplay.Spill.NEVER);
   private final KnownCommits commits = new KnownCommits();
 
   @Test

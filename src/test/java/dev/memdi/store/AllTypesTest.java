@@ -109,7 +109,8 @@ class AllTypesTest {
             table::get, table.elements().cells(), 0, 0, 0, new LoopBudget(), Long.MAX_VALUE);
     long before = keys.bytesLeft();
     assertThat(keys.run(DataCommands.step(List.of(bytes("DUMP"), bytes("k")), 0, 0, 0).call()))
-        .isEqualTo(new Result.Replied(ReplyValue.bulk(ValueWriter.payload(pieces))));
+        .isEqualTo(
+            new Result.Replied(ReplyValue.bulk(ValueWriter.payload(pieces::forEach, _ -> {}))));
     assertThat(32 + (before - keys.bytesLeft()) / 256).isEqualTo(work);
   }
 

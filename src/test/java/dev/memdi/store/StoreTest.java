@@ -138,7 +138,8 @@ class StoreTest {
 
   @Test
   void aPageEndsEarlyAndManyValuesAreRefusedWhereTheyAreTooMuchForOneAnswer() {
-    TestStore narrow = new TestStore(StoreRules.SOUND, StoreBounds.DEFAULT.withAnswerBytes(100));
+    TestStore narrow =
+        new TestStore(StoreRules.SOUND, StoreBounds.DEFAULT.withAnswerLimit(() -> 100));
     narrow.lead(0);
     for (String key : List.of("a", "b", "c")) {
       narrow.apply(0, set(key, "x".repeat(40)));

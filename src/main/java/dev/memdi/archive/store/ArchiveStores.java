@@ -22,15 +22,6 @@ public final class ArchiveStores {
    * request.
    *
    * @param environment has the {@code AWS_} variables
-   */
-  public static ArchiveStore open(String target, Map<String, String> environment)
-      throws IOException {
-    return open(target, environment, _ -> {});
-  }
-
-  /**
-   * Like {@link #open(String, Map)}.
-   *
    * @param onRetry gets each failure of a read or a listing that is retried, on any thread
    */
   public static ArchiveStore open(

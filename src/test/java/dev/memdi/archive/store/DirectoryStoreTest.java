@@ -18,7 +18,7 @@ class DirectoryStoreTest extends ArchiveStoreContract {
 
   @Override
   ArchiveStore open(String target) throws IOException {
-    return ArchiveStores.open(directory.resolve(target).toString(), Map.of());
+    return ArchiveStores.open(directory.resolve(target).toString(), Map.of(), _ -> {});
   }
 
   @Test

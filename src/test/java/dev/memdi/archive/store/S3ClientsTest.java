@@ -77,7 +77,7 @@ class S3ClientsTest {
   }
 
   private ArchiveStore open() throws IOException {
-    return ArchiveStores.open("s3://bucket/shop", environment);
+    return ArchiveStores.open("s3://bucket/shop", environment, _ -> {});
   }
 
   private String read() throws IOException {
@@ -137,7 +137,7 @@ class S3ClientsTest {
       for (String prefix : List.of("AWS_REGION", "AWS_ENDPOINT_URL")) {
         var fewer = new HashMap<>(environment);
         fewer.keySet().removeIf(name -> name.startsWith(prefix));
-        assertThatThrownBy(() -> ArchiveStores.open("s3://bucket/shop", fewer))
+        assertThatThrownBy(() -> ArchiveStores.open("s3://bucket/shop", fewer, _ -> {}))
             .hasMessageContainingAll(file.toString(), "line");
       }
     }

@@ -62,7 +62,7 @@ class S3FaultsTest {
             handler.handle(exchange);
           }
         });
-    return ArchiveStores.open(TARGET, environment);
+    return ArchiveStores.open(TARGET, environment, _ -> {});
   }
 
   private static void answer(HttpExchange exchange, int status, String body) throws IOException {
@@ -98,7 +98,7 @@ class S3FaultsTest {
     assertThat(objects).isEmpty();
 
     environment.put(S3Store.SINGLE_WRITER, "true");
-    ArchiveStore single = ArchiveStores.open(TARGET, environment);
+    ArchiveStore single = ArchiveStores.open(TARGET, environment, _ -> {});
     single.create("a", Bytes.EMPTY);
     assertThatThrownBy(() -> single.create("a", Bytes.EMPTY))
         .isInstanceOf(ArchiveStore.ExistsException.class);
@@ -305,7 +305,7 @@ class S3FaultsTest {
             "S3:bucket",
             "s3//bucket",
             "host:/x")) {
-      assertThatThrownBy(() -> ArchiveStores.open(wrong, environment))
+      assertThatThrownBy(() -> ArchiveStores.open(wrong, environment, _ -> {}))
           .hasMessageContaining("s3://BUCKET/PATH")
           .hasMessageNotContaining("secret");
     }
@@ -320,7 +320,7 @@ class S3FaultsTest {
   }
 
   private void assertCannotOpen(String why) {
-    assertThatThrownBy(() -> ArchiveStores.open(TARGET, environment))
+    assertThatThrownBy(() -> ArchiveStores.open(TARGET, environment, _ -> {}))
         .isInstanceOf(DeniedException.class)
         .hasMessageContainingAll(TARGET, why);
   }

@@ -39,7 +39,7 @@ class S3StoreTest extends ArchiveStoreContract {
 
   @Override
   ArchiveStore open(String target) throws IOException {
-    return ArchiveStores.open(server.url(target), server.environment());
+    return ArchiveStores.open(server.url(target), server.environment(), _ -> {});
   }
 
   @Test
@@ -54,7 +54,7 @@ class S3StoreTest extends ArchiveStoreContract {
       throws IOException {
     Map<String, String> environment = server.environment();
     environment.put(variable, value);
-    try (ArchiveStore store = ArchiveStores.open(url, environment)) {
+    try (ArchiveStore store = ArchiveStores.open(url, environment, _ -> {})) {
       assertThatThrownBy(() -> store.list(""))
           .isInstanceOf(ArchiveStore.DeniedException.class)
           .hasMessageContainingAll(url, advice);

@@ -125,7 +125,8 @@ class BackupPlacesTest {
   @Test
   void backupGoesThroughABucket() throws IOException {
     try (S3Server server = S3Server.start(directory.resolve("s3"));
-        ArchiveStore store = ArchiveStores.open(server.url("shop"), server.environment())) {
+        ArchiveStore store =
+            ArchiveStores.open(server.url("shop"), server.environment(), _ -> {})) {
       Map<String, String> s3 = server.environment();
       String object = server.url("shop/monday.backup");
       store.create("monday.backup", Bytes.utf8("precious"));

@@ -201,7 +201,8 @@ final class WireArbitraries {
             .as(SnapshotExporter.Opened::new),
         Combinators.combine(
                 counts(), counts(), flags(), ApiArbitraries.entries().list().ofMaxSize(3))
-            .as(SnapshotExporter.Page::new),
+            .as((from, next, last, page) ->
+                new SnapshotExporter.Page(from, next, last, false, page)),
         Combinators.combine(
                 ApiArbitraries.bytes(),
                 counts(),

@@ -312,6 +312,7 @@ final class WireSamples {
             128,
             130,
             true,
+            false,
             List.of(
                 new Result.Entry(
                     Key.utf8("k"), Bytes.utf8("v"), new Revision(102), Optional.empty()),

@@ -13,7 +13,6 @@ import dev.memdi.routing.Routers;
 import dev.memdi.routing.guard.GuardedRouter;
 import io.grpc.Deadline;
 import io.grpc.Status;
-import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -36,7 +35,6 @@ public record GrpcCall(
     Routers routers,
     Administration administration,
     LiveSettings settings,
-    MeterRegistry meters,
     ScheduledExecutorService loop,
     Executor executor,
     @Nullable Deadline deadline) {

@@ -167,7 +167,6 @@ final class ServedCall<Q, R> extends ServerCall.Listener<byte[]> {
         guarded.routers(),
         guarded.administration(),
         backend.settings(),
-        backend.meters(),
         connection.loop(),
         backend.executor(),
         deadline);

@@ -139,8 +139,7 @@ class DataRightsTest extends GrpcEdgeFixture {
     ScheduledExecutorService loop = Executors.newSingleThreadScheduledExecutor();
     try {
       GrpcCall call =
-          new GrpcCall(
-              caller, new Routers(List.of(guarded)), null, settings, null, loop, loop, null);
+          new GrpcCall(caller, new Routers(List.of(guarded)), null, settings, loop, loop, null);
       WatchResponses watch = WatchResponses.open(call, WatchRequest.getDefaultInstance());
       Runnable read =
           () -> CompletableFuture.supplyAsync(watch::next, loop).thenCompose(next -> next).join();
