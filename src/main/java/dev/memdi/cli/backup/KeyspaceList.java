@@ -86,7 +86,10 @@ public final class KeyspaceList {
     return new Part.Keyspace(name, old.shards(), settings);
   }
 
-  /** Counts the keys of the keyspace with that first shard. Functions count, and scripts don't. */
+  /**
+   * Counts the keys of the keyspace with that first shard. Functions count, and scripts don't.
+   * Needs {@link NodeClient#useAllDatabases}.
+   */
   static long count(NodeClient node, String keyspace, int firstShard) throws IOException {
     Key recent = Database.key(Database.SCRIPTS, Bytes.utf8(ScriptCommand.RECENT_SCRIPTS));
     // Scripts come first, so that a script that is cached meanwhile can't hide a key.

@@ -83,6 +83,7 @@ class BackupPlacesTest {
                     + " { name = default }, { name = cache, shards = 3 } ] }"));
     url = HttpOf.url(cluster.node(0), FixedAccess.OPEN, "memdi.requests.ack = leader");
     node = NodesOption.Nodes.anonymous(List.of(URI.create(url))).client();
+    node.useAllDatabases(); // as the client of a restore does
     node.send("PUT", "/kv/k", "of default");
     node.send("PUT", "/kv/k?keyspace=cache", "of cache");
   }
