@@ -117,6 +117,12 @@ final class BatchPreparation {
     missed.abandon();
   }
 
+  /** Frees the requests and fetched rows of a committed batch, whose releases can take long. */
+  void freeData() {
+    shards.clear();
+    requests = List.of();
+  }
+
   private boolean areShortScripts() {
     long bytes = 0;
     for (WaitingExec request : requests) {

@@ -129,6 +129,7 @@ final class ExecBatch implements Batch {
     afterCommit = List.of(); // these can be large, and the releases can take long
     counts = List.of();
     unlogged = List.of();
+    preparation.freeData();
     scheduler.adaptBatchSize(commit.answers().size(), throttled);
     context.host().count(CoordinatorEvent.BATCH, 1);
     List<BatchAnswer> answers = commit.answers(/* provisional= */ false);
