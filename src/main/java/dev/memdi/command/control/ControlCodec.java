@@ -7,8 +7,8 @@ import dev.memdi.api.Key;
 import dev.memdi.api.NumberedRead;
 import dev.memdi.api.Operation;
 import dev.memdi.api.Step;
+import dev.memdi.api.codec.Freeze;
 import dev.memdi.api.codec.FreezeChange;
-import dev.memdi.api.codec.FreezeChange.Kind;
 import dev.memdi.api.feature.Feature;
 import dev.memdi.command.control.ControlRequest.CancelRead;
 import dev.memdi.command.control.ControlRequest.ChangeFreeze;
@@ -26,11 +26,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Every request is decoded, so the methods allocate nothing for an ordinary operation.
  */
 public final class ControlCodec {
-  /** The seed of a freeze's script is the position of its kind, counted from 1. */
-  private static final List<Kind> KINDS =
-      List.of(Kind.FREEZE, Kind.THAW, Kind.PAUSE_WRITES, Kind.PAUSE_ALL, Kind.UNPAUSE);
-
-  private static final Operation.Exec OPEN_SNAPSHOTS = emptyScript(0, 0);
+  private static final Operation.Exec OPEN_SNAPSHOTS =
+      exec(List.of(), List.of(new Step.Script(List.of(), List.of(), 0, 0, 0)));
   private static final Operation.Check ALWAYS =
       new Operation.Check(new Key(Bytes.EMPTY), Condition.ALWAYS);
   private static final List<Operation.Check> BLIND_MARK = List.of(ALWAYS, ALWAYS);
@@ -39,11 +36,10 @@ public final class ControlCodec {
 
   static Operation encode(ControlRequest request) {
     return switch (request) {
-      case ChangeFreeze(FreezeChange change) ->
-          emptyScript(change.millis(), KINDS.indexOf(change.kind()) + 1L);
+      case ChangeFreeze(FreezeChange change) -> change.request();
       case OpenSnapshots _ -> OPEN_SNAPSHOTS;
       case DropStaleLocks _ -> exec(List.of(), List.of());
-      case QueryFreeze _ -> new Operation.Fetch(Bytes.EMPTY);
+      case QueryFreeze _ -> Freeze.QUESTION;
       case CancelRead _ -> NumberedRead.WITHDRAWAL;
     };
   }
@@ -68,11 +64,9 @@ public final class ControlCodec {
     if (steps.size() == 1
         && steps.getFirst() instanceof Step.Script script
         && script.words().isEmpty()) {
-      if (script.seed() > 0 && script.seed() <= KINDS.size()) {
-        Kind kind = KINDS.get((int) script.seed() - 1);
-        return new ChangeFreeze(new FreezeChange(kind, script.epochMillis()));
-      }
-      return all.equals(OPEN_SNAPSHOTS.steps()) ? new OpenSnapshots() : null;
+      return all.equals(OPEN_SNAPSHOTS.steps())
+          ? new OpenSnapshots()
+          : FreezeChange.of(new Operation.Exec(all, false)).map(ChangeFreeze::new).orElse(null);
     }
     return steps.isEmpty() && all.checks().isEmpty() ? new DropStaleLocks() : null;
   }
@@ -104,10 +98,6 @@ public final class ControlCodec {
         && checks.getLast().equals(ALWAYS)
         && !exec.needsRevisions()
         && canBeBlind(exec.steps().steps());
-  }
-
-  private static Operation.Exec emptyScript(long millis, long seed) {
-    return exec(List.of(), List.of(new Step.Script(List.of(), List.of(), 0, millis, seed)));
   }
 
   private static Operation.Exec exec(List<Operation.Check> checks, List<Step> steps) {
